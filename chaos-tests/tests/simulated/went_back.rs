@@ -197,6 +197,52 @@ fn a_leader_whose_disk_went_back_does_not_lead_without_what_another_one_has() {
     });
 }
 
+/// A machine that is restored with its memory asks nobody what it had. One that starts without a network is the same to the
+/// others, and to itself once it has given up asking.
+#[test]
+fn a_node_that_went_back_without_asking_is_told_by_the_leader() {
+    for leader_changes in [false, true] {
+        run(17, move |world: World| async move {
+            let network = Network::new(&world);
+            let cities = ["kyiv", "lviv", "dnipro"];
+            let mut cluster = Cluster::found(&world, &network, &cities, Profile::Metro, nobody());
+            cluster.keep_everything();
+            let cluster = begin(cluster).await;
+            until(&world, "one leads", || cluster.leader().is_some()).await;
+            let leads = cluster.leader().unwrap();
+            let (back, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
+            let older = Copies::of(&cluster, back);
+            let index = acknowledged(&world, &cluster, leads, "acknowledged").await;
+            until(&world, "it has it", || has_applied(&cluster, back, index)).await;
+            // All hear of it by their probes.
+            NodeRuntime::sleep(Duration::from_secs(3)).await;
+
+            world.crash(Host::Node(back));
+            let apart: [&[Host]; 2] =
+                [&[Host::Node(back)], &[Host::Node(leads), Host::Node(other)]];
+            network.partition(&apart);
+            if leader_changes {
+                hand_over(&world, &cluster, other).await;
+            }
+            older.start(&cluster, back).await;
+            NodeRuntime::sleep(Duration::from_secs(10)).await;
+            let went_back = || cluster.node(back).unwrap().vitals().went_back;
+            assert_eq!((went_back(), entry(&cluster, back, index)), (None, None));
+
+            network.heal_partition(&apart);
+            until(&world, "it is told", || went_back() == Some(WentBack::CaughtUp)).await;
+            let id = format!("disk-went-back:{back}");
+            until(&world, "an alarm stands", || {
+                let node = cluster.node(other).unwrap();
+                node.state().view().centre().alarms().iter().any(|alarm| alarm.id.as_str() == id)
+            })
+            .await;
+            world.crash(Host::Node(cluster.leader().unwrap()));
+            until(&world, "the two go on", || cluster.leader().is_some()).await;
+        });
+    }
+}
+
 /// Hands leadership over to a node.
 async fn hand_over(world: &World, cluster: &Cluster, to: u64) {
     until(world, "one leads", || cluster.leader().is_some()).await;

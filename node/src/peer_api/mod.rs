@@ -29,8 +29,8 @@ use crate::identity::{Keeper, KeyKept, SigningRequest};
 use crate::leader::Leadership;
 use crate::log_time::LogClock;
 use crate::peers::{
-    Directory, Neighbours, OwnVitals, Pace, Part, Past, Peers, Program, Vitals, WentBack, convert,
-    name_start, remembered,
+    Directory, Neighbours, OwnVitals, Pace, Part, Past, Peers, Program, Reminder, Vitals, WentBack,
+    convert, name_start, remembered,
 };
 use crate::raft::stored::{
     log_id_to_stored, member_to_stored, payload_from_bytes, stamp, vote_to_stored,
@@ -143,6 +143,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
     ) -> Result<Response<Self::AppendStream>, Status> {
         self.check_raft(&request)?;
         self.past.asked().await;
+        if let Some(reminder) = Reminder::read(request.metadata()) {
+            self.past.remind(&self.raft, reminder).await;
+        }
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let takes_later_commits = self.takes_later_commits;
         #[cfg(not(any(debug_assertions, feature = "mutations")))]

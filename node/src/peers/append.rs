@@ -18,6 +18,7 @@ use tonic::client::Grpc;
 use tonic::codec::{Codec, EncodeBuf, Encoder};
 use tonic::{Request, Response, Status, Streaming};
 
+use super::acknowledged::Reminder;
 use super::network::{MESSAGE_BYTES_MAX, origin};
 use super::pace::entry_bytes;
 use crate::raft::stored::{entry_head, log_id_to_stored, payload_to_bytes, vote_to_stored};
@@ -33,14 +34,18 @@ const PAYLOAD: u32 = 2;
 /// Opens a stream of requests to a peer, and of its answers.
 pub(super) async fn append<RT: AsyncRuntime>(
     channel: Channel<RT>,
+    reminder: Option<Reminder>,
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send + 'static,
 ) -> Result<Response<Streaming<v1::AppendResponse>>, Status> {
     let mut peer = Grpc::with_origin(channel, origin())
         .max_decoding_message_size(MESSAGE_BYTES_MAX)
         .max_encoding_message_size(MESSAGE_BYTES_MAX);
     peer.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
-    let codec = AppendCodec(PhantomData);
-    peer.streaming(Request::new(requests), PathAndQuery::from_static(METHOD), codec).await
+    let mut call = Request::new(requests);
+    if let Some(reminder) = reminder {
+        reminder.write(call.metadata_mut());
+    }
+    peer.streaming(call, PathAndQuery::from_static(METHOD), AppendCodec(PhantomData)).await
 }
 
 struct AppendCodec<RT>(PhantomData<fn() -> RT>);

@@ -6,6 +6,7 @@
 //! through one bidirectional call until it breaks. The three connections share the line, so large
 //! transfers go at the [`Pace`] at which heartbeats still get through.
 
+mod acknowledged;
 mod append;
 mod commits;
 pub(crate) mod convert;
@@ -23,6 +24,7 @@ mod starts;
 mod vitals;
 mod went_back;
 
+pub(crate) use acknowledged::Reminder;
 pub use copies::{ADDRESS_BYTES_MAX, Copies};
 pub use discovery::discover;
 pub use lines::{Line, LinesFrom, SILENT_AFTER};

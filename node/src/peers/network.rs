@@ -15,8 +15,8 @@ use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError
 use openraft::network::RPCOption;
 use openraft::network::v2::RaftNetworkV2;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult,
-    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError,
+    StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{OptionalSend, RaftNetworkFactory};
 use openraft_rt::{AsyncRuntime, Select2};
@@ -25,6 +25,7 @@ use proto::api::v1::islands_client::IslandsClient;
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
 
+use super::acknowledged::Acknowledged;
 use super::append::append;
 use super::commits::with_entries;
 use super::convert;
@@ -36,7 +37,7 @@ use super::starts::Starts;
 use crate::drill::Fence;
 use crate::identity::{self, ClusterId, Credentials};
 use crate::raft::stored::{vote_from_stored, vote_to_stored};
-use crate::raft::{Member, NodeId, Types, Vote};
+use crate::raft::{LogId, Member, NodeId, Types, Vote};
 use crate::replica::State;
 use crate::rpc::{Channel, ClientTls, Dial, Timer};
 use crate::seams::Connector;
@@ -97,6 +98,7 @@ struct Channels<RT: AsyncRuntime> {
     search: Search,
     /// Knows which answers are from before the peer's last start.
     starts: Starts,
+    acknowledged: Acknowledged,
 }
 
 impl<RT: AsyncRuntime> Clone for Channels<RT> {
@@ -108,6 +110,7 @@ impl<RT: AsyncRuntime> Clone for Channels<RT> {
             pace: self.pace.clone(),
             search: self.search.clone(),
             starts: self.starts.clone(),
+            acknowledged: self.acknowledged.clone(),
         }
     }
 }
@@ -141,7 +144,8 @@ impl<RT: AsyncRuntime> Peers<RT> {
         // A node that has moved has the same disk, which may have gone back meanwhile.
         let before =
             channels.get(&node).filter(|(known, _)| known.incarnation == member.incarnation);
-        let starts = before.map(|(_, channels)| channels.starts.clone()).unwrap_or_default();
+        let before = before.map(|(_, known)| (known.starts.clone(), known.acknowledged.clone()));
+        let (starts, acknowledged) = before.unwrap_or_default();
         let fresh = Channels {
             log: channel(dial.clone()),
             urgent: channel(dial.clone()),
@@ -149,6 +153,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
             pace: Pace::new(patience.heartbeat),
             search: Search::default(),
             starts,
+            acknowledged,
         };
         channels.insert(node, (member.clone(), fresh.clone()));
         fresh
@@ -216,6 +221,19 @@ impl<RT: AsyncRuntime> Peers<RT> {
     /// The pace of transfers that are not urgent.
     pub fn pace(&self, node: NodeId, member: &Member) -> Pace<RT> {
         self.channels(node, member).pace
+    }
+
+    /// Notes the answer to a probe: which start gave it, and a committed entry that the peer had.
+    pub(super) fn note_probe(
+        &self,
+        node: NodeId,
+        member: &Member,
+        start: Option<u64>,
+        had: Option<LogId>,
+    ) {
+        let Channels { starts, acknowledged, .. } = self.channels(node, member);
+        starts.probed(start);
+        acknowledged.has_committed(had);
     }
 
     /// The client for commands that are passed on to a peer. They share the connection of log
@@ -370,7 +388,6 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         let last = request.entries.last().map(|e| e.log_id).or(request.prev_log_id);
         let once = Box::pin(stream::once(async { request }));
         let mut answers = self.stream_append(once, option).await?;
-        use openraft::raft::StreamAppendError;
         match answers.next().await {
             Some(Ok(Ok(matched))) if matched == last => Ok(AppendEntriesResponse::Success),
             Some(Ok(Ok(matched))) => Ok(AppendEntriesResponse::PartialSuccess(matched)),
@@ -401,13 +418,14 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             {
                 return Ok(stream::iter([Ok(known)]).boxed());
             }
+            let (leader, acknowledged) = (first.vote.leader_id, self.channels.acknowledged.clone());
             let requests = stream::iter([first]).chain(input);
             let flight = Flight::new(self.channels.pace.clone());
             let opened = match self.stream {
                 Lane::Log => {
                     let requests = Box::pin(with_entries(requests));
                     let requests = in_pieces(requests, flight.clone());
-                    append(self.channels.log.clone(), requests).await
+                    append(self.channels.log.clone(), acknowledged.reminder(leader), requests).await
                 }
                 Lane::Urgent => {
                     let timeout = option.soft_ttl();
@@ -438,7 +456,12 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                 Ok(_) if !starts.is_last(answering) => Err(started_again()),
                 Ok(response) => {
                     flight.answered();
-                    convert::appended_from_wire(response).map_err(|error| malformed(&error))
+                    let answer =
+                        convert::appended_from_wire(response).map_err(|error| malformed(&error))?;
+                    if let Ok(Some(entry)) = answer {
+                        acknowledged.matches(leader, entry);
+                    }
+                    Ok(answer)
                 }
                 Err(status) => Err(failed(&status)),
             });

@@ -214,7 +214,8 @@ impl Neighbours {
                     tracing::warn!(node, address, why, "this peer does not answer");
                 }
                 let answer = answer.ok()?;
-                if let Some(start) = start_in(answer.metadata()) {
+                let start = start_in(answer.metadata());
+                if let Some(start) = start {
                     directory.copies().answered(node, start);
                 }
                 let answer = answer.into_inner();
@@ -225,6 +226,7 @@ impl Neighbours {
                 let program = Program::of(&answer);
                 let lacking = ranges_from_wire(&answer.records_lacking);
                 this.note_applied(node, answer.applied_id);
+                peers.note_probe(node, &member, start, this.has_had(node));
                 let heard = Heard { reading, program, lacking, age };
                 Some((node, checkpoint(&answer), heard, answer.asker_runs_at))
             }

@@ -4,9 +4,11 @@
 //! that starts again lacks entries that it acknowledged, and the leader sends them again. An
 //! acknowledgement from before the start may still be on its way. It must not count, or entries would be
 //! committed that too few disks have.
+//!
+//! An earlier start counts again once it alone answers: a machine was restored with its memory.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use openraft_rt::AsyncRuntime;
@@ -16,6 +18,9 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 const START: &str = "quorumcall-start";
 /// The starts of a peer that are remembered. Connections to a process do not outlive it for long.
 const STARTS_MAX: usize = 16;
+
+/// The probes in a row that an earlier start answers, and the last one nothing meanwhile, after which it is the last one.
+const PROBES_ALONE: u32 = 3;
 
 /// The pause before the first answers of a peer that has started again.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -30,9 +35,17 @@ pub(super) fn start_in(answer: &MetadataMap) -> Option<u64> {
     answer.get(START)?.to_str().ok()?.parse().ok()
 }
 
-/// The starts of one peer, the last one at the end. Clones share them.
+/// The starts of one peer. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Starts(Arc<Mutex<VecDeque<u64>>>);
+pub(super) struct Starts(Arc<Mutex<Known>>);
+
+#[derive(Debug, Default)]
+struct Known {
+    /// The last one is at the end.
+    starts: VecDeque<u64>,
+    /// Probes that earlier starts have answered since the last one has answered anything.
+    probes: u32,
+}
 
 /// The start of a peer that answers a call. None: the peer does not tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,23 +63,45 @@ impl Starts {
         Answering(start)
     }
 
+    fn known(&self) -> MutexGuard<'_, Known> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Remembers a start. Returns whether the peer was known by another one.
     fn is_another(&self, start: u64) -> bool {
-        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.contains(&start) {
+        let starts = &mut self.known().starts;
+        if starts.contains(&start) {
             return false;
         }
-        known.push_back(start);
-        if known.len() > STARTS_MAX {
-            known.pop_front();
+        starts.push_back(start);
+        if starts.len() > STARTS_MAX {
+            starts.pop_front();
         }
-        known.len() > 1
+        starts.len() > 1
     }
 
     /// Whether the peer has not started again since.
     pub(super) fn is_last(&self, Answering(start): Answering) -> bool {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        start.is_none_or(|start| known.back() == Some(&start))
+        let mut known = self.known();
+        let is_last = start.is_none_or(|start| known.starts.back() == Some(&start));
+        if is_last {
+            known.probes = 0;
+        }
+        is_last
+    }
+
+    /// Notes which start has answered a probe.
+    pub(super) fn probed(&self, start: Option<u64>) {
+        if self.is_last(Answering(start)) {
+            return;
+        }
+        let Known { starts, probes } = &mut *self.known();
+        let Some(earlier) = starts.iter().position(|known| Some(*known) == start) else { return };
+        *probes += 1;
+        if *probes >= PROBES_ALONE {
+            starts.make_contiguous()[earlier..].rotate_left(1);
+            *probes = 0;
+        }
     }
 }
 
@@ -93,6 +128,18 @@ mod tests {
         assert!(starts.is_last(second) && !starts.is_last(first));
         let late = note(&starts, Some(7)).await;
         assert!(!starts.is_last(late) && starts.is_last(second), "the first does not return");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_start_that_is_restored_with_its_memory_counts_again_once_it_alone_answers() {
+        let starts = Starts::default();
+        let (first, second) = (note(&starts, Some(1)).await, note(&starts, Some(2)).await);
+        for _ in 0..2 * PROBES_ALONE {
+            starts.probed(Some(1));
+            assert!(starts.is_last(second) && !starts.is_last(first), "both run");
+        }
+        (0..PROBES_ALONE).for_each(|_| starts.probed(Some(1)));
+        assert!(starts.is_last(first) && !starts.is_last(second));
     }
 
     #[tokio::test(start_paused = true)]

@@ -14,6 +14,8 @@
 //!
 //! Its acknowledgements count at once: each means that it has everything before.
 //!
+//! A node that went back without a start, or got no answers, [is reminded by the leader](super::acknowledged) of what it had.
+//!
 //! "No votes before it has everything" would be simpler, and wrong: after a power cut in which only this
 //! node and one with the whole log return, nobody could be elected.
 
@@ -26,8 +28,9 @@ use openraft::raft::{VoteRequest, VoteResponse};
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1;
-use tokio::sync::SetOnce;
+use tokio::sync::{Notify, SetOnce};
 
+use super::acknowledged::Reminder;
 use super::members::Directory;
 use super::network::Peers;
 use crate::config::Timing;
@@ -68,6 +71,9 @@ struct Inner {
     /// Set when the others have been asked.
     asked: SetOnce<()>,
     known: Mutex<Known>,
+    /// The last entry that a leader reminded of and this node lacked, until `known` has it.
+    lost: Mutex<Option<LogId>>,
+    is_told: Notify,
 }
 
 /// What this node lacks.
@@ -129,7 +135,17 @@ impl Past {
         self.known().went_back
     }
 
-    /// Asks the others, and waits until this node has caught up with what they said.
+    /// Compares the log with what a leader says this node had, before it takes that leader's entries.
+    pub(crate) async fn remind<RT: AsyncRuntime>(&self, raft: &Raft<RT>, reminder: Reminder) {
+        let Ok(own) = end_of(raft).await else { return };
+        if own.vote.leader_id <= reminder.leader && own.last_log_id < Some(reminder.had) {
+            let mut lost = self.0.lost.lock().unwrap_or_else(PoisonError::into_inner);
+            *lost = lost.max(Some(reminder.had));
+            self.0.is_told.notify_one();
+        }
+    }
+
+    /// Asks the others, and from then on follows how this node catches up with what they say it had.
     pub(crate) async fn recall<RT: AsyncRuntime>(
         self,
         raft: Raft<RT>,
@@ -154,39 +170,53 @@ impl Past {
         raft.runtime_config().elect(self.may_stand());
         let _ = self.0.asked.set(());
         if known.went_back.is_some() {
-            let remedy = match voters == [node] {
-                true => {
-                    "Nobody else votes, so nobody can send them, and nobody leads: recover the cluster on \
-                     the node that has them"
-                }
-                false => "It gets them from the others, and counts as lost until then",
-            };
-            tracing::error!(
-                had = ?known.needed,
-                has = ?own.last_log_id,
-                "the disk of this node went back: it has lost entries that it had acknowledged. {remedy}. Look \
-                 for the cause: was this machine restored, or did its disk lose writes in a power cut?"
-            );
+            log_loss(known.needed, own.last_log_id, voters == [node]);
         }
         // As long as the cluster does without leaders with a right clock. The end of a log may be gone for
         // good, and was perhaps never committed.
         let (_, election_max) = timing.election_ms;
         let perhaps_until = RT::Instant::now() + 4 * Duration::from_millis(election_max);
-        while known.of_a_leader().is_some() {
-            RT::sleep(LOOK_EVERY).await;
+        loop {
+            let pause = if known.of_a_leader().is_some() { LOOK_EVERY } else { TOLD_FOR };
+            let is_over = RT::timeout(pause, self.0.is_told.notified()).await.is_err();
+            let lost = self.0.lost.lock().unwrap_or_else(PoisonError::into_inner).take();
             let Ok(own) = end_of(&raft).await else { return };
+            if lost.is_some() {
+                if known.went_back.is_none() {
+                    log_loss(lost, own.last_log_id, false);
+                }
+                (known.needed, known.went_back) = (known.needed.max(lost), Some(WentBack::Lacks));
+            } else if is_over && pause == TOLD_FOR {
+                known.went_back = None;
+            }
             if RT::Instant::now() >= perhaps_until {
                 known.perhaps = None;
             }
+            let lacked = known.went_back == Some(WentBack::Lacks);
             known = known.at(own.last_log_id);
+            if lacked && known.went_back == Some(WentBack::CaughtUp) {
+                tracing::warn!("this node has caught up with what its disk had lost");
+            }
             *self.known() = known;
         }
-        if known.went_back.is_some() {
-            tracing::warn!("this node has caught up with what its disk had lost");
-            RT::sleep(TOLD_FOR).await;
-            *self.known() = Known::default();
-        }
     }
+}
+
+/// Tells the operator that the disk went back. `decides_alone`: this node is the only voter.
+fn log_loss(had: Option<LogId>, has: Option<LogId>, decides_alone: bool) {
+    let remedy = match decides_alone {
+        true => {
+            "Nobody else votes, so nobody can send them, and nobody leads: recover the cluster on the node \
+             that has them"
+        }
+        false => "It gets them from the others, and counts as lost until then",
+    };
+    tracing::error!(
+        ?had,
+        ?has,
+        "the disk of this node went back: it has lost entries that it had acknowledged. {remedy}. Look for \
+         the cause: was this machine restored, or did its disk lose writes in a power cut?"
+    );
 }
 
 /// What another node said.
