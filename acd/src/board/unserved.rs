@@ -2,7 +2,7 @@
 //! this count.
 //!
 //! An agent is on duty who is ready, or will be when a call is over. So a queue whose agents all talk is busy, and one whose
-//! agents all let a call ring is unserved. "Soon" is [`SOON`]: a customer is judged by what they will demand then.
+//! agents all let a call ring is unserved. Nobody serves a customer whom they have declined. "Soon" is [`SOON`]: a customer is judged by what they will demand then.
 //!
 //! Only those count who need somebody now: callers, customers in a chat, and callbacks that are due. They also count in a queue
 //! that has closed since. Mail and messages wait for the next shift, and stranded callers for their front end.
@@ -74,13 +74,16 @@ impl Board {
     }
 
     /// Whether somebody should be with the customer now. Whoever waits for one agent does so only while that one is there. A call
-    /// is as good as waiting while it rings where the last one rang in vain.
+    /// is as good as waiting while it rings where the last one rang in vain, or where it was declined before.
     fn needs_somebody(&self, contact: &Contact, in_vain: &InVain<'_>) -> bool {
         let is_urgent = !matches!(contact.channel, Channel::Email | Channel::Message);
         let waits = match contact.stage {
             Stage::Queued => contact.preferred.is_none(),
             Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
-                self.lets_ring(self.agent(with.agent), in_vain)
+                let agent = self.agent(with.agent);
+                self.lets_ring(agent, in_vain)
+                    || matches!(contact.stage, Stage::Offered { .. })
+                        && has_declined(agent, contact)
             }
             _ => false,
         };
@@ -199,8 +202,23 @@ impl<'a> Duty<'a> {
             look_for(&Demand::compile(key, config, queues, &sites, &skills), medium, classes)
         });
         let soon = board.now.plus(SOON);
-        agents.iter().any(|agent| !contact.excludes(board.agent(*agent).id(), soon))
+        let takes =
+            |agent: &Agent| !contact.excludes(agent.id(), soon) && !has_declined(agent, contact);
+        agents.iter().any(|agent| takes(board.agent(*agent)))
     }
+}
+
+/// Whether an agent has declined a customer since anybody has last accepted them. If all offers that are remembered were
+/// declined, so may those before them.
+fn has_declined(agent: &Agent, contact: &Contact) -> bool {
+    use OfferEnd::{BridgeFailed, BridgeTimeout, Declined, Transferred};
+    let is_unanswered =
+        |past: &&PastOffer| !matches!(past.end, Transferred | BridgeFailed | BridgeTimeout);
+    let declined = || {
+        let latest = contact.past_offers.iter().rev().take_while(is_unanswered);
+        latest.filter(|past| past.end == Declined)
+    };
+    declined().any(|past| past.agent == *agent.id()) || declined().count() == PAST_OFFERS_MAX
 }
 
 /// The first agents who may take what is demanded.

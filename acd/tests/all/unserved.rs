@@ -3,10 +3,12 @@
 use acd::agent::Presence;
 use acd::board::Board;
 use acd::channel::Channel;
-use acd::command::{AgentCommand, ConfigCommand, Put};
+use acd::command::{AgentCommand, ConfigCommand, Put, TransferTarget};
 use acd::config::{AgentConfig, Capacity, Overflow, SitePolicy, Step, WholeQueue};
-use acd::contact::Stage;
+use acd::contact::{Contact, Stage};
+use acd::event::OfferEnd;
 use acd::explain::Rule;
+use acd::limits::PAST_OFFERS_MAX;
 use acd::time::LogTime;
 
 use crate::chance::Chance;
@@ -158,17 +160,42 @@ fn a_caller_who_soon_goes_to_other_agents_is_served() {
 }
 
 #[test]
-fn agents_who_decline_a_call_are_asked_again_soon_or_much_later() {
-    for (cool_down, count) in [(60, 0), (600, 1)] {
-        let mut s = two_agents();
-        let mut billing = queue_config("billing");
-        billing.cool_down = seconds(cool_down);
-        s.put_queue(billing);
-        s.call("c1", "billing", "kyiv");
-        s.decline("c1");
-        s.decline("c1");
-        assert_eq!((s.state("c1"), unserved(&s)), ("queued", count));
+fn a_caller_whom_all_agents_decline_is_unserved_until_one_of_them_accepts() {
+    let mut s = two_agents();
+    s.call("c1", "billing", "kyiv");
+    s.decline("c1");
+    assert_eq!((s.with("c1").as_deref(), unserved(&s)), (Some("boris"), 0));
+    s.decline("c1");
+    assert_eq!((s.state("c1"), unserved(&s)), ("queued", 1));
+    s.pass(seconds(60));
+    assert_eq!((s.state("c1"), unserved(&s)), ("offered", 1), "both were asked before");
+    s.accept("c1");
+    assert_eq!(unserved(&s), 0);
+}
+
+#[test]
+fn whoever_has_declined_a_caller_serves_them_when_a_colleague_passes_them_on() {
+    let mut s = two_agents();
+    s.call("c1", "billing", "kyiv");
+    s.decline("c1");
+    s.connect("c1");
+    s.not_ready("boris", "lunch");
+    s.transfer("c1", TransferTarget::Queue(queue("billing")));
+    assert_eq!((s.state("c1"), unserved(&s)), ("queued", 0));
+}
+
+#[test]
+fn a_caller_is_unserved_whom_more_agents_decline_than_are_remembered() {
+    let mut s = two_agents();
+    for number in 0..PAST_OFFERS_MAX {
+        s.staff(&format!("agent-{number}"), "kyiv", &[("billing", 1)]);
     }
+    s.call("c1", "billing", "kyiv");
+    for _ in 0..PAST_OFFERS_MAX {
+        assert_eq!(unserved(&s), 0);
+        s.decline("c1");
+    }
+    assert_eq!((s.state("c1"), unserved(&s)), ("offered", 1));
 }
 
 #[test]
@@ -200,6 +227,8 @@ fn only_customers_who_need_somebody_now_count() {
 
 #[test]
 fn nobody_is_unserved_whom_a_busy_agent_may_take() {
+    let was_declined =
+        |contact: &Contact| contact.past_offers.iter().any(|past| past.end == OfferEnd::Declined);
     let mut met = [0, 0];
     for seed in 0..12 {
         if seed >= 4 && met.iter().all(|count| *count > 100) {
@@ -217,12 +246,13 @@ fn nobody_is_unserved_whom_a_busy_agent_may_take() {
             let board = s.centre.board();
             for row in board.queue_rows(None) {
                 let waiting = board.customers().filter(|contact| {
-                    contact.stage == Stage::Queued
+                    (contact.stage == Stage::Queued || was_declined(contact))
                         && board.queue(contact.queue).id() == row.queue.id()
                 });
                 let is_served = |rule: &Rule| matches!(rule, Rule::Busy | Rule::None);
                 let (served, others): (Vec<_>, Vec<_>) = waiting.partition(|contact| {
-                    s.centre.explain(&contact.id).unwrap().excluded.keys().any(is_served)
+                    !was_declined(contact)
+                        && s.centre.explain(&contact.id).unwrap().excluded.keys().any(is_served)
                 });
                 assert!(row.unserved as usize <= others.len(), "seed {seed}, entry {n}");
                 met[0] += served.len();
