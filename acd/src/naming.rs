@@ -174,13 +174,28 @@ pub fn without_fillers(written: &str) -> String {
 
 /// Whether a text stands for a number or an address that is withheld or not known. Then it is of many customers.
 pub fn is_withheld(written: &str) -> bool {
+    // `<sip:anonymous@anonymous.invalid>;tag=1`
+    let written = written.rsplit_once(">;").map_or(written, |(address, _)| address);
+    let written =
+        written.rsplit_once('<').map_or(written, |(_, it)| it.trim_end().trim_end_matches('>'));
     let name = plain(written);
-    if let Some((user, host)) = name.split_once('@') {
-        // No host has such a name (RFC 2606). Telephone systems also name themselves behind the `@`, by their address.
-        let is_address = || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
-        return host.ends_with(".invalid") || user == "anonymous" && is_address();
-    }
+    let Some((user, host)) = name.split_once('@') else { return is_nobody(&name) };
+    let host = host.split(';').next().unwrap_or_default();
+    let server = host.rsplit_once(':').map_or(host, |(server, _port)| server);
+    let is_address = |host: &str| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
+    let scheme = written.trim_start().split_once(':').map_or("", |(scheme, _)| scheme);
+    let is_sip = ["sip", "sips"].iter().any(|sip| scheme.eq_ignore_ascii_case(sip));
+    // No host has such a name (RFC 2606). Telephone systems also name themselves behind the `@`.
+    server.ends_with(".invalid")
+        || (is_sip || is_address(host) || is_address(server)) && is_nobody(user)
+}
+
+/// Whether a word or digits say that a number is withheld.
+fn is_nobody(name: &str) -> bool {
+    // Without the `+`, the keys of short words could be somebody's number, or id.
+    let is_surely_typed = || ["anonymous", "restricted"].iter().any(|word| is_typed(name, word));
     name.bytes().all(|byte| matches!(byte, b'0' | b'+'))
+        || is_surely_typed()
         || NOBODY.iter().any(|word| {
             name.eq_ignore_ascii_case(word)
                 || name.strip_prefix('+').is_some_and(|digits| is_typed(digits, word))

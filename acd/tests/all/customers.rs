@@ -261,8 +261,15 @@ fn whoever_withholds_the_number_is_nobody() {
         "\"Anonymous\" <sip:anonymous@anonymous.invalid>",
         "sip:unavailable@unknown.invalid",
         "anonymous@192.0.2.7",
+        "sip:anonymous@sip.provider.example",
+        "sip:restricted@10.0.0.1",
+        "anonymous@10.0.0.1:5060",
+        "sip:anonymous@anonymous.invalid:5060",
+        "<sip:anonymous@anonymous.invalid>;tag=1",
+        "sip:unknown@[2001:db8::1]:5060;user=phone",
         // The same on the keys of a telephone: anonymous, restricted.
         "+266696687",
+        "266696687",
         "+7378742833",
         "0000000000",
     ] {
