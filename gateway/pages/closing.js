@@ -2,7 +2,8 @@
 import {showField} from './dialogs.js'
 import {span, write} from './figures.js'
 import {get, time} from './fresh.js'
-import {lasts, offerEnd} from './lasting.js'
+import {inCentre, lasts, offerEnd} from './lasting.js'
+import {centresZone} from './lists.js'
 import {done, forecaster, propose} from './propose.js'
 import {t} from './text.js'
 import {sentences, when} from './words.js'
@@ -39,11 +40,11 @@ export function closeOrOpen(queue, names) {
         sure.setCustomValidity(sure.value.trim() === queue.name ? '' : t('The queue has another name.'))
         const filled = new FormData(form)
         // The same as long as nobody chooses another one, so that no node is asked again.
-        const until = new Date(opened + lasts(filled, opened)).toISOString()
+        const until = new Date(opened + lasts(filled, centresZone(), opened)).toISOString()
         const isClosed = ['closed', 'emptied'].includes(state.value)
         const close = {queue: queue.queue, until, flush: state.value === 'emptied'}
         const forecast = isClosed ? await foretell({close}) : {}
-        return sentences(plan(queue, names, state.value, lasts(filled, time(), opened), forecast))
+        return sentences(plan(queue, names, state.value, lasts(filled, centresZone(), time(), opened), forecast))
       }
     },
     async (filled, change) => {
@@ -53,7 +54,7 @@ export function closeOrOpen(queue, names) {
       try {
         if (state === 'open') await change(`${path}/reopen`, more)
         else {
-          const length = lasts(filled, time(), opened)
+          const length = lasts(filled, centresZone(), time(), opened)
           if (length <= 0) return t('That time has passed.')
           const until = new Date(time() + length).toISOString()
           await change(`${path}/close`, {until, flush: state === 'emptied', ...more})
@@ -84,6 +85,8 @@ export function plan({queue, closed_until: before, when_closed: then}, names, wa
   }
   if (!wanted) return []
   const all = [t('closed until {time}', {time: when(time() + ms)})]
+  const there = inCentre(time() + ms, centresZone())
+  if (there) all.push(t('that is {time} in the centre', {time: there}))
   // The queue's setting: no node can foretell what becomes of those who have not come yet.
   if (then === 'callback') all.push(t('new callers are called back in their order'))
   else if (then === 'reject') all.push(t('new contacts are TURNED AWAY'))

@@ -72,14 +72,27 @@ async function read(path) {
  * @typedef {{key: string, cells: (string | null)[], by: import('./order.js').Value[], open?: () => void}} Line
  */
 
+/**
+ * What agents have said of a contact, also after its end. Each of them sends all of their own text, so a line that another one
+ * begins with is left out.
+ * @param {any} contact
+ * @returns {{disposition: string | null, notes: string}}
+ */
+export function noted(contact) {
+  const all = [contact, ...contact.amendments]
+  const lines = [...new Set(all.flatMap(({notes}) => notes?.split('\n') ?? []))]
+  const whole = lines.map(line => (line && lines.findLast(other => other.startsWith(line))) || line)
+  const notes = all.length > 1 ? [...new Set(whole)].join('\n') : (contact.notes ?? '')
+  return {disposition: all.findLast(one => one.disposition != null)?.disposition ?? null, notes}
+}
+
 /** @param {any} contact @returns {Line} */
 function closed(contact) {
   const {outcome, arrived_ms: arrived, entered_queue_ms: entered, answered_ms: answered, closed_ms: end} = contact
   const {name, number} = customer(contact)
   const waited_ms = (answered ?? end) - (entered ?? arrived)
-  const result = results.find(({id}) => id === contact.disposition)
-  // An agent may have written more after the end.
-  const notes = [contact, ...contact.amendments].findLast(({notes}) => notes != null)?.notes ?? ''
+  const {disposition, notes} = noted(contact)
+  const result = results.find(({id}) => id === disposition)
   const letters = [...notes]
   const shortened = letters.length > NOTES_SHOWN ? `${letters.slice(0, NOTES_SHOWN).join('')}…` : notes
   const cells = [
@@ -89,13 +102,13 @@ function closed(contact) {
     clock(waited_ms),
     agentName(contact.agent),
     answered ? clock(contact.talk_ms) : '',
-    beside([result ? nameOf(result) : contact.disposition, shortened]) || ending({outcome, waited_ms}),
+    beside([result ? nameOf(result) : disposition, shortened]) || ending({outcome, waited_ms}),
   ]
   const by = [arrived, name, cells[2], waited_ms, cells[4], answered ? contact.talk_ms : null, cells[6]]
   const open = () => {
     const headings = [...place.querySelectorAll('thead th')].map(({textContent}) => textContent ?? '')
     const known = /** @type {[string, string][]} */ (headings.map((heading, at) => [heading, cells[at] ?? '']))
-    known[RESULT][1] = (result ? nameOf(result) : contact.disposition) ?? ending({outcome, waited_ms})
+    known[RESULT][1] = (result ? nameOf(result) : disposition) ?? ending({outcome, waited_ms})
     return openRecord(contact, known, notes)
   }
   return {key: `${contact.contact} ${end}`, cells, by, open}

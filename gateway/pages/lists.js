@@ -1,6 +1,11 @@
 /** Lists of the whole centre. Whatever shares its name with another one of its kind has its id beside it. */
 import {get} from './fresh.js'
 
+let zone = ''
+
+/** The time zone of the centre, once the cities were read. Empty: it has none. */
+export const centresZone = () => zone
+
 /** All queues, and the time of the answer. */
 export async function getQueues() {
   const {queues, as_of} = await get('/v1/queues')
@@ -12,7 +17,8 @@ export async function getQueues() {
  * @returns {Promise<{sites: import('./site.js').Site[], alarms: import('./alarms.js').Alarm[]}>}
  */
 export async function getCities() {
-  const {sites, alarms = []} = await get('/v1/sites')
+  const {sites, alarms = [], time_zone} = await get('/v1/sites')
+  zone = time_zone ?? ''
   return {sites: distinct(sites, 'site'), alarms}
 }
 

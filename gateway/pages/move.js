@@ -2,8 +2,8 @@
 import {showField} from './dialogs.js'
 import {span, write} from './figures.js'
 import {get} from './fresh.js'
-import {lasts, offerEnd} from './lasting.js'
-import {getQueues, getSites} from './lists.js'
+import {inCentre, lasts, offerEnd} from './lasting.js'
+import {centresZone, getQueues, getSites} from './lists.js'
 import {make} from './page.js'
 import {hasQueue, hasSite, leads, leadsForGood} from './part.js'
 import {done, forecaster, propose, whyRefused} from './propose.js'
@@ -190,7 +190,7 @@ export function wanted(agent, filled, opened) {
   return {
     queues: Object.fromEntries([...unseen, ...chosen]),
     home_site: String(filled.get('home_site')),
-    for_ms: isForGood(filled) ? null : lasts(filled, Date.now(), opened),
+    for_ms: isForGood(filled) ? null : lasts(filled, centresZone(), Date.now(), opened),
   }
 }
 
@@ -232,6 +232,8 @@ export function plan(agent, queues, filled, {refusal, queues: changed = []}, ope
     ...(refusal ? [sentences([t('no city can tell now what follows')])] : []),
   ]
   if (move.for_ms) all.push(t('Goes back to the usual queues: {time}.', {time: when(Date.now() + move.for_ms)}))
+  const there = move.for_ms && inCentre(Date.now() + move.for_ms, centresZone())
+  if (there) all.push(t('That is {time} in the centre.', {time: there}))
   else if (isForGood(filled)) all.push(t('This is for good.'))
   if (agent.moved) all.push(t('The move until {time} is over then.', {time: when(agent.moved.until)}))
   return all.join(' ')

@@ -6,7 +6,7 @@ kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 const element = () => ({addEventListener() {}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => [], getElementById: element, addEventListener() {}}
-const {contacts, live} = await import('../../pages/contacts.js')
+const {contacts, live, noted} = await import('../../pages/contacts.js')
 
 /** A list whose first page is here, and a gateway that has so many others of this size. */
 function list(pages, size) {
@@ -50,4 +50,12 @@ test('a file has all contacts that are there now, each of them once', async () =
   all.splice(5, 1)
   while (await live.goOn(answer));
   assert.deepEqual(answer.contacts, all)
+})
+
+test('a lead reads what all agents have noted, also after the end', () => {
+  const contact = {disposition: null, notes: 'Olha: angry\nIvan: refund promised', amendments: []}
+  assert.deepEqual(noted(contact), {disposition: null, notes: contact.notes})
+  contact.amendments = [{notes: 'Olha: angry, charged twice'}, {disposition: 'complaint'}, {csat: 0}]
+  const notes = 'Olha: angry, charged twice\nIvan: refund promised'
+  assert.deepEqual(noted(contact), {disposition: 'complaint', notes})
 })

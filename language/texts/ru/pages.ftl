@@ -436,6 +436,8 @@ count-contacts-are-TURNED-AWAY = { $count ->
    *[other] { $count } обращений ПОЛУЧАТ ОТКАЗ
 }
 agents-keep-the-contacts-that-they-have = обращения, которые уже у операторов, останутся у них
+that-is-time-in-the-centre = в контакт-центре это { $time }
+That-is-time-in-the-centre = В контакт-центре это { $time }.
 the-closure-until-time-is-over-then = прежнее закрытие перестанет действовать (должно было длиться до: { $time })
 takes-contacts-again-as-its-opening-hours-say = снова будет принимать обращения по графику работы
 nobody-has-closed-it-its-opening-hours-say-when-it-is-open = её никто не закрывал: когда она открыта, определяют часы работы

@@ -436,6 +436,8 @@ count-contacts-are-TURNED-AWAY = { $count ->
    *[other] { $count } звернень ОТРИМАЮТЬ ВІДМОВУ
 }
 agents-keep-the-contacts-that-they-have = звернення, які вже в операторів, залишаться в них
+that-is-time-in-the-centre = у контакт-центрі це { $time }
+That-is-time-in-the-centre = У контакт-центрі це { $time }.
 the-closure-until-time-is-over-then = попереднє закриття вже не діятиме (мало тривати до: { $time })
 takes-contacts-again-as-its-opening-hours-say = знову прийматиме звернення за графіком роботи
 nobody-has-closed-it-its-opening-hours-say-when-it-is-open = її ніхто не закривав: коли вона відкрита, визначають години роботи
