@@ -1,4 +1,4 @@
-//! The codes of errors and alarms that `quorumcall explain` knows. Their texts are in a crate above this one.
+//! The codes of errors that `quorumcall explain` knows. Their texts are in a crate above this one.
 
 use std::sync::OnceLock;
 
@@ -14,4 +14,9 @@ pub fn list_by(codes: fn() -> Vec<&'static str>) {
 /// All codes. Empty: nobody has named the function.
 pub(crate) fn codes() -> Vec<&'static str> {
     CODES.get().map(|codes| codes()).unwrap_or_default()
+}
+
+/// All that `explain` knows: these codes, and the kinds of alarms.
+pub(crate) fn explained() -> impl Iterator<Item = &'static str> {
+    codes().into_iter().chain(language::Advice::kinds())
 }

@@ -18,13 +18,18 @@ pub struct Advice {
 }
 
 impl Advice {
+    /// The kinds of alarms about which there is some.
+    pub fn kinds() -> impl Iterator<Item = &'static str> {
+        MEANINGS.iter().flat_map(|(kinds, _)| kinds.iter().copied())
+    }
+
     /// The advice about an alarm, such as `site-lost:lviv`, or about its kind. None: this release does not know the kind.
     pub fn on(alarm: &str) -> Option<Self> {
         let (kind, object) = match alarm.split_once(':') {
             Some((kind, object)) => (kind, Some(object)),
             None => (alarm, None),
         };
-        let meaning = meaning(kind)?;
+        let meaning = MEANINGS.iter().find(|(kinds, _)| kinds.contains(&kind))?.1();
         let (line, otherwise) = commands(kind);
         let about = |line: &str| match object {
             Some(object) => {
@@ -58,95 +63,131 @@ impl Advice {
     }
 }
 
-/// What has happened, and what ends it.
-fn meaning(kind: &str) -> Option<&'static str> {
-    Some(match kind {
-        "site-lost" => tr!(
+/// What has happened, and what ends it, in the reader's language.
+type Meaning = fn() -> &'static str;
+
+/// All kinds of alarms.
+const MEANINGS: &[(&[&str], Meaning)] = &[
+    (&["site-lost"], || {
+        tr!(
             "No node there answers. Callers keep their places, and its agents can work in other cities. \
              Start its nodes: it comes back by itself, or when you return it."
-        ),
-        "island" => tr!(
+        )
+    }),
+    (&["island"], || {
+        tr!(
             "The city is cut off from the majority and serves its own callers. It hands them back when the \
              line is mended. If it is gone for good, declare it lost, so that its calls are given up."
-        ),
-        "site-silent" => tr!(
+        )
+    }),
+    (&["site-silent"], || {
+        tr!(
             "No node there answers at present. If it comes and goes, its line is bad: declare it lost, so \
              that its agents can work in other cities."
-        ),
-        "site-returning-by-hand" => {
-            tr!("Its nodes are back and know everything. It gets work as soon as you return it.")
-        }
-        "drain-expired" => tr!(
+        )
+    }),
+    (&["site-returning-by-hand"], || {
+        tr!("Its nodes are back and know everything. It gets work as soon as you return it.")
+    }),
+    (&["drain-expired"], || {
+        tr!(
             "Its drain was to end by itself, and the city was not well then. It gets work as soon as you \
              return it."
-        ),
-        "node-silent" => tr!(
+        )
+    }),
+    (&["node-silent"], || {
+        tr!(
             "The node does not answer, and others of its city do. Start it on its machine: `systemctl \
              start quorumcall-node`."
-        ),
-        "node-unreachable" => tr!(
+        )
+    }),
+    (&["node-unreachable"], || {
+        tr!(
             "The node calls others, and none of them gets through to it. Open its port in every firewall and \
              NAT on the way, or tell the others where they reach it."
-        ),
-        "address-differs" => tr!(
+        )
+    }),
+    (&["address-differs"], || {
+        tr!(
             "The others call the node elsewhere than its node.toml says. Tell them where it is now, or correct \
              that file and restart it."
-        ),
-        "profile-too-fast" => tr!(
+        )
+    }),
+    (&["profile-too-fast"], || {
+        tr!(
             "Its line is slower than the profile allows, so it falls behind. Choose a slower profile in the \
              node.toml of every node, and restart one after the other."
-        ),
-        "clock-off" => tr!(
+        )
+    }),
+    (&["clock-off"], || {
+        tr!(
             "The clock of its machine is wrong, so the node does not lead. Repair the time service there."
-        ),
-        "disk-full" => tr!(
+        )
+    }),
+    (&["disk-full"], || {
+        tr!(
             "Once the disk is full, the node ends. Remove what else is on it, or keep records for a \
              shorter time."
-        ),
-        "disk-went-back" => tr!(
+        )
+    }),
+    (&["disk-went-back"], || {
+        tr!(
             "The node started with an older disk than it had, and counts as lost until it has caught up. \
              Restart and drain nothing until then."
-        ),
-        "disk-runs-twice" => tr!(
+        )
+    }),
+    (&["disk-runs-twice"], || {
+        tr!(
             "The folder of the node was copied, and both run. Stop the copy, and delete its folder."
-        ),
-        "certificate-ends" => tr!(
+        )
+    }),
+    (&["certificate-ends"], || {
+        tr!(
             "The others refuse the node once its certificate has ended. Its log says why it gets no new \
              one."
-        ),
-        "connector-gone" => tr!(
-            "Nobody takes new calls at the Asterisk there. Start its connector: `systemctl start \
-             quorumcall-gateway`."
-        ),
-        "no-spare-city" => tr!(
+        )
+    }),
+    (&["connector-gone"], || {
+        tr!("Nobody takes new calls at the Asterisk there. Start its connector: `systemctl start \
+             quorumcall-gateway`.")
+    }),
+    (&["no-spare-city"], || {
+        tr!(
             "If this city is lost, everything stops. Start the nodes that are silent, or add some in \
              other cities."
-        ),
-        "calendar-ends" | "calendar-outdated" | "days-end" | "days-outdated" => {
-            tr!("The cluster cannot extend these times by itself. Apply the centre file again.")
-        }
-        "webhook-behind" => tr!(
+        )
+    }),
+    (&["calendar-ends", "calendar-outdated", "days-end", "days-outdated"], || {
+        tr!("The cluster cannot extend these times by itself. Apply the centre file again.")
+    }),
+    (&["webhook-behind"], || {
+        tr!(
             "Its receiver takes no events. They are kept for three days, and sent in order once it takes \
              them."
-        ),
-        "webhook-missed" => {
-            tr!("Its receiver did not take some events for three days. They are not sent again.")
-        }
-        "queue-unserved" => tr!(
+        )
+    }),
+    (&["webhook-missed"], || {
+        tr!("Its receiver did not take some events for three days. They are not sent again.")
+    }),
+    (&["queue-unserved"], || {
+        tr!(
             "Customers wait, and no agent who may take them is on duty. It ends as soon as one is: get \
              agents back from their breaks, or move some there."
-        ),
-        "queue-behind" => tr!(
+        )
+    }),
+    (&["queue-behind"], || {
+        tr!(
             "Too few customers are answered in time. It ends once the last minutes are well: get agents \
              back from their breaks, or move some there."
-        ),
-        "queue-waiting" => tr!(
+        )
+    }),
+    (&["queue-waiting"], || {
+        tr!(
             "Somebody waits ten times as long as they should. Perhaps nobody has the skills, or all who \
              have them are on a break."
-        ),
-        _ => return None,
-    })
-}
+        )
+    }),
+];
 
 /// The command with which to begin, and the one for a queue of which nobody is on a break.
 fn commands(kind: &str) -> (&'static str, Option<&'static str>) {

@@ -22,6 +22,8 @@ pub(crate) struct Operation {
     pub what: String,
     pub progress: String,
     pub ends: String,
+    /// The time that `ends` tells of. None: nobody knows it.
+    pub ends_ms: Option<u64>,
     pub tone: Tone,
     /// The command that undoes it.
     pub undo: Option<Vec<String>>,
@@ -63,6 +65,7 @@ impl Operation {
                 }
             },
             ends: tr!("{duration} ago", duration = duration(now_ms.saturating_sub(ended_ms))),
+            ends_ms: Some(ended_ms),
             tone: Tone::Dim,
             undo: None,
             shown_by: Some(line(&["drill", "show", &number])),
@@ -81,6 +84,7 @@ impl Operation {
                 calls = closed + live
             ),
             ends: tr!("{duration} ago", duration = duration(ago_ms)),
+            ends_ms: Some(*at_ms),
             tone: Tone::Dim,
             undo: None,
             shown_by: None,
@@ -94,6 +98,7 @@ impl Operation {
             what: tr!("command {number}", number),
             progress,
             ends: String::new(),
+            ends_ms: None,
             tone: Tone::Dim,
             undo: None,
             shown_by: None,
@@ -124,6 +129,7 @@ pub(crate) fn operations(
             what: island.site.clone(),
             progress: island.progress(),
             ends: tr!("when the city serves").into(),
+            ends_ms: None,
             tone: Tone::Warning,
             undo: (island.state == "serves").then(|| line(&["node", "island", "end", &node])),
             shown_by: Some(line(&["site", "show", &island.site])),
@@ -151,6 +157,11 @@ pub(crate) fn operations(
                 false => tr!("deadline in {time}", time = left(drain.deadline_ms)),
                 true => tr!("cordon lifts in {time}", time = left(drain.expiry_ms)),
             },
+            ends_ms: Some(if drain.deadline_passed || is_drained {
+                drain.expiry_ms
+            } else {
+                drain.deadline_ms
+            }),
             tone: if drain.expired { Tone::Critical } else { Tone::Warning },
             undo: Some(line(&["site", "cancel-drain", &site.id])),
             shown_by: Some(line(&["site", "show", &site.id])),
@@ -163,6 +174,7 @@ pub(crate) fn operations(
             what: queue.id.clone(),
             progress: tr!("takes no new contacts").into(),
             ends: tr!("in {time}", time = left(until)),
+            ends_ms: Some(until),
             tone: Tone::Warning,
             undo: Some(line(&["queue", "reopen", &queue.id])),
             shown_by: Some(line(&["queue", "show", &queue.id])),
@@ -184,6 +196,7 @@ pub(crate) fn operations(
                 // On a usual terminal the end is cut off.
                 progress: format!("{}, {lag}: {}", node.site, node.role_text()),
                 ends: String::new(),
+                ends_ms: None,
                 tone: Tone::Plain,
                 undo: node.leaving.then(|| line(&["node", "keep", &number])),
                 shown_by: Some(line(&["node", "show", &number])),
@@ -197,6 +210,7 @@ pub(crate) fn operations(
             what: token.id.to_string(),
             progress: tr!("a node may join at {site}", site = token.site),
             ends: tr!("in {time}", time = left(token.expires_ms)),
+            ends_ms: Some(token.expires_ms),
             tone: Tone::Plain,
             undo: Some(line(&["cluster", "revoke-token", &token.id.to_string()])),
             shown_by: Some(line(&["cluster", "tokens"])),
@@ -211,6 +225,7 @@ pub(crate) fn operations(
             what: if others > 0 { format!("{} +{others}", first.id) } else { first.id.clone() },
             progress: tr!("serves {queues}", queues = first.queues_text()),
             ends: tr!("back in {time}", time = left(first.moved.as_ref()?.until_ms)),
+            ends_ms: first.moved.as_ref().map(|moved| moved.until_ms),
             tone: Tone::Plain,
             undo: Some(line(&[&["agent", "end-move"][..], &ids[..]].concat())),
             shown_by: Some(match act {
@@ -257,6 +272,7 @@ fn drill_of(drill: &stored::Drill, now_ms: u64) -> Operation {
             true => tr!("in {time}", time = duration(drill.until_ms.saturating_sub(now_ms))),
             false => tr!("when the city serves").into(),
         },
+        ends_ms: fails.then_some(drill.until_ms),
         tone: Tone::Critical,
         undo: fails.then(|| line(&["drill", "abort", &number])),
         shown_by: Some(line(&["drill", "show", &number])),

@@ -1,6 +1,8 @@
 //! A line that is being typed at the `:` prompt: the command that it names so far, the value that comes next, and what could
 //! complete it. The command line's own parser knows all of it.
 
+use std::sync::LazyLock;
+
 use clap::builder::StyledStr;
 use clap::{Arg, ArgAction, CommandFactory};
 use language::{fixed, tr};
@@ -9,6 +11,7 @@ use super::explanation::EXPLAIN;
 use super::key::KeyPress;
 use super::views::View;
 use crate::cli::Cli;
+use crate::codes::explained;
 
 /// The command that changes colours.
 pub(super) const THEME: &str = "theme";
@@ -63,29 +66,33 @@ pub(super) fn meant(before: &str, key: KeyPress) -> KeyPress {
 
 /// Every command that can be typed here, with its description.
 pub(crate) fn commands() -> Vec<(String, String)> {
-    let mut all = OWN.map(|(name, about)| (name.into(), fixed(about).into())).to_vec();
-    let command = Cli::command();
-    for noun in command.get_subcommands().filter(|noun| !noun.is_hide_set()) {
-        let verbs = noun
-            .get_subcommands()
-            .map(|verb| (format!("{} {}", noun.get_name(), verb.get_name()), verb));
-        match noun.has_subcommands() {
-            true => all.extend(verbs.map(told)),
-            false => all.push(told((noun.get_name().into(), noun))),
+    // The parser takes longer to make than a screen to draw, and keys would pile up behind the help.
+    static OF_THE_PARSER: LazyLock<Vec<(String, Option<StyledStr>)>> = LazyLock::new(|| {
+        let (command, mut all) = (Cli::command(), Vec::new());
+        for noun in command.get_subcommands().filter(|noun| !noun.is_hide_set()) {
+            let name = noun.get_name();
+            let verbs = noun.get_subcommands();
+            all.extend(
+                verbs
+                    .map(|verb| (format!("{name} {}", verb.get_name()), verb.get_about().cloned())),
+            );
+            if !noun.has_subcommands() {
+                all.push((name.into(), noun.get_about().cloned()));
+            }
         }
-    }
-    all.retain(|(name, _)| is_used_here(name));
-    all
+        all.retain(|(name, _)| is_used_here(name));
+        all
+    });
+    let own = OWN.map(|(name, about)| (name.into(), fixed(about).into()));
+    let others =
+        OF_THE_PARSER.iter().map(|(name, about)| (name.clone(), described(about.as_ref())));
+    own.into_iter().chain(others).collect()
 }
 
 /// Whether a command is of use in a console.
 fn is_used_here(command: &str) -> bool {
     let mut elsewhere = ELSEWHERE.into_iter();
     !elsewhere.any(|other| format!("{command} ").starts_with(&format!("{other} ")))
-}
-
-fn told((name, command): (String, &clap::Command)) -> (String, String) {
-    (name, described(command.get_about()))
 }
 
 /// A description from the command line's parser, in the language of the operator.
@@ -190,6 +197,10 @@ pub(crate) fn suggestions(
     before: &str,
     objects: impl FnOnce(&str) -> Vec<(String, String)>,
 ) -> Vec<(String, String)> {
+    if let Some((EXPLAIN, begun)) = without_program(before).split_once(' ') {
+        let codes = explained().filter(|code| !begun.is_empty() && code.starts_with(begun));
+        return codes.take(SUGGESTIONS_MAX).map(|code| (code.into(), String::new())).collect();
+    }
     if own_command(before).is_some() {
         return Vec::new();
     }
@@ -239,6 +250,12 @@ pub(super) fn has_plan(line: &[String]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_kind_of_an_alarm_is_completed_to_be_explained() {
+        let found = suggestions("explain site-l", |_| Vec::new());
+        assert_eq!(found, [("site-lost".to_owned(), String::new())]);
+    }
 
     #[test]
     fn an_option_is_described_by_each_of_its_names() {

@@ -97,6 +97,7 @@ LOAD-THEN = НАГРУЗКА ПОТОМ
 LONGEST = ДОЛЬШЕ ВСЕХ
 # Agents whose session is lost.
 LOST = СБОЙ
+CLOSED-UNTIL = ЗАКРЫТО ДО
 MOVED-UNTIL = ПЕРЕВЕДЁН
 NAME = ИМЯ
 NODE = УЗЕЛ

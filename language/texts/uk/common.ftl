@@ -97,6 +97,7 @@ LOAD-THEN = НАВАНТАЖЕННЯ ПОТІМ
 LONGEST = НАЙДОВШЕ
 # Agents whose session is lost.
 LOST = ЗБІЙ
+CLOSED-UNTIL = ЗАКРИТО ДО
 MOVED-UNTIL = ПЕРЕВЕДЕНО
 NAME = ІМ’Я
 NODE = ВУЗОЛ

@@ -15,7 +15,7 @@ pub(crate) use self::hit::{Hit, HitKind};
 use self::remembered::Remembered;
 use super::report::{Clock, Records, read_contacts};
 use super::{AgentRow, Cli, Command, ReportVerb};
-use crate::codes::codes;
+use crate::codes::explained;
 use crate::conversation::Conversation;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
@@ -182,7 +182,7 @@ fn others(
     let sought: Vec<_> = words.iter().map(|word| Sought::new(word)).collect();
     hits.retain(|hit| hit.has(&sought));
     if words.iter().any(|word| word.len() >= CODE_LETTERS_MIN) {
-        hits.extend(codes().into_iter().map(Hit::code).filter(|hit| hit.has(&sought)));
+        hits.extend(explained().map(Hit::code).filter(|hit| hit.has(&sought)));
     }
     Ok(hits)
 }

@@ -236,6 +236,7 @@ impl Printed for QueueList {
             right("IN TARGET"),
             right("ANSWERED"),
             right("ABANDONED"),
+            left("CLOSED UNTIL").for_programs(),
         ]);
         for queue in &self.queues {
             let today = queue.metrics.today();
@@ -257,6 +258,7 @@ impl Printed for QueueList {
                 percent(today.service_level().negative),
                 today.answered.to_string(),
                 today.abandoned.to_string(),
+                queue.opens().map(time).unwrap_or_default(),
             ]);
         }
         format!("{}\n{}", table.text("no queues"), self.freshness.line())

@@ -103,7 +103,7 @@ fn lists_are_sorted_by_each_column_that_has_an_order() {
         ("3", "LAST 8 HOURS"),
         ("4", ""),
         ("5", ""),
-        ("6", "ENDS"),
+        ("6", ""),
         ("7", ""),
         ("8", ""),
     ] {

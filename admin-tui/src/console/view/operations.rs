@@ -23,10 +23,11 @@ const SHAPE: Shape<Operation> = Shape {
         let Operation { kind, what, progress, .. } = operation;
         format!("{kind} {} {what} {progress}", operation.kind_text())
     },
-    orders: &[1, 2],
+    orders: &[1, 2, 3],
     key: |operation, column| match column {
         1 => Key::Text(operation.what.clone()),
         2 => Key::Text(operation.progress.clone()),
+        3 => Key::Number(operation.ends_ms.unwrap_or(u64::MAX)),
         _ => Key::Text(operation.kind.into()),
     },
 };

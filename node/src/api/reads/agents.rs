@@ -7,6 +7,7 @@ use acd::codec::{
     not_ready_reason_to_stored, outgoing_metrics_to_stored, phone_to_stored, presence_to_stored,
     session_to_stored, temporary_move_to_stored,
 };
+use acd::config::Assignment;
 use acd::event::NotReadyReason;
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId, SkillId};
 use acd::scope::Scope;
@@ -81,7 +82,9 @@ fn has_words(board: &Board, agent: &Agent, words: &Words) -> bool {
         _ => None,
     };
     let ids = [agent.id().as_str(), agent.name().as_str(), board.works_at(agent).as_str()];
-    let queues = agent.queues().iter().map(|served| served.queue.as_str());
+    let graded = |served: &Assignment| format!("{} {}", served.queue, served.grade.get());
+    let queues: Vec<_> = agent.queues().iter().map(graded).collect();
+    let queues = queues.iter().map(String::as_str);
     let said = why.into_iter().chain(&agent.pending).map(|why| reason(why).1);
     let texts: Vec<_> = ids.into_iter().chain(queues).chain(said).collect();
     words.are_in(&texts, &[doing.word(), why.map_or(doing.word(), |why| reason(why).0)])

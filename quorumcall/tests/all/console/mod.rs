@@ -1,6 +1,7 @@
 //! A night at the console: a real terminal, a real cluster of three cities, and what operators do.
 
 pub mod pane;
+mod tasks;
 
 use std::path::Path;
 use std::time::Duration;

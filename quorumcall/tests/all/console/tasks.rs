@@ -1,0 +1,90 @@
+//! Five tasks of a shift, each from the first screen by keys alone, in a real terminal. Their keys are counted.
+
+use acd::channel::Channel;
+use acd::command::{ContactCommand, Enqueue};
+use acd::ids::{ContactId, QueueId, SiteId};
+use acd::text::Attributes;
+use test_support::Turn;
+
+use super::pane::Pane;
+use super::{carry_out, open_the_centre};
+use crate::cities::{CITIES, found_in};
+
+/// Callers are unserved while no agent is ready; e-mails are not.
+const CALLS: &str =
+    "[[queue]]\nid = \"post\"\nname = \"Post\"\nchannels = [\"email\", \"voice\"]\n";
+
+/// Does a task from the first screen: keys, and what is then on the screen. Returns the number of keys.
+fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
+    pane.press("1");
+    pane.until(&["service level"]);
+    for (keys, then) in steps {
+        match *keys {
+            "y" => pane.consent(),
+            keys => pane.press(keys),
+        }
+        pane.until(&[then]);
+    }
+    steps.iter().map(|(keys, _)| keys.chars().count()).sum()
+}
+
+#[test]
+fn five_tasks_of_a_shift_take_few_keys() {
+    let _turn = Turn::quiet();
+    let (cluster, operator) = found_in(&CITIES, "tasks", "wan");
+    open_the_centre(&cluster, &operator);
+    let file = cluster.folder().join("calls.toml");
+    std::fs::write(&file, CALLS).expect("a file");
+    let file = file.to_str().expect("UTF-8");
+    assert!(operator.run(&["apply", "-f", file, "--yes", "--reason", "calls"]).status.success());
+    let (id, post) =
+        (ContactId::new("call-7").expect("an id"), QueueId::new("post").expect("a slug"));
+    let call = Enqueue {
+        site: Some(SiteId::new("kyiv").expect("a slug")),
+        attributes: Attributes::default().behind("from", "+380441230138").expect("room"),
+        ..Enqueue::new(id, post, Channel::Voice)
+    };
+    carry_out(&cluster, "desk", vec![ContactCommand::Enqueue(call).into()]);
+    let alarm = "queue-unserved:post";
+    let take = ["alarm", "acknowledge", alarm, "--note", "I ring round"];
+    operator.until_answered(&take, |output| output.status.success());
+    let mut pane = Pane::open(&cluster.operator_path());
+    pane.until(&["New here?"]);
+
+    let find = [("/0138\r", "+380441230138"), ("\r", "contact call-7")];
+    assert_eq!(does(&mut pane, &find), 7);
+
+    let take_over =
+        [("7", ": I ring round"), ("a", "A note for the next shift"), ("mine now\r", ": mine now")];
+    assert_eq!(does(&mut pane, &take_over), 2 + "mine now\r".len());
+
+    pane.press("Enight shift\r");
+    pane.until(&["MAY CHANGE"]);
+    let mend = [
+        ("7", "agent ready --queue post"),
+        ("d", "Make 6 agents ready?"),
+        ("y", "Why?"),
+        ("\r", "in full"),
+    ];
+    assert_eq!(does(&mut pane, &mend), 4);
+    operator.until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
+
+    let move_and_back = [
+        ("4", "agent-5"),
+        ("*mb\t2h\r", "Move 6 agents to billing for 2h?"),
+        ("y", "Why?"),
+        ("\r", "in 1h 59m"),
+        ("b", "Move 6 agents back?"),
+        ("y", "Why?"),
+        ("\r", "in full"),
+    ];
+    assert_eq!(does(&mut pane, &move_and_back), 13);
+    operator.until(&["agent", "list"], |json| !json.to_string().contains("billing"));
+
+    let close =
+        [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y", "Why?"), ("\r", "in full")];
+    assert_eq!(does(&mut pane, &close), 10);
+    let listed = operator.run(&["queue", "list"]);
+    assert!(crate::cities::text(&listed.stdout).contains(" 18:00:00"), "{listed:?}");
+    assert!(pane.quit());
+}
