@@ -28,6 +28,7 @@ use crate::island::{GivenBack, OwnIsland};
 use crate::lines::{Calls, Phones};
 use crate::matching::{Matcher, View, view};
 use crate::members::{JoinToken, Recovery};
+use crate::open_lines::OpenLines;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::record::Amendment;
@@ -126,6 +127,7 @@ pub struct Centre {
     pub(crate) island: Option<OwnIsland>,
     /// What islands have handed back lately, by epoch.
     pub(crate) given_back: BTreeMap<u64, GivenBack>,
+    pub(crate) open_lines: OpenLines,
 
     // -- What this replica keeps of its own ------------------------------------------------------
     /// The last checkpoint: index and hash. Written into snapshots, not hashed: a replica that

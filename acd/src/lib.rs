@@ -132,6 +132,7 @@ mod matching;
 pub mod members;
 pub mod metrics;
 pub mod naming;
+mod open_lines;
 pub mod password;
 pub mod preview;
 mod probe;

@@ -233,6 +233,11 @@ pub const NO_LINE_FOR: Millis = Millis::minutes(1);
 pub const ON_THE_LINE_FOR: Millis = Millis::minutes(10);
 /// Time after a conversation that its agent has ended in which the customer is not called back: they may be asked how it was.
 pub const SURVEY_FOR: Millis = Millis::minutes(1);
+/// Time for which a customer counts as on the line after a front end has said so. Connectors repeat it every minute, and one
+/// repeat may be lost.
+pub const OPEN_LINE_FOR: Millis = Millis(150_000);
+/// Lines on which customers are without waiting or talking there: those of some hundred telephone systems.
+pub const OPEN_LINES_MAX: usize = 10_000;
 /// Time for an agent's phone and then the customer's to be picked up when the agent calls: telephone networks let
 /// ring for a minute or two.
 pub const CALLING_FOR: Millis = Millis::minutes(2);

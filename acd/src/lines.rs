@@ -17,7 +17,7 @@ use crate::table::Slot;
 pub(crate) struct Calls(BTreeSet<(u64, Slot<Contact>)>);
 
 /// The hashes by which a contact is found. None: it is no call of a customer.
-fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
+pub(crate) fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
     let is_call = contact.channel.medium() == Medium::Voice && contact.consult_of().is_none();
     let names = is_call.then(|| contact.reached_by()).into_iter().flatten();
     names.map(|name| hash(&name))
@@ -25,6 +25,11 @@ fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
 
 fn hash(name: &str) -> u64 {
     xxhash_rust::xxh3::xxh3_64(name.as_bytes())
+}
+
+/// The hash by which the customer with this name is found, however it is written.
+pub(crate) fn customer_of(name: &str) -> u64 {
+    hash(&plain(name))
 }
 
 impl Calls {
@@ -38,14 +43,10 @@ impl Calls {
         }
     }
 
-    fn with(&self, name: u64) -> impl Iterator<Item = Slot<Contact>> {
+    /// Calls whose customer has a name with this hash.
+    pub(crate) fn with(&self, name: u64) -> impl Iterator<Item = Slot<Contact>> {
         let all = (name, Slot::new(0))..=(name, Slot::new(u32::MAX));
         self.0.range(all).map(|(_, slot)| *slot)
-    }
-
-    /// Calls whose customer has this name.
-    pub(crate) fn of(&self, name: &str) -> impl Iterator<Item = Slot<Contact>> {
-        self.with(hash(&plain(name)))
     }
 
     /// Other calls of a contact's customer, each once, in no order that means anything.

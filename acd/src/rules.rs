@@ -46,7 +46,7 @@
 //!   and people and programs are limited to teams, queues and sites; a request of administration is the same one
 //!   whenever it was issued; customers are found by the attributes by which front ends name them.
 //! - 4: a customer who is on the line, or is being called, is not called back at the same time, nor called by another agent:
-//!   callbacks wait until they have hung up; agents who share a phone get one call at a time; the phone of an agent whose
+//!   callbacks wait until they have hung up, also where a front end has them on a line without a contact; agents who share a phone get one call at a time; the phone of an agent whose
 //!   conversation was given up is in use until its connector says that it is free; nobody listens at a phone at which an
 //!   agent has a call, and front ends say whether a listener's phone rings; configured objects are put with all their
 //!   fields at once, and what is deleted can be put back like that; who waits in a queue does not enter it again when it is put as

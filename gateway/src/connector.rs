@@ -16,6 +16,7 @@ mod line_ends;
 mod look_up;
 mod nodes;
 mod offline;
+mod open_lines;
 mod owners;
 mod pairs;
 mod phones;
@@ -49,6 +50,7 @@ use errands::Errands;
 use far::Ended;
 use look_up::NewCallers;
 use nodes::Access;
+use open_lines::OpenLines;
 use owners::{Owners, Unowned};
 use phones::Phones;
 use reconciliation::Reconciliation;
@@ -74,6 +76,8 @@ enum Due {
     Leave,
     /// Check a phone's call that is not the connector's, after it has lasted for a moment.
     Lasts(String),
+    /// Check a customer's line that its call has left to others a moment ago.
+    Stays(String),
     /// Allow a phone to repeat a transfer that was refused, or forget its line, which is gone.
     MayPassOn(String),
     /// End the wait for the end of a phone's second call.
@@ -112,6 +116,7 @@ pub struct Connector {
     questions: HashMap<String, String>,
     unowned: Unowned,
     phones: Phones,
+    open_lines: OpenLines,
     transfers: Transfers,
     archive: Archive,
     errands: Errands,
@@ -143,6 +148,7 @@ impl Connector {
             questions: HashMap::new(),
             unowned: Unowned::default(),
             phones: Phones::new(cluster.endpoints.clone()),
+            open_lines: OpenLines::default(),
             transfers: Transfers::default(),
             archive: recording::archive(&config, errands.does.clone()),
             errands,
@@ -247,7 +253,10 @@ impl Connector {
             Act::LookUpAlone(token) => self.look_up_alone(contact, token),
             Act::LookUpPhoneHold(phone) => self.look_up_phone_hold(contact, phone),
             Act::LookUpOutsider(question) => self.look_up_outsider(contact, question),
-            Act::Pair { bridge, lines } => self.unowned.pairs.add(&bridge, lines),
+            Act::Pair { bridge, lines } => {
+                lines.iter().for_each(|line| self.may_stay(line));
+                self.unowned.pairs.add(&bridge, lines);
+            }
             Act::Record(part) => self.look_up_recording(contact, part),
             Act::Recorded(name) => {
                 self.timeline.note(Instant::now() + WRITTEN_AFTER, Due::Copy(name));
@@ -303,6 +312,7 @@ impl Connector {
             Due::Leave if matches!(self.asterisk.reach, Reach::Connected) => {}
             Due::Leave => self.leave(),
             Due::Lasts(line) => self.lasts(&line),
+            Due::Stays(line) => self.renew_line(&line),
         }
     }
 

@@ -17,6 +17,7 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[4, 15], 4),  // ClusterCommand.end_island
     (&[4, 16], 4),  // ClusterCommand.adopt
     (&[5, 17], 4),  // ContactCommand.listener_called
+    (&[5, 18], 4),  // ContactCommand.on_the_line
     (&[8, 20], 4),  // SiteCommand.move_node
     (&[9, 31], 4),  // ConfigCommand.put
     (&[12, 4], 4),  // DrillCommand.isolate

@@ -272,13 +272,17 @@ impl Centre {
     }
 
     /// How telephone numbers are dialled at a site; none: nobody has said so.
-    fn numbers_at(&self, site: Slot<Site>) -> Option<&NumberPlan> {
-        let own = self.sites.get(site).options.numbers.as_ref();
+    fn numbers_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
+        let own = site.and_then(|site| self.sites.get(site).options.numbers.as_ref());
         own.or(self.settings_options.numbers.as_ref())
     }
 
-    /// A number that an agent calls, in full.
-    pub(crate) fn number_in_full(&self, site: Slot<Site>, number: PhoneNumber) -> PhoneNumber {
+    /// A number in full that is dialled or shown at a site, or anywhere.
+    pub(crate) fn number_in_full(
+        &self,
+        site: Option<Slot<Site>>,
+        number: PhoneNumber,
+    ) -> PhoneNumber {
         let whole = self.numbers_at(site).and_then(|plan| plan.in_full(number.as_str()));
         whole.and_then(|whole| PhoneNumber::new(&whole).ok()).unwrap_or(number)
     }
@@ -286,7 +290,7 @@ impl Centre {
     /// Has the numbers of a new contact's customer in full, so that one customer is one, however front ends write the number. The
     /// command stays as it came: a repeat is one, whatever the settings are by then.
     fn complete_numbers(&self, contact: &mut Contact) {
-        let Some(plan) = self.numbers_at(contact.site) else { return };
+        let Some(plan) = self.numbers_at(Some(contact.site)) else { return };
         let number = if contact.channel == Channel::Outgoing { CALLED } else { "from" };
         let is_number = |name: &str| name == number || name == "callback";
         // If there is no room, they stay as they are.
@@ -298,7 +302,7 @@ impl Centre {
     /// Names the customer of a new contact in the attribute `customer`, too, where everybody looks, if the settings have
     /// other attributes for that. A name for which there is no room is kept beside the attributes, and only searched for.
     fn name_customer(&self, contact: &mut Contact) {
-        let plan = self.numbers_at(contact.site);
+        let plan = self.numbers_at(Some(contact.site));
         for attribute in &self.customer_attributes {
             let name = contact.attributes.value(attribute.as_str());
             let is_new = |name: &String| {

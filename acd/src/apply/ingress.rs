@@ -65,6 +65,9 @@ impl Centre {
             ContactCommand::ListenerCalled { contact, phone, outcome } => {
                 self.listener_called(contact, phone, outcome)
             }
+            ContactCommand::OnTheLine { contact, number, stays } => {
+                self.note_line(principal, contact, number, stays)
+            }
         }
     }
 

@@ -45,17 +45,32 @@ impl Centre {
         }
     }
 
-    /// The command that had made a webhook that this one changes or removes, as the audit trail may have it: nothing is taken
-    /// back by it.
-    pub(crate) fn webhook_before(&self, command: &Command) -> Option<Command> {
+    /// The command that would make what this one changes, where its inverse does not tell that. Nothing is taken back by it.
+    pub(crate) fn before(&self, command: &Command) -> Option<Command> {
         use ConfigCommand as C;
-        let id = match command {
-            Command::Config(C::PutWebhook { config, .. }) => &config.id,
-            Command::Config(C::DeleteWebhook { webhook, .. }) => webhook,
-            _ => return None,
+        let webhook = |id| {
+            let config = self.webhooks.get(id)?.config.clone();
+            Some(C::PutWebhook { config, secret: None, expected: None })
         };
-        let config = self.webhooks.get(id).filter(|_| self.goes_by(4))?.config.clone();
-        Some(without_secrets(C::PutWebhook { config, secret: None, expected: None }.into()))
+        let before = match command {
+            _ if !self.goes_by(4) => None,
+            Command::Config(C::PutWebhook { config, .. }) => webhook(&config.id),
+            Command::Config(C::DeleteWebhook { webhook: id, .. }) => webhook(id),
+            Command::Config(C::MoveAgent { agent, .. }) => {
+                let old = self.agents.by_key(agent.as_str())?;
+                let home_site =
+                    old.moved.as_ref().map_or(&old.config.home_site, |it| &it.home_site);
+                Some(C::MoveAgent {
+                    agent: agent.clone(),
+                    queues: old.queues().to_vec(),
+                    home_site: Some(home_site.clone()),
+                    duration: None,
+                    expected: None,
+                })
+            }
+            _ => None,
+        };
+        Some(without_secrets(before?.into(), self.version))
     }
 
     /// The object that a command deletes.

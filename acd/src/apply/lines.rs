@@ -3,8 +3,8 @@
 //!
 //! - A callback whose customer waits, talks or is being called is not offered. It is held until they have hung up.
 //! - When a customer calls in, or an agent calls them, open offers to call them back are withdrawn.
-//! - Who stays on the line when their contact is over is called back a while later, as nobody says when they hang up: in a
-//!   survey, with somebody outside, or with an agent whose conversation was given up.
+//! - Who may stay on the line when their contact is over is called back a while later: in a survey, with somebody outside,
+//!   or with an agent whose conversation was given up. A front end that sees such a line says for how long it stays.
 //! - An agent does not call a customer who is on the line.
 //! - Agents who share a phone get one call at a time, also if the one with the call has moved to another phone since.
 //! - Nobody listens to a conversation or a recording at a phone at which an agent has a call.
@@ -14,15 +14,19 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use super::Outcome;
 use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
-use crate::config::{Phone, PhoneName, PhoneNumber};
+use crate::config::{Phone, PhoneName, PhoneNumber, limit};
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
+use crate::ids::{ContactId, PrincipalId};
 use crate::limits;
-use crate::lines::is_same;
+use crate::lines::{customer_of, hashes, is_same};
+use crate::open_lines::OpenLine;
 use crate::rejection::Rejection;
+use crate::reply::Reply;
 use crate::table::Slot;
 use crate::time::Millis;
 
@@ -48,7 +52,12 @@ impl Centre {
                 || matches!(contact.stage, Stage::Offered { .. })
                 || now < contact.callback().called_until
         };
-        self.calls.others(slot, self.contacts.get(slot)).iter().any(may_be)
+        let contact = self.contacts.get(slot);
+        self.calls.others(slot, contact).iter().any(may_be) || self.has_open_line(contact)
+    }
+
+    fn has_open_line(&self, contact: &Contact) -> bool {
+        hashes(contact).any(|customer| self.open_lines.of(customer).next().is_some())
     }
 
     /// Holds a callback that is in its place, if its customer is on another line. False: they can be called.
@@ -63,7 +72,10 @@ impl Centre {
 
     fn hold_callback(&mut self, slot: Slot<Contact>) {
         self.contacts.get_mut(slot).callback_mut().held = true;
-        self.schedule(slot, self.clocks.now.plus(limits::ON_THE_LINE_FOR));
+        // Nothing tells when a lease ends.
+        let is_leased = self.has_open_line(self.contacts.get(slot));
+        let after = if is_leased { limits::OPEN_LINE_FOR } else { limits::ON_THE_LINE_FOR };
+        self.schedule(slot, self.clocks.now.plus(after));
     }
 
     /// The customer of a call may have left the line: callbacks that were held for that are due.
@@ -89,9 +101,42 @@ impl Centre {
 
     /// The customer of a call is on the line: whoever was to call them back is not to.
     pub(crate) fn comes_on_line(&mut self, slot: Slot<Contact>) {
-        if !self.goes_by(4) || !self.is_on_the_line(slot) {
-            return;
+        if self.goes_by(4) && self.is_on_the_line(slot) {
+            self.withdraw_calls_back(self.calls.others(slot, self.contacts.get(slot)));
         }
+    }
+
+    /// A front end says that a customer is on one of its lines without waiting or talking there, or has left it.
+    pub(crate) fn note_line(
+        &mut self,
+        principal: &PrincipalId,
+        contact: ContactId,
+        number: PhoneNumber,
+        stays: bool,
+    ) -> Outcome {
+        let known = self.principals.by_key(principal.as_str());
+        let site = known.and_then(|known| self.sites.find(known.site.as_ref()?.as_str()));
+        let customer = customer_of(self.number_in_full(site, number).as_str());
+        let calls = self.calls.with(customer).collect();
+        if stays {
+            let is_new = self.open_lines.of(customer).all(|known| *known != contact);
+            limit(
+                "open lines",
+                self.open_lines.len() + usize::from(is_new),
+                limits::OPEN_LINES_MAX,
+            )?;
+            let until = self.attended_in(limits::OPEN_LINE_FOR);
+            self.open_lines.insert(OpenLine { customer, contact, until });
+            self.withdraw_calls_back(calls);
+        } else {
+            self.open_lines.remove(customer, &contact);
+            self.review_held_for_line(calls);
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Withdraws the offers by which a customer with these calls is to be called back.
+    fn withdraw_calls_back(&mut self, mut others: Vec<Slot<Contact>>) {
         let is_called = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             // A front end that is gone may have reached them.
@@ -99,7 +144,6 @@ impl Centre {
                 && self.is_called_back(*slot)
                 && !self.is_gone(&contact.ingress)
         };
-        let mut others = self.calls.others(slot, self.contacts.get(slot));
         others.retain(is_called);
         others.sort_by_key(|slot| self.contacts.get(*slot).place());
         for slot in others {
@@ -144,9 +188,11 @@ impl Centre {
         let is_there = |slot: &Slot<Contact>| {
             self.is_on_the_line(*slot) && !self.is_gone(&self.contacts.get(*slot).ingress)
         };
-        let calls = self.calls.of(number.as_str()).filter(|_| self.goes_by(4)).filter(is_there);
-        match calls.map(|slot| self.contacts.get(slot)).min_by_key(|contact| contact.seq) {
-            Some(contact) => Err(Rejection::CustomerBusy { contact: contact.id.clone() }),
+        let customer = customer_of(number.as_str());
+        let calls = self.calls.with(customer).filter(|_| self.goes_by(4)).filter(is_there);
+        let first = calls.map(|slot| self.contacts.get(slot)).min_by_key(|contact| contact.seq);
+        match first.map(|contact| &contact.id).or_else(|| self.open_lines.of(customer).next()) {
+            Some(contact) => Err(Rejection::CustomerBusy { contact: contact.clone() }),
             None => Ok(()),
         }
     }

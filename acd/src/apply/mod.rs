@@ -203,6 +203,7 @@ impl Centre {
     /// much that is. At most 110,000 entries of 0.1 µs each.
     pub(crate) fn forget_old(&mut self) {
         self.closed.expire(self.clocks.now);
+        self.open_lines.expire(self.clocks.attended());
         self.requests.expire(self.clocks.now, &mut self.digest);
     }
 
@@ -253,7 +254,7 @@ impl Centre {
         let fingerprint = self.request_fingerprint(&submission);
         let Submission { principal, session, request, reason, command, .. } = submission;
         let (inverse, kept) = (self.inverse(&command), self.retention.audit);
-        let before = self.webhook_before(&command);
+        let before = self.before(&command);
         let mut outcome = self.authorise(&principal, &command);
         if let (Ok(()), Some(request)) = (&outcome, &request) {
             outcome = match self.requests.look_up(request, fingerprint, self.clocks.now) {
@@ -285,7 +286,7 @@ impl Centre {
             inverse: inverse.filter(|_| outcome.is_ok()).map(Box::new),
             before: before.filter(|_| outcome.is_ok()).map(Box::new),
             way,
-            ..AuditRecord::new(self.clocks.now, principal, without_secrets(command))
+            ..AuditRecord::new(self.clocks.now, principal, without_secrets(command, self.version))
         };
         if self.goes_by(trail::SINCE) {
             self.trail.add(&mut record, kept, self.retention.audit);
@@ -509,7 +510,7 @@ pub(crate) fn unknown(kind: &'static str, id: &str) -> Rejection {
 
 /// The audit trail proves who was erased to whoever can name them, and has no key by which names can be tried out. Nor has
 /// it hashes by which passwords can be, or what signs the events of webhooks. Of their receivers it names the server.
-fn without_secrets(mut command: Command) -> Command {
+fn without_secrets(mut command: Command, rules: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {
             *key = 0;
@@ -517,7 +518,7 @@ fn without_secrets(mut command: Command) -> Command {
         }
         Command::Duty(DutyCommand::SetPassword { password, .. }) => *password = None,
         Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) => {
-            config.url = config.url.server();
+            config.url = if rules >= 4 { config.url.veiled() } else { config.url.server() };
             *secret = None;
         }
         _ => {}

@@ -66,7 +66,7 @@ impl Centre {
         }
         let site = self.room_for_call(slot)?;
         let ingress = self.connector_at(self.sites.get(site).id().as_str(), principal)?;
-        let number = self.number_in_full(site, number);
+        let number = self.number_in_full(Some(site), number);
         self.check_line_to(&number)?;
         self.check_room_for_contact()?;
         let attributes = attributes.behind(CALLED, number.as_str())?;

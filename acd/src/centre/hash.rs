@@ -149,6 +149,7 @@ impl Centre {
             .wrapping_add(self.trail.hash())
             .wrapping_add(self.erasures.hash(&mut digest))
             .wrapping_add(self.ssh_keys.hash())
+            .wrapping_add(self.open_lines.hash(&mut digest))
             .wrapping_add(self.islands_hash())
     }
 

@@ -238,6 +238,7 @@ stored_commands! {
         Overhear { contact, phone, how }
         PlayRecording { contact, recording, phone }
         ListenerCalled { contact, phone, outcome }
+        OnTheLine { contact, number, stays }
     }
 }
 

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use crate::channel::Channel;
-use crate::config::{Phone, Priority, Requirements};
+use crate::config::{Phone, PhoneNumber, Priority, Requirements};
 use crate::ids::{AgentId, ContactId, NodeId, OfferToken, PrincipalId, QueueId, SiteId};
 use crate::text::{Attributes, Label};
 use crate::time::{LogTime, Millis};
@@ -181,6 +181,16 @@ pub enum ContactCommand {
         phone: Phone,
         /// What came of it.
         outcome: ListenerPhone,
+    },
+    /// A customer is on a line without waiting or talking there: in a menu, in a survey, or with somebody outside. It holds for
+    /// [`OPEN_LINE_FOR`](crate::limits::OPEN_LINE_FOR).
+    OnTheLine {
+        /// The contact that the line had, live or long closed, or any other id of the line.
+        contact: ContactId,
+        /// The customer's number.
+        number: PhoneNumber,
+        /// False: they have hung up.
+        stays: bool,
     },
 }
 

@@ -211,7 +211,7 @@ fn of_contact(command: &ContactCommand) -> Terms<'_> {
         | C::RecordCsat { .. }
         | C::Reattach { .. } => work(1, FOR_CUSTOMERS),
         C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => work(3, FOR_CUSTOMERS),
-        C::ListenerCalled { .. } => work(4, FOR_CUSTOMERS),
+        C::ListenerCalled { .. } | C::OnTheLine { .. } => work(4, FOR_CUSTOMERS),
         C::Attach { .. } | C::Detach { .. } => work(1, Roles::of(&[Node, Ingress, Gateway])),
         C::Move { contact, .. } => steering("contact move", 1, &[Supervisor]).about(contact),
         C::Remove { contact } => steering("contact remove", 1, &[Supervisor]).about(contact),

@@ -110,6 +110,19 @@ impl WebUrl {
     pub fn server(&self) -> Self {
         Self(EcoString::from(origin(&self.0)))
     }
+
+    /// Its server, and 16 bits of a hash of the rest: enough to see that the rest has changed, and too few to find it by trying.
+    pub fn veiled(&self) -> Self {
+        let server = origin(&self.0);
+        match &self.0[server.len()..] {
+            "" | "/" => self.server(),
+            rest => {
+                let hash = xxhash_rust::xxh3::xxh3_64(rest.as_bytes()) as u16;
+                let veiled = alloc::format!("{server}/...{hash:04x}");
+                Self::new(&veiled).unwrap_or_else(|_| self.server())
+            }
+        }
+    }
 }
 
 /// The URL of a page about a customer, with names of attributes in braces: `/search?phone={from}`. `{contact}` is the id of

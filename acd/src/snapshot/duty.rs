@@ -1,13 +1,15 @@
-//! Elevations, alarms and timetables, as they are stored.
+//! Elevations, alarms, timetables and open lines, as they are stored.
 
 use super::{any_time, any_time_or_none};
 use crate::alarm::Alarm;
 use crate::codec::stored::stored_messages;
 use crate::elevation::Elevation;
+use crate::open_lines::OpenLine;
 use crate::timetable::Timetable;
 
 stored_messages! {
     Timetable { of, rules, outdated }
+    OpenLine { customer, contact; until as until_ms }
     Elevation { number, principal; until as until_ms => any_time }
     Alarm {
         id, text, critical, acknowledged_by, note;

@@ -59,6 +59,7 @@ use crate::identity::Holder;
 use crate::ids::{AlarmId, CalendarId, ChoiceId, NodeId, PrincipalId, Revision, Seq, WebhookId};
 use crate::island::{GivenBack, OwnIsland};
 use crate::members::{JoinToken, Recovery};
+use crate::open_lines::OpenLines;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
@@ -110,6 +111,7 @@ pub struct Snapshot {
     webhooks: BTreeMap<WebhookId, Webhook>,
     vouchers: Fork<Voucher>,
     given_back: BTreeMap<u64, GivenBack>,
+    open_lines: OpenLines,
     state_to_hash: StateToHash,
 }
 
@@ -194,6 +196,7 @@ impl Centre {
             vouchers,
             island,
             given_back,
+            open_lines,
             checkpoint,
             timers: _,
             matcher: _,
@@ -273,6 +276,7 @@ impl Centre {
             webhooks: webhooks.clone(),
             vouchers: vouchers.fork(),
             given_back: given_back.clone(),
+            open_lines: open_lines.clone(),
             state_to_hash: self.state_to_hash(),
         }
     }

@@ -24,10 +24,12 @@ use crate::elevation::Elevation;
 use crate::erasure::Erasure;
 use crate::identity::Holder;
 use crate::ids::{
-    AlarmId, CalendarId, ChoiceId, DrillId, NodeId, PrincipalId, RequestId, Seq, SkillId, WebhookId,
+    AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, PrincipalId, RequestId, Seq,
+    SkillId, WebhookId,
 };
 use crate::island::GivenBack;
 use crate::limits;
+use crate::open_lines::OpenLine;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
@@ -98,6 +100,8 @@ enum Position {
     Voucher(PrincipalId),
     /// The epoch of the island.
     GivenBack(u64),
+    /// The hash of the customer, and the contact.
+    OpenLine(u64, ContactId),
     Trailer,
 }
 
@@ -440,6 +444,13 @@ impl Partial {
                 centre.given_back.insert(epoch, known);
                 limit("islands", centre.given_back.len(), limits::GIVEN_BACK_MAX)?;
                 Position::GivenBack(epoch)
+            }
+            Item::OpenLine(stored) => {
+                let line = OpenLine::from_stored(stored, "OpenLine")?;
+                let position = Position::OpenLine(line.customer, line.contact.clone());
+                centre.open_lines.insert(line);
+                limit("open lines", centre.open_lines.len(), limits::OPEN_LINES_MAX)?;
+                position
             }
             Item::Trailer(_) => unreachable!("taken care of above"),
         };

@@ -50,6 +50,7 @@ impl Snapshot {
             webhooks,
             vouchers,
             given_back,
+            open_lines,
             state_to_hash,
         } = self;
         let mut out = Writer::new(sink);
@@ -133,6 +134,9 @@ impl Snapshot {
         }
         for known in given_back.values() {
             out.item(Item::GivenBack(known.to_stored()));
+        }
+        for line in open_lines.iter() {
+            out.item(Item::OpenLine(line.to_stored()));
         }
         out.finish(state_to_hash.state_hash());
     }

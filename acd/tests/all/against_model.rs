@@ -80,7 +80,7 @@ const REACHABLE: &[(&str, &str)] = &[
     ("carried out", "BackUp ExtendCalendar ExtendDays Erase"),
     ("carried out", "Enqueue HangUp Bridged BridgeFailed RequestCallback SetRecording RecordCsat"),
     ("carried out", "Attach Detach Reattach Move Remove BridgeFailedBecause WithdrawCallback"),
-    ("carried out", "Overhear ListenerCalled UsePhone PhoneInUse PutPhone PutTeams"),
+    ("carried out", "Overhear ListenerCalled OnTheLine UsePhone PhoneInUse PutPhone PutTeams"),
     ("carried out", "Accept Decline Hold Retrieve End Complete SetDisposition Transfer Consult"),
     ("carried out", "Call Conference Mute Record SetNotes CallBackAt EndConsult PlayRecording"),
     ("carried out", "LogIn LogOut Ready NotReady OpenMedium SessionLost"),

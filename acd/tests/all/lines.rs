@@ -138,6 +138,54 @@ fn a_customer_who_may_be_in_a_survey_or_with_somebody_outside_is_called_back_lat
     }
 }
 
+/// The connector in Kyiv says whether Ann is on the line of her call, which is over.
+fn say_on_the_line(s: &mut Scene, number: &str, stays: bool) {
+    let number = PhoneNumber::new(number).unwrap();
+    s.must("edge-kyiv", ContactCommand::OnTheLine { contact: contact("call"), number, stays });
+}
+
+#[test]
+fn a_customer_is_not_called_back_however_long_they_talk_with_somebody_outside() {
+    let mut s = to_be_called_back();
+    s.transfer("call", TransferTarget::Number(PhoneNumber::new("0447654321").unwrap()));
+    for _ in 0..45 {
+        say_on_the_line(&mut s, ANN, true);
+        s.pass(Millis::minutes(1));
+        assert_eq!(s.state("back"), "scheduled");
+    }
+    say_on_the_line(&mut s, "00380441234567", false);
+    s.pass(seconds(1));
+    assert_eq!(s.with("back").as_deref(), Some("petro"));
+}
+
+#[test]
+fn a_callback_that_is_asked_for_in_a_survey_waits_for_its_end() {
+    for is_known_before in [false, true] {
+        let mut s = scene();
+        s.staff("petro", "lviv", &[("support", 1)]);
+        if is_known_before {
+            say_on_the_line(&mut s, ANN, true);
+        }
+        comes(&mut s, Channel::Callback, "back", "support", ANN, "lviv");
+        assert_eq!(s.state("back"), if is_known_before { "scheduled" } else { "offered" });
+        say_on_the_line(&mut s, ANN, true);
+        assert_eq!(s.state("back"), "scheduled");
+        say_on_the_line(&mut s, ANN, false);
+        s.pass(seconds(1));
+        assert_eq!(s.with("back").as_deref(), Some("petro"));
+    }
+}
+
+#[test]
+fn a_customer_is_called_back_whose_line_nobody_reports_any_more() {
+    let mut s = scene();
+    s.staff("petro", "lviv", &[("support", 1)]);
+    say_on_the_line(&mut s, ANN, true);
+    comes(&mut s, Channel::Callback, "back", "support", ANN, "lviv");
+    s.pass(limits::OPEN_LINE_FOR);
+    assert_eq!(s.with("back").as_deref(), Some("petro"));
+}
+
 #[test]
 fn nobody_calls_a_customer_back_at_the_end_of_a_call_for_which_all_agents_were_busy() {
     let mut s = scene();

@@ -156,6 +156,9 @@ table! {
     C::Contact(K::ListenerCalled { .. }) => K::ListenerCalled {
         contact: c1(), phone: phone("7001", "kyiv"), outcome: ListenerPhone::Rings,
     } => [Ingress, Gateway];
+    C::Contact(K::OnTheLine { .. }) => K::OnTheLine {
+        contact: c1(), number: PhoneNumber::new("+380441234567").unwrap(), stays: true,
+    } => [Ingress, Gateway];
 
     // Agents, and who speaks for them.
     C::Work(W::Accept { .. }) => W::Accept { contact: c1(), token: TOKEN } => [Agent, Gateway];

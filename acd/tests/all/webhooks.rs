@@ -78,7 +78,10 @@ fn the_audit_trail_has_neither_what_signs_the_events_nor_where_exactly_they_go()
     let Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) = &last.command else {
         panic!("what gateways report is no act of administration: {last:?}")
     };
-    assert_eq!((config.url.as_str(), secret), ("https://crm.example", &None));
+    let url = config.url.clone();
+    assert!(url.as_str().starts_with("https://crm.example/...") && secret.is_none(), "{url:?}");
+    let elsewhere = acd::config::WebUrl::new("https://crm.example/other").unwrap();
+    assert_ne!(elsewhere.veiled(), url, "a change of the path shows");
     assert_eq!(last.before, None, "it is new");
     s.must("olena", put(WebhookConfig { queues: vec![], ..webhook("crm") }));
     let delete = ConfigCommand::DeleteWebhook { webhook: webhook("crm").id, expected: None };
@@ -88,7 +91,7 @@ fn the_audit_trail_has_neither_what_signs_the_events_nor_where_exactly_they_go()
         else {
             panic!("it does not say what there was: {act:?}")
         };
-        assert_eq!(config.url.as_str(), "https://crm.example");
+        assert_eq!(config.url, url);
     }
     assert!(!format!("{:?}", s.audit()).contains("/events"), "nor does what there was");
 }

@@ -4,9 +4,9 @@ use std::mem;
 
 use acd::command::{Command, ConfigCommand as C, SiteCommand};
 use acd::config::{
-    AgentConfig, CalendarOptions, Object as Whole, PrincipalOptions, QueueConfig, SkillOptions,
-    WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue, WholeSettings, WholeSite,
-    WholeSkill,
+    AgentConfig, Assignment, CalendarOptions, Object as Whole, PrincipalOptions, QueueConfig,
+    SkillOptions, WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue,
+    WholeSettings, WholeSite, WholeSkill,
 };
 use acd::ids::{AgentId, PrincipalId, QueueId, Revision, SiteId};
 use acd::roles::Roles;
@@ -24,6 +24,12 @@ use crate::output::time;
 pub(crate) fn fields_changed(command: &Command, inverse: &Command, at: LogTime) -> Vec<Field> {
     if let Command::Config(C::PutWebhook { .. } | C::DeleteWebhook { .. }) = command {
         return differing(webhook(inverse), webhook(command));
+    }
+    if let Command::Config(C::MoveAgent { .. } | C::EndMove { .. }) = command {
+        let (mut before, after) = (moved(inverse), moved(command));
+        // What a move does not name stays as it is.
+        before.retain(|field, _| after.is_empty() || after.contains_key(field));
+        return differing(before, after);
     }
     if opens_or_closes(inverse) && opens_or_closes(command) {
         let [before, after] = [closed_until(inverse), closed_until(command)];
@@ -57,6 +63,17 @@ fn webhook(command: &Command) -> Fields {
     let lists = lists.map(|(name, all)| (name, Value::from(all)));
     let fields = lists.chain([("url", Value::from(url.as_str()))]);
     fields.map(|(name, value)| (name.to_owned(), value.to_string())).collect()
+}
+
+/// The fields of an agent that a command moves. None: it ends a move.
+fn moved(command: &Command) -> Fields {
+    let Command::Config(C::MoveAgent { queues, home_site, .. }) = command else {
+        return Fields::new();
+    };
+    let grade = |served: &Assignment| (served.queue.to_string(), Value::from(served.grade.get()));
+    let queues = ("queues", Value::Table(queues.iter().map(grade).collect()));
+    let site = home_site.iter().map(|site| ("home_site", Value::from(site.as_str())));
+    site.chain([queues]).map(|(name, value)| (name.to_owned(), value.to_string())).collect()
 }
 
 fn texts<T: ToString>(all: &[T]) -> Vec<String> {
@@ -143,7 +160,7 @@ fn nobody(id: PrincipalId) -> WholePrincipal {
 #[cfg(test)]
 mod tests {
     use acd::command::Put;
-    use acd::config::{Retention, WebUrl};
+    use acd::config::{Grade, Retention, WebUrl};
     use acd::ids::{EventName, WebhookId};
     use acd::time::Millis;
 
@@ -186,6 +203,26 @@ mod tests {
         assert_eq!(told(close.clone(), reopen()), ["closed_until  → 2027-02-01 10:00:00Z"]);
         assert_eq!(told(reopen(), close), ["closed_until 2027-02-01 10:00:00Z → "]);
         assert!(told(reopen(), delete()).is_empty());
+    }
+
+    #[test]
+    fn a_move_tells_the_queues_before_and_after_it() {
+        let agent = || AgentId::new("olha").unwrap();
+        let to = |queue: &str, site: Option<&str>| C::MoveAgent {
+            agent: agent(),
+            queues: vec![Assignment {
+                queue: QueueId::new(queue).unwrap(),
+                grade: Grade::new(1).unwrap(),
+            }],
+            home_site: site.map(|site| SiteId::new(site).unwrap()),
+            duration: None,
+            expected: None,
+        };
+        let before = || to("billing", Some("kyiv"));
+        assert_eq!(told(to("sales", None), before()), ["queues { billing = 1 } → { sales = 1 }"]);
+        assert_eq!(told(to("billing", Some("lviv")), before()), ["home_site \"kyiv\" → \"lviv\""]);
+        let ended = told(C::EndMove { agent: agent(), expected: None }, before());
+        assert_eq!(ended, ["home_site \"kyiv\" → ", "queues { billing = 1 } → "]);
     }
 
     #[test]

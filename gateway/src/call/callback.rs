@@ -93,7 +93,9 @@ impl Call {
             return self.customer_not_called(stored::BridgeFailure::CustomerWrongNumber);
         };
         let channel = format!("qc-{token}-customer");
-        let mut variables = vec![("QC_CONTACT", self.contact.clone())];
+        // As on a line by which they call: so it is known who is there when the contact is over.
+        let who = ("CALLERID(num)", self.arrival.call_back_at().to_owned());
+        let mut variables = vec![("QC_CONTACT", self.contact.clone()), who];
         if let Some(shown) = &config.phones.caller_id {
             variables.push(("CONNECTEDLINE(all)", shown.clone()));
         }
@@ -115,10 +117,16 @@ impl Call {
     pub fn found_number(&mut self, token: u64, number: Option<String>) {
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.token == token) else { return };
         leg.agreed = Agreed::MayCall;
-        if let Some(number) = number {
-            self.arrival.callback = Some(self.shared.config.numbers.complete(&number));
+        if number.is_some() {
+            self.arrival.callback = Some(self.number_to_call(number.as_deref()));
         }
         self.call_customer();
+    }
+
+    /// The number at which the customer is called, if the cluster names this one.
+    pub fn number_to_call(&self, named: Option<&str>) -> String {
+        let named = named.map(|number| self.shared.config.numbers.complete(number));
+        named.unwrap_or_else(|| self.arrival.call_back_at().to_owned())
     }
 
     /// The cluster gets this number for a callback, which a CRM may have named. None: it gets none
@@ -132,6 +140,14 @@ impl Call {
         if self.is_to_be_called() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             self.customer_not_called(stored::BridgeFailure::NoLine);
         }
+    }
+
+    /// Drops the call of this offer, as the customer is on another line. For a callback, that is no attempt.
+    pub fn is_on_another_line(&mut self, token: u64) {
+        if self.course.is_outgoing() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
+            return self.customer_not_called(stored::BridgeFailure::CustomerBusy);
+        }
+        self.not_to_be_called(token);
     }
 
     /// Whether a called-back customer has talked to an agent without the cluster's knowledge. Then

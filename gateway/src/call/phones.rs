@@ -21,6 +21,11 @@ impl Call {
             || self.has_line(line) && self.has_own_line() && !is_customers(&self.arrival.number)
     }
 
+    /// Whether the cluster knows by this call's contact that its customer is on this line, or is being called by it.
+    pub fn stands_for(&self, line: &str) -> bool {
+        self.standing != Standing::GivenUp && self.customer.channel() == Some(line)
+    }
+
     /// Whether the caller is on the line that arrived.
     fn has_own_line(&self) -> bool {
         matches!(self.customer, Customer::Here { by: By::Calling, .. })

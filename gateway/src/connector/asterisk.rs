@@ -161,8 +161,12 @@ impl Connector {
                 Some(replaced) => self.is_replaced(&replaced.id, &channel),
                 None => self.started(&args, &channel),
             },
-            Event::ChannelCreated { channel } => self.see_phone(&channel),
+            Event::ChannelCreated { channel } => {
+                self.see_customer(&channel);
+                self.see_phone(&channel);
+            }
             Event::ChannelStateChange { channel } => {
+                self.see_customer(&channel);
                 self.see_phone(&channel);
                 self.guard(&channel);
                 if self.owners.get(&channel.id).is_none() {
@@ -177,6 +181,7 @@ impl Connector {
                 self.with_owner(&channel.id, |call, id| call.changed(id, is_up));
             }
             Event::ChannelHangupRequest { channel } | Event::StasisEnd { channel } => {
+                self.leaves_connector(&channel);
                 self.unowned.keys.remove(&channel.id);
                 self.leaves_pair(&channel.id);
                 self.transfers.hangs_up(&channel.id);
@@ -187,6 +192,7 @@ impl Connector {
                 tracing::debug!(channel = channel.id, cause, "a line is gone");
                 self.forget_second(&channel);
                 self.phone_is_free(&channel.id);
+                self.customer_is_gone(&channel.id);
                 self.far_line_is_gone(&channel.id);
                 self.leaves_pair(&channel.id);
                 self.line_has_ended(&channel.id, cause);

@@ -45,7 +45,7 @@ impl Connector {
         if !self.unowned.keys.remove(&line.id) {
             return;
         }
-        let Some(agent) = agent else {
+        let Some(agent) = agent.filter(|_| !self.is_on_open_line(&number)) else {
             return self.ask(Request::hang_up(&line.id, BUSY));
         };
         let contact = line.id.clone();

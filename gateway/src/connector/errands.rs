@@ -119,7 +119,12 @@ impl Connector {
                 self.with_call(&contact, |call| call.announce(estimate));
             }
             Done::Number { contact, token, number } => {
-                self.with_call(&contact, |call| call.found_number(token, number));
+                let call = self.calls.get(&contact).filter(|call| call.is_to_be_called());
+                let called = call.map(|call| call.number_to_call(number.as_deref()));
+                match called.is_some_and(|called| self.is_on_open_line(&called)) {
+                    true => self.with_call(&contact, |call| call.is_on_another_line(token)),
+                    false => self.with_call(&contact, |call| call.found_number(token, number)),
+                }
             }
             Done::NotCalled { contact, token } => {
                 self.with_call(&contact, |call| call.not_to_be_called(token));

@@ -49,6 +49,8 @@ struct Known {
     far: Vec<String>,
     /// The bridges of customers who were left with somebody outside.
     pairs: Vec<String>,
+    /// The lines of customers.
+    customers: Vec<String>,
 }
 
 /// The reason for the next comparison.
@@ -113,6 +115,7 @@ impl Connector {
             elsewhere: self.phones.elsewhere.lines(),
             far: self.phones.far.lines(),
             pairs: self.unowned.pairs.bridges(),
+            customers: self.open_lines.before_question(),
         };
         self.reconciliation.question = Some(Question {
             bridges: self.asterisk.link.ask_after_all(bridges()),
@@ -157,6 +160,9 @@ impl Connector {
         let is_there = |line: &str| there.channels.contains_key(line);
         for line in known.elsewhere.iter().filter(|line| !is_there(line)) {
             self.phone_is_free(line);
+        }
+        for line in known.customers.iter().filter(|line| !is_there(line)) {
+            self.customer_is_gone(line);
         }
         self.compare_far(&known.far, is_there);
         self.find_pairs(&known.pairs, &there.bridges);
@@ -207,6 +213,8 @@ impl Connector {
         }
         for channel in there.channels.values() {
             self.see_phone(channel);
+            self.see_customer(channel);
+            self.renew_line(&channel.id);
         }
         for channel in there.channels.values() {
             self.guard(channel);

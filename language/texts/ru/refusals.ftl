@@ -258,6 +258,7 @@ scopes-of-a-provider = области (scopes) провайдера
 groups-of-a-provider = группы провайдера
 attributes-that-name-customers = атрибуты, по которым находят клиентов
 names-in-the-limits-of-groups = названия в ограничениях групп
+open-lines = открытые линии
 people-who-sign-in-by-the-provider = люди, которые входят через провайдера
 breaks = перерывы
 dispositions = итоги

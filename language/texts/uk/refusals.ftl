@@ -258,6 +258,7 @@ scopes-of-a-provider = області (scopes) провайдера
 groups-of-a-provider = групи провайдера
 attributes-that-name-customers = атрибути, за якими знаходять клієнтів
 names-in-the-limits-of-groups = назви в обмеженнях груп
+open-lines = відкриті лінії
 people-who-sign-in-by-the-provider = люди, що входять через провайдера
 breaks = перерви
 dispositions = підсумки

@@ -2426,7 +2426,7 @@ pub struct ContactCommand {
     /// Required.
     #[prost(
         oneof = "contact_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18"
     )]
     pub command: ::core::option::Option<contact_command::Command>,
 }
@@ -2594,6 +2594,20 @@ pub mod contact_command {
         #[prost(enumeration = "super::ListenerPhone", tag = "3")]
         pub outcome: i32,
     }
+    /// A customer is on a line of the front end without waiting or talking there: in a menu, in a survey, or with somebody
+    /// outside. Nobody calls them meanwhile. It holds for 150 s, so repeat it every minute. Since version 4 of the rules.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct OnTheLine {
+        /// The contact that the line had, live or long closed, or any other id of the line.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The customer's telephone number.
+        #[prost(string, tag = "2")]
+        pub number: ::prost::alloc::string::String,
+        /// False: they have hung up.
+        #[prost(bool, tag = "3")]
+        pub stays: bool,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -2631,6 +2645,8 @@ pub mod contact_command {
         PlayRecording(PlayRecording),
         #[prost(message, tag = "17")]
         ListenerCalled(ListenerCalled),
+        #[prost(message, tag = "18")]
+        OnTheLine(OnTheLine),
     }
 }
 /// Puts a contact in.
@@ -4120,7 +4136,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -4213,6 +4229,9 @@ pub mod snapshot_item {
         /// By epoch, at most 1,000: those of the last 400 days.
         #[prost(message, tag = "29")]
         GivenBack(super::GivenBack),
+        /// By customer and contact, at most 10,000.
+        #[prost(message, tag = "30")]
+        OpenLine(super::OpenLine),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),
@@ -4342,6 +4361,19 @@ pub struct GivenBack {
     /// Contacts that go on.
     #[prost(uint32, tag = "6")]
     pub live: u32,
+}
+/// A line on which a customer is without waiting or talking there.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OpenLine {
+    /// The hash of the customer's number.
+    #[prost(uint64, tag = "1")]
+    pub customer: u64,
+    /// The contact that the line had.
+    #[prost(string, tag = "2")]
+    pub contact: ::prost::alloc::string::String,
+    /// Until when that holds, in attended time.
+    #[prost(uint64, tag = "3")]
+    pub until_ms: u64,
 }
 /// A key by which somebody comes in.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

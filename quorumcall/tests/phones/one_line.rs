@@ -156,6 +156,75 @@ fn a_promised_call_is_made_by_one_agent_once_its_customer_neither_talks_nor_wait
     });
 }
 
+/// 602 is a menu that takes its time, and so does the survey.
+const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\
+    [from-trunk]\nexten => 602,1,Answer()\n same => n,MusicOnHold()\n";
+
+#[test]
+fn nobody_is_called_back_in_a_survey_or_a_menu() {
+    const NUMBER: &str = "0441234567";
+
+    with_asterisk(async || {
+        let anybody = CENTRE.replace("offer_timeout", "preferred_wait = \"0s\"\noffer_timeout");
+        let anybody = anybody.replacen("wrap_up = \"0s\"", "wrap_up = \"10m\"", 1);
+        let centre = Centre::found_with("open-lines", &anybody);
+        let kyiv = kyiv().sound("how-was-it", Duration::from_secs(60));
+        let kyiv = Asterisk::start(kyiv.append("extensions.conf", MENU_AND_SURVEY));
+        let mut connector = centre.connect("kyiv", &kyiv);
+        let (anna, vira, ann) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
+        let mut at_anna = Desk::open(&centre, "anna").await;
+        let call = ann.dial(Dial::to("600").from(NUMBER));
+        let (contact, token) = at_anna.accept().await;
+        let annas = anna.until_rings().await;
+        annas.answer();
+        call.until_hears("anna").await;
+        at_anna.until(Stage::Connected).await;
+        vira.call("*45").until_over().await;
+        centre.until_ready("vira");
+
+        // The callback is promised during the survey, which a new connector finds going on.
+        annas.hang_up();
+        call.until_hears("how-was-it").await;
+        connector.until_says("a customer is on the line");
+        let (callback, at_ms) = ("promised".to_owned(), 0);
+        let promise = work::CallBackAt { contact, token, callback, at_ms, number: None };
+        at_anna.work(Command::CallBackAt(promise)).await;
+        centre.until_stage("promised", "scheduled");
+        assert_eq!(vira.call(&format!("*49{NUMBER}")).until_over().await.code, 486);
+        connector.kill();
+        connector.start();
+        connector.until_says("a customer is on the line");
+
+        // Nobody calls Oleh, who is in the menu. Only the connector can see that.
+        let oleh = kyiv.caller("oleh");
+        let menu = oleh.dial(Dial::to("602").from("0447654321"));
+        menu.until_hears("music").await;
+        assert_eq!(vira.call("*490447654321").until_over().await.code, 486);
+        menu.hang_up();
+
+        // Ann calls it by another phone, before she is called.
+        let menu = oleh.dial(Dial::to("602").from(NUMBER));
+        menu.until_hears("music").await;
+        assert_eq!((ann.called(), vira.called()), (0, 0));
+        call.hang_up();
+        let viras = vira.until_rings().await;
+        viras.answer();
+        viras.until_over().await;
+        centre.until_offer_ended("promised", "vira", "withdrawn");
+        assert_eq!(ann.called(), 0);
+
+        menu.hang_up();
+        let viras = vira.until_rings().await;
+        viras.answer();
+        let back = ann.until_rings().await;
+        back.answer();
+        back.until_hears("vira").await;
+        back.hang_up();
+        viras.until_over().await;
+        centre.until_stage("promised", "wrap-up");
+    });
+}
+
 /// Olha works at Anna's phone.
 const OLHA: &str = r#"
 [[agent]]

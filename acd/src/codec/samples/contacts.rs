@@ -62,6 +62,7 @@ pub(super) fn contacts() -> Vec<ContactCommand> {
         called(ListenerPhone::Rings),
         called(ListenerPhone::Busy),
         called(ListenerPhone::Unreachable),
+        C::OnTheLine { contact: self::contact(), number: number(), stays: true },
     ]
 }
 

@@ -164,7 +164,11 @@ pub fn customer(world: &Driver, dice: &mut Dice) -> Submission {
             let outcome = *dice.of(&[L::Rings, L::Busy, L::Unreachable]);
             ContactCommand::ListenerCalled { contact, phone: configs::phone(dice), outcome }
         }
-        82..90 => {
+        82..85 => {
+            let (number, stays) = (configs::number(dice), dice.percent(40));
+            ContactCommand::OnTheLine { contact, number, stays }
+        }
+        85..90 => {
             let reference = configs::label("recording-1");
             ContactCommand::SetRecording { contact, reference }
         }

@@ -102,6 +102,10 @@ impl Model {
                 self.tell(&contact, ContactEvent::ListenerCalled { phone, outcome });
                 Ok(Reply::Done)
             }
+            ContactCommand::OnTheLine { contact, number, stays } => {
+                self.note_line(contact, number.as_str().to_owned(), stays);
+                Ok(Reply::Done)
+            }
         }
     }
 

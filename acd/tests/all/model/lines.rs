@@ -53,10 +53,12 @@ impl Model {
     }
 
     fn is_on_another_line(&self, id: &ContactId) -> bool {
-        self.others(id).into_iter().any(|c| {
-            let called_until = c.callback.unwrap_or_default().called_until;
-            is_on_the_line(c) || c.stage == Stage::Offered || self.attended() < called_until
-        })
+        let own = names(self.c(id));
+        self.open_lines.keys().any(|(number, _)| own.contains(number))
+            || self.others(id).into_iter().any(|c| {
+                let called_until = c.callback.unwrap_or_default().called_until;
+                is_on_the_line(c) || c.stage == Stage::Offered || self.attended() < called_until
+            })
     }
 
     /// Instead of being offered.
@@ -71,7 +73,12 @@ impl Model {
 
     fn hold_back(&mut self, id: &ContactId) {
         self.cm(id).callback.get_or_insert_default().held = true;
-        self.schedule(id, self.now.plus(limits::ON_THE_LINE_FOR));
+        let own = names(self.c(id));
+        let after = match self.open_lines.keys().any(|(number, _)| own.contains(number)) {
+            true => limits::OPEN_LINE_FOR,
+            false => limits::ON_THE_LINE_FOR,
+        };
+        self.schedule(id, self.now.plus(after));
     }
 
     /// Whenever somebody may have hung up.
@@ -79,12 +86,15 @@ impl Model {
         if self.version < 4 {
             return;
         }
-        let known = names(customer);
+        self.call_held_of(&names(customer), Some(&customer.id));
+    }
+
+    fn call_held_of(&mut self, known: &[String], but: Option<&ContactId>) {
         let is_due = |c: &Contact| {
             let is_held = c.callback.is_some_and(|callback| callback.held);
             matches!(c.stage, Stage::Scheduled { .. })
                 && is_held
-                && c.id != customer.id
+                && Some(&c.id) != but
                 && names(c).iter().any(|name| known.contains(name))
                 && !self.is_on_another_line(&c.id)
         };
@@ -104,6 +114,20 @@ impl Model {
             return;
         }
         let others: Vec<ContactId> = self.others(id).into_iter().map(|c| c.id.clone()).collect();
+        self.do_not_call(&others);
+    }
+
+    pub fn note_line(&mut self, contact: ContactId, number: String, stays: bool) {
+        if !stays {
+            self.open_lines.remove(&(number.clone(), contact));
+            return self.call_held_of(&[number], None);
+        }
+        let theirs = self.pick(|c| names(c).contains(&number), Contact::place);
+        self.open_lines.insert((number, contact), self.attended().plus(limits::OPEN_LINE_FOR));
+        self.do_not_call(&theirs);
+    }
+
+    fn do_not_call(&mut self, others: &[ContactId]) {
         let is_called = |c: &Contact| {
             others.contains(&c.id)
                 && c.is_before_answer()
@@ -148,8 +172,9 @@ impl Model {
             names(c).contains(&number) && is_on_the_line(c) && !self.is_gone(&c.ingress)
         };
         let there = self.contacts.values().filter(is_there).min_by_key(|c| c.seq);
-        match there.filter(|_| self.version >= 4) {
-            Some(contact) => Err(Rejection::CustomerBusy { contact: contact.id.clone() }),
+        let open = self.open_lines.keys().find(|(known, _)| *known == number).map(|(_, id)| id);
+        match there.filter(|_| self.version >= 4).map(|contact| &contact.id).or(open) {
+            Some(contact) => Err(Rejection::CustomerBusy { contact: contact.clone() }),
             None => Ok(()),
         }
     }

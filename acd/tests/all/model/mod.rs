@@ -123,6 +123,8 @@ pub struct Model {
     pub invitations: BTreeMap<PublicKey, Invitation>,
     pub webhooks: BTreeMap<WebhookId, Webhook>,
     pub vouchers: BTreeMap<PrincipalId, Voucher>,
+    /// Until when customers are on lines that had these contacts.
+    pub open_lines: BTreeMap<(String, ContactId), acd::time::AttendedTime>,
     /// Ingresses that ever had a stream; without any left they are gone.
     pub ingresses: BTreeMap<PrincipalId, BTreeSet<NodeId>>,
     pub closed: Vec<Closed>,
@@ -203,6 +205,8 @@ impl Model {
 
     pub fn forget_old(&mut self) {
         let now = self.now;
+        let attended = self.attended();
+        self.open_lines.retain(|_, until| attended < *until);
         self.closed.retain(|c| now.since(c.closed) <= limits::REMEMBERED_FOR);
         self.requests.retain(|a| {
             let issued_at = a.submission.request.expect("only requests are kept").issued_at;
@@ -262,7 +266,8 @@ impl Model {
                 DutyCommand::SetPassword { invitation, password: None }.into()
             }
             Command::Config(ConfigCommand::PutWebhook { config, expected, .. }) => {
-                let config = WebhookConfig { url: config.url.server(), ..config };
+                let url = if self.version >= 4 { config.url.veiled() } else { config.url.server() };
+                let config = WebhookConfig { url, ..config };
                 ConfigCommand::PutWebhook { config, secret: None, expected }.into()
             }
             other => other,

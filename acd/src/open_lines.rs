@@ -1,0 +1,84 @@
+//! Lines on which customers are without a contact that waits or talks: in a menu, in a survey, or with somebody outside.
+//!
+//! Each is a lease, which its front end renews. So a front end that is lost keeps nobody from being called for long.
+
+use alloc::collections::BTreeMap;
+
+use crate::digest::Digest;
+use crate::ids::ContactId;
+use crate::time::AttendedTime;
+
+/// One line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct OpenLine {
+    /// The hash of the customer's number, as [`Calls`](crate::lines::Calls) has it.
+    pub(crate) customer: u64,
+    /// The contact that the line had.
+    pub(crate) contact: ContactId,
+    /// The end of the lease.
+    pub(crate) until: AttendedTime,
+}
+
+/// All of them.
+#[derive(Clone, Default)]
+pub(crate) struct OpenLines {
+    /// By customer, and by contact.
+    lines: BTreeMap<u64, BTreeMap<ContactId, AttendedTime>>,
+    count: usize,
+    /// No lease ends before this time.
+    soonest: AttendedTime,
+}
+
+impl OpenLines {
+    pub(crate) fn insert(&mut self, OpenLine { customer, contact, until }: OpenLine) {
+        self.soonest = self.soonest.min(until);
+        let before = self.lines.entry(customer).or_default().insert(contact, until);
+        self.count += usize::from(before.is_none());
+    }
+
+    pub(crate) fn remove(&mut self, customer: u64, contact: &ContactId) {
+        let Some(lines) = self.lines.get_mut(&customer) else { return };
+        self.count -= usize::from(lines.remove(contact).is_some());
+        if lines.is_empty() {
+            self.lines.remove(&customer);
+        }
+    }
+
+    /// The contacts of a customer's lines, by id.
+    pub(crate) fn of(&self, customer: u64) -> impl Iterator<Item = &ContactId> {
+        self.lines.get(&customer).into_iter().flat_map(BTreeMap::keys)
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.count
+    }
+
+    /// By customer, and by contact.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = OpenLine> {
+        self.lines.iter().flat_map(|(customer, lines)| {
+            lines.iter().map(|(contact, until)| OpenLine {
+                customer: *customer,
+                contact: contact.clone(),
+                until: *until,
+            })
+        })
+    }
+
+    /// Forgets the lines whose leases have ended.
+    pub(crate) fn expire(&mut self, now: AttendedTime) {
+        if now >= self.soonest {
+            let all = core::mem::take(self);
+            self.soonest = AttendedTime(u64::MAX);
+            all.iter().filter(|line| now < line.until).for_each(|line| self.insert(line));
+        }
+    }
+
+    /// Nothing without any: a state that has none has the hash it always had.
+    pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
+        let hash = |OpenLine { customer, contact, until }| {
+            out.start(30);
+            out.str(contact.as_str()).u64s([customer, until.0]).finish()
+        };
+        self.iter().map(hash).fold(0, u128::wrapping_add)
+    }
+}
