@@ -162,6 +162,18 @@ impl Stage {
         }
     }
 
+    /// The same, to be changed.
+    pub(crate) fn engagement_mut(&mut self) -> Option<&mut Engagement> {
+        match self {
+            Self::Scheduled { .. } | Self::Queued | Self::Stranded { .. } => None,
+            Self::Offered { with, .. }
+            | Self::Accepted { with, .. }
+            | Self::Connected { with, .. }
+            | Self::Held { with, .. }
+            | Self::WrapUp { with, .. } => Some(with),
+        }
+    }
+
     /// The deadline that ends it if nobody does.
     pub fn deadline(&self) -> Option<AttendedTime> {
         match self {

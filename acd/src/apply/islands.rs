@@ -133,6 +133,7 @@ impl Centre {
             }
         }
         self.leave_to_cluster();
+        self.bring_home(city, node);
         self.leave_contacts(city);
         self.leave_agents(city);
         self.be_alone(city, node);
@@ -150,6 +151,33 @@ impl Centre {
         self.requests = Requests::default();
         let invitations: Vec<_> = self.invitations.slots().collect();
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
+    }
+
+    /// Agents whose phones are in the city work there, also if their sessions are at another city's node: they stay there once
+    /// the node here has been restarted.
+    fn bring_home(&mut self, city: Slot<Site>, node: NodeId) {
+        let here = self.sites.get(city).id();
+        let is_astray = |slot: &Slot<Agent>| {
+            let agent = self.agents.get(*slot);
+            agent.session.is_some_and(|session| session.site != city)
+                && agent.rings().is_some_and(|phone| phone.site == *here)
+        };
+        let mut agents: Vec<_> = self.agents.slots().filter(is_astray).collect();
+        agents.sort_by_key(|slot| self.agents.get(*slot).seq);
+        for slot in agents {
+            if let Some(session) = &mut self.agents.get_mut(slot).session {
+                (session.site, session.node) = (city, node);
+            }
+            for contact in self.agents.get(slot).work.clone() {
+                let Some(with) = self.contacts.get_mut(contact).stage.engagement_mut() else {
+                    continue;
+                };
+                let there = core::mem::replace(&mut with.site, city);
+                self.sites.get_mut(there).engaged -= 1;
+                self.sites.get_mut(city).engaged += 1;
+            }
+            self.reclassify(slot);
+        }
     }
 
     fn leave_contacts(&mut self, city: Slot<Site>) {

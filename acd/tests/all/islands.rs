@@ -160,6 +160,36 @@ fn who_talks_talks_on_and_who_waits_keeps_the_place() {
 }
 
 #[test]
+fn agents_whose_sessions_went_to_another_city_go_on_where_their_phones_are() {
+    let mut s = centre();
+    for (id, name) in [("anna", "201"), ("boris", "202")] {
+        s.staff(id, "lviv", &[("billing", 1)]);
+        let phone = Some(phone(name, "kyiv"));
+        s.must("olena", ConfigCommand::PutPhone { agent: agent(id), phone, expected: None });
+    }
+    s.call("c1", "billing", "kyiv");
+    s.connect("c1");
+    let token = s.token("c1");
+    let (held, goes_on) = ([("c1", Some(token))], [Verdict::WithAgent(token)]);
+
+    let mut island = cut(&mut s);
+    for id in ["anna", "boris"] {
+        s.lose_session(id);
+    }
+    assert_eq!(come(&mut island, &["anna", "boris"], &held), goes_on);
+    island.call("c2", "billing", "kyiv");
+    assert_eq!(island.with("c2").as_deref(), Some("boris"), "he is ready again by himself");
+    island.hang_up("c2", "kyiv");
+    s.pass(Millis::minutes(20));
+    island.pass(Millis::minutes(20));
+
+    give_back(&mut s, &mut island);
+    assert_eq!(come(&mut s, &["anna"], &held), goes_on);
+    s.complete("c1");
+    assert_eq!(closed(&s), ["c2", "c1"]);
+}
+
+#[test]
 fn calls_from_before_an_upgrade_go_on_like_others() {
     let mut s = Scene::of_rules(3);
     s.put_queue(queue_config("billing"));
