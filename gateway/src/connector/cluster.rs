@@ -18,8 +18,8 @@ impl Connector {
                 self.phones.far.has_cluster(self.streams.is_attached());
                 self.look_for_nodes();
                 if streams == 1 {
-                    self.look_at_phones();
-                    self.look_for_agents();
+                    // Nobody may have answered at the last comparison, or another side.
+                    self.look_for_lost();
                 }
             }
             IngressNews::Detached { endpoint, why, streams } => {

@@ -242,6 +242,7 @@ impl Connector {
             self.ask(Request::end_bridge(&bridge));
         }
         self.reconciliation.times = self.reconciliation.times.saturating_add(1);
+        self.look_for_nodes();
         self.look_for_lost();
     }
 
@@ -267,8 +268,7 @@ impl Connector {
 
     /// Looks for calls that the cluster has and Asterisk has not, and for agents who were without a
     /// connector for a while.
-    fn look_for_lost(&self) {
-        self.look_for_nodes();
+    pub(super) fn look_for_lost(&self) {
         let site = self.shared.config.site.as_str().to_owned();
         let (directory, name) = (self.cluster.directory.clone(), self.cluster.name.clone());
         self.run_errand(async move {
@@ -286,7 +286,7 @@ impl Connector {
 
     /// Looks for agents at phones whom an earlier connector had, for the first minutes: the loss of their sessions may be noticed
     /// late, and on an island not before it begins.
-    pub(super) fn look_for_agents(&self) {
+    fn look_for_agents(&self) {
         if self.reconciliation.times > 2 {
             return;
         }
