@@ -15,6 +15,7 @@
 
 mod acts;
 mod difference;
+mod islands;
 mod object;
 mod order;
 mod released;
@@ -152,7 +153,8 @@ impl ApplyPlan {
         let running = conversation.ask(Running::read)?;
         let (applies, rules) = (conversation.principal(), running.rules);
         let wanted = file.to_objects(running.now).map_err(|error| refused(path, &error))?;
-        let wanted = wanted.into_iter().map(|object| limited(rules, object)).collect();
+        let mut wanted: Vec<_> = wanted.into_iter().map(|object| limited(rules, object)).collect();
+        islands::by_default(&mut wanted, file, &running);
         let own = Object { kind: object::Kind::Principal, id: applies.as_str().into() };
         let named = file.principals.iter().any(|entry| entry.id.0 == *applies);
         let keeps_own = prune && !named && running.objects.contains_key(&own);

@@ -9,6 +9,7 @@ use acd::command::{ClusterCommand, Command, ConfigCommand, SiteCommand};
 use acd::config::Overflow;
 use acd::ids::{QueueId, SiteId};
 use acd::text::Label;
+use acd::time::Millis;
 
 use super::*;
 use crate::testing::{ADMIN, Fault, Node, Ran, principal, run_as};
@@ -109,6 +110,28 @@ fn a_file_is_applied_and_applied_again_changes_nothing() {
     let plan = diff_file(&node, &example(), &["--check"]).ok();
     assert!(plan.out.starts_with("no changes: "), "{}", plan.out);
     assert_eq!(node.inside().commands.len(), sent);
+}
+
+#[test]
+fn cities_serve_alone_in_a_new_centre_and_not_in_one_that_was_upgraded() {
+    let more = format!("{TWO_QUEUES}[[site]]\nid = \"lviv\"\nname = \"Lviv\"\n");
+    for (founded_by, after) in [(4, Some(Millis::seconds(10))), (3, None)] {
+        let node = Node::start();
+        let island = |city: &str| {
+            let inside = node.inside();
+            inside.centre.site(&SiteId::new(city).expect("a slug")).expect("there").options.island
+        };
+        begin_anew(&node, founded_by);
+        apply_file(&node, TWO_QUEUES, &[]).ok();
+        if founded_by < 4 {
+            node.inside().configure(ClusterCommand::RaiseVersion { to: 4 }).expect("upgraded");
+        }
+        diff_file(&node, TWO_QUEUES, &["--check"]).ok();
+        apply_file(&node, &more, &[]).ok();
+        assert_eq!((island("kyiv"), island("lviv")), (after, after));
+        apply_file(&node, &format!("{more}island = \"never\"\n"), &[]).ok();
+        assert_eq!((island("kyiv"), island("lviv")), (after, None));
+    }
 }
 
 #[test]
