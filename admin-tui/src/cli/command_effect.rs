@@ -74,7 +74,7 @@ mod tests {
     use crate::cli::Cli;
 
     /// A command line for each command, with its effect.
-    const LINES: [(&str, Effect); 88] = [
+    const LINES: [(&str, Effect); 89] = [
         ("cluster status", Effect::Reads),
         ("cluster join-token --site lviv", Effect::Changes),
         ("cluster tokens", Effect::Reads),
@@ -98,6 +98,7 @@ mod tests {
         ("node address 2 lviv-2.example:7400", Effect::Changes),
         ("node island begin", Effect::Changes),
         ("node island end", Effect::Changes),
+        ("node island forbid", Effect::Changes),
         ("queue list", Effect::Reads),
         ("queue show billing", Effect::Reads),
         ("queue close billing --for 2h", Effect::Changes),

@@ -54,6 +54,7 @@ Cancels-the-retirement-of-a-node-while-it-is-still-a-member = Отменяет �
 Moves-a-node-to-another-address-or-port-the-others-reach-it-there-as-soon-as-it-answers = Переводит узел на другой адрес или порт: остальные обращаются туда, как только он там отвечает
 Islands-a-city-that-is-cut-off-from-the-majority-serves-its-own-callers = Острова: город, отрезанный от большинства, сам обслуживает своих клиентов
 Lets-a-city-that-hears-no-majority-serve-its-own-callers-now = Позволяет городу, который не слышит большинства, уже сейчас самому обслуживать своих клиентов
+Keeps-a-city-that-hears-no-majority-from-serving-its-own-callers-whether-it-does-so-already-or-not = Не даёт городу, который не слышит большинства, самому обслуживать своих клиентов, даже если он уже это делает
 Ends-it-the-city-waits-for-the-majority-and-then-hands-over-what-it-did-alone = Заканчивает это: город ждёт большинства, а затем передаёт всё, что делал сам
 Where-the-other-nodes-reach-it-from-now-on = Где остальные узлы отныне его находят
 

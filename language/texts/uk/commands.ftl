@@ -54,6 +54,7 @@ Cancels-the-retirement-of-a-node-while-it-is-still-a-member = Скасовує �
 Moves-a-node-to-another-address-or-port-the-others-reach-it-there-as-soon-as-it-answers = Переводить вузол на іншу адресу або порт: інші звертаються туди, щойно він там відповідає
 Islands-a-city-that-is-cut-off-from-the-majority-serves-its-own-callers = Острови: місто, відрізане від більшості, саме обслуговує своїх клієнтів
 Lets-a-city-that-hears-no-majority-serve-its-own-callers-now = Дозволяє місту, яке не чує більшості, вже зараз самому обслуговувати своїх клієнтів
+Keeps-a-city-that-hears-no-majority-from-serving-its-own-callers-whether-it-does-so-already-or-not = Не дає місту, яке не чує більшості, самому обслуговувати своїх клієнтів, хоч би воно вже це робило
 Ends-it-the-city-waits-for-the-majority-and-then-hands-over-what-it-did-alone = Закінчує це: місто чекає на більшість, а тоді передає все, що робило саме
 Where-the-other-nodes-reach-it-from-now-on = Де інші вузли відтепер його знаходять
 

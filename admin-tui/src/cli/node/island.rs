@@ -1,4 +1,4 @@
-//! `quorumcall node island`: a person begins or ends what gateways decide by themselves: that a city which is cut off serves its
+//! `quorumcall node island`: a person begins, ends or forbids what gateways decide by themselves: that a city which is cut off serves its
 //! own callers.
 
 use std::io::Write;
@@ -34,6 +34,10 @@ pub enum IslandVerb {
     ///
     /// Its gateways begin no other island before the node has heard a majority again.
     End(IslandArgs),
+    /// Keeps a city that hears no majority from serving its own callers, whether it does so already or not.
+    ///
+    /// This holds until the node has heard a majority again.
+    Forbid(IslandArgs),
 }
 
 /// Arguments of `quorumcall node island`.
@@ -54,6 +58,9 @@ struct IslandPlan {
     site: String,
     /// Whether it is to begin, and not to end.
     begins: bool,
+    /// Whether it is to end also if it has not begun.
+    #[serde(skip)]
+    forbids: bool,
     /// Time since the node heard a majority. Null: it has not since it was started.
     heard_ms: Option<u64>,
     /// The island that is there now. Null: none.
@@ -81,7 +88,7 @@ impl IslandVerb {
 
     fn args(&self) -> &IslandArgs {
         match self {
-            Self::Begin(args) | Self::End(args) => args,
+            Self::Begin(args) | Self::End(args) | Self::Forbid(args) => args,
         }
     }
 
@@ -96,7 +103,8 @@ impl IslandVerb {
         let conversation = Conversation::open(&options.for_members())?;
         let nodes = conversation
             .ask(|client| async move { Ok::<_, Failure>(client.islands(ANSWER_WITHIN).await) })?;
-        let plan = IslandPlan::choose(nodes, begins, *node)?;
+        let forbids = matches!(self, Self::Forbid(_));
+        let plan = IslandPlan { forbids, ..IslandPlan::choose(nodes, begins, *node)? };
         let is_met = begins && plan.island.as_ref().is_some_and(|island| island.state == "serves");
         if is_met {
             let island = plan.island.clone();
@@ -114,13 +122,20 @@ impl IslandVerb {
         flow.carry_out(proposal, |deed, reason, _| {
             let reason = reason.ok_or_else(no_reason)?;
             let IslandPlan { node, endpoint, island, .. } = &deed.plan;
-            let (why, epoch) = (Some(reason.as_str()), island.as_ref().map(|known| known.number));
+            let island = island.as_ref().filter(|_| !deed.plan.is_ahead());
+            let (why, epoch) = (Some(reason.as_str()), island.map(|known| known.number));
             let done = conversation.ask(|client| async move {
                 let done = match epoch {
                     Some(epoch) if !begins => client.end_island(endpoint, epoch, why).await,
                     _ => client.begin_island(endpoint, why).await,
                 };
-                done.map_err(refused)
+                match done.map_err(refused)? {
+                    // Its end is what bars the next one: that is on the disk, and reaches the audit trail.
+                    api::IslandStatus { island: Some(begun), .. } if forbids && epoch.is_none() => {
+                        client.end_island(endpoint, begun.epoch, why).await.map_err(refused)
+                    }
+                    done => Ok(done),
+                }
             })?;
             (deed.outcome, deed.island) = (Outcome::done_by_node(), IslandRow::of(*node, done));
             Ok(None)
@@ -151,7 +166,7 @@ impl IslandPlan {
         let plans = nodes.into_iter().map(|(endpoint, told)| {
             let api::GetIslandResponse { node, site, heard_ms, refuses, island, .. } = told;
             let island = island.and_then(|status| IslandRow::of(node, status));
-            Self { node, site, begins, heard_ms, island, refuses, endpoint }
+            Self { node, site, begins, forbids: false, heard_ms, island, refuses, endpoint }
         });
         let plans = plans.filter(|plan| named.is_none_or(|node| plan.node == node));
         let plans: Vec<_> = plans.collect();
@@ -179,6 +194,11 @@ impl IslandPlan {
         self.heard_ms.is_some_and(|ago| ago <= CURRENT_MS_MAX)
     }
 
+    /// Whether an island is forbidden that does not serve yet.
+    fn is_ahead(&self) -> bool {
+        self.forbids && self.island.as_ref().is_none_or(|island| island.state != "serves")
+    }
+
     fn name(&self) -> String {
         node_at(self.node, Some(&self.site))
     }
@@ -186,7 +206,7 @@ impl IslandPlan {
     /// What it takes.
     fn precondition(&self) -> Precondition {
         let node = self.name();
-        if !self.begins {
+        if !self.begins && !self.is_ahead() {
             return match &self.island {
                 Some(island) => Precondition { holds: true, text: island.words() },
                 None => Precondition { holds: false, text: tr!("{node} runs no island", node) },
@@ -218,6 +238,7 @@ impl IslandPlan {
         let site = self.site.clone();
         match self.begins {
             true => Ask::YesOrNo(tr!("Let {site} serve its own callers?", site)),
+            false if self.forbids => Ask::Name { name: site, deed: tr!("forbid its island") },
             false => Ask::Name { name: site, deed: tr!("end its island") },
         }
     }
@@ -250,6 +271,7 @@ impl IslandPlan {
         let (site, node) = (&self.site, self.node);
         let title = match self.begins {
             true => tr!("plan: {site} serves its own callers, by node {node}", site, node),
+            false if self.forbids => tr!("plan: {site} serves nobody alone", site),
             false => tr!("plan: end the island of {site}", site),
         };
         let (preconditions, consequences) = ([self.precondition()], self.consequences());

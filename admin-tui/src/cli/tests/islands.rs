@@ -120,3 +120,18 @@ fn a_person_begins_and_ends_an_island() {
         "{sent:?}"
     );
 }
+
+#[test]
+fn a_person_forbids_an_island_before_it_begins() {
+    let node = node();
+    let forbid = ["node", "island", "forbid", "--yes", "--reason", "the phones are dead, too"];
+    node.inside().boards.island = Some(api::GetIslandResponse { heard_ms: Some(200), ..cut_off() });
+    assert_eq!(node.run(&forbid).error(), "E-PRECONDITION", "the cluster serves the city");
+    node.inside().boards.island = Some(cut_off());
+    let told = node.run(&forbid).ok().out;
+    assert!(told.contains("NOBODY SERVES ITS CALLERS"), "{told}");
+    let sent = node.sent();
+    let [Command::Cluster(first), Command::Cluster(last)] = &sent[..] else { panic!("{sent:?}") };
+    assert!(matches!(first, ClusterCommand::Isolated { .. }), "{first:?}");
+    assert!(matches!(last, ClusterCommand::EndIsland { .. }), "{last:?}");
+}
