@@ -1,6 +1,7 @@
 //! `gateway.toml`: the configuration of a city's gateway.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, io};
@@ -46,6 +47,8 @@ pub struct Config {
 pub struct Served {
     /// The identity file for the cluster. Its principal has the role gateway, and for an Asterisk the role ingress, too.
     pub identity: PathBuf,
+    /// The local address of its connections to nodes. None: the system chooses.
+    pub source: Option<IpAddr>,
     /// The city. Its nodes are asked first.
     pub site: SiteId,
     /// The connector's configuration. None: there is no Asterisk here.
@@ -126,6 +129,7 @@ pub enum ConfigError {
 struct Written {
     identity: PathBuf,
     site: String,
+    source: Option<IpAddr>,
     asterisk: Option<WrittenAsterisk>,
     http: Option<http::Written>,
     pages: Option<http::WrittenPages>,
@@ -288,7 +292,7 @@ impl Served {
             numbers: written.numbers.clone(),
             ..http
         });
-        let identity = folder.join(&written.identity);
+        let (identity, source) = (folder.join(&written.identity), written.source);
         let connector = match written.asterisk.take() {
             None if http.is_none() => {
                 let what = "it needs [asterisk], for the telephone, or [http], for programs";
@@ -310,7 +314,7 @@ impl Served {
                 Some(Config { lookup_secret, has_transfer_fix, ..connector })
             }
         };
-        Ok(Self { identity, site, connector, http })
+        Ok(Self { identity, source, site, connector, http })
     }
 }
 

@@ -31,12 +31,15 @@ pub async fn serve(
     explain: Explain,
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
-    let Served { identity, site, connector, http } = served;
+    let Served { identity, source, site, connector, http } = served;
     let serves = async {
         let identity = Identity::load(&identity);
         let mut identity = identity.map_err(|error| GatewayError::Identity { error })?;
         if let Some(folder) = env::var_os(OWN_FOLDER) {
             identity = identity.remembering_in(Path::new(&folder));
+        }
+        if let Some(source) = source {
+            identity = identity.from_address(source);
         }
         let identity = Arc::new(identity);
         let site = site.as_str();

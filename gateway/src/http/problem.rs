@@ -91,6 +91,15 @@ impl Problem {
         Self { retry_after: Some(1), ..unavailable }
     }
 
+    /// The same problem at a gateway whose city is cut off. If the cluster did not answer, it says why.
+    pub fn on_island(mut self, site: &str) -> Self {
+        if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
+            self.detail +=
+                &format!(". {site} is cut off from the other cities: ask a gateway elsewhere");
+        }
+        self
+    }
+
     pub fn wrong_method(allow: String) -> Self {
         let detail = format!("this path takes {allow}");
         let wrong = Self::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail);
@@ -236,6 +245,14 @@ fn status_of(code: &str) -> StatusCode {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_program_is_told_that_no_cluster_answers_because_the_city_is_cut_off() {
+        let problem = Problem::unavailable().on_island("kyiv");
+        assert_eq!(problem.status, StatusCode::SERVICE_UNAVAILABLE);
+        assert!(problem.detail.contains("nothing was done. kyiv is cut off"), "{problem:?}");
+        assert_eq!(Problem::not_found("gone").on_island("kyiv"), Problem::not_found("gone"));
+    }
 
     #[test]
     fn a_refusal_is_told_in_another_language_by_what_it_names() {

@@ -108,6 +108,9 @@ impl Server {
             Some(false) if public.is_session() && asks_cluster && self.nodes.is_island() => {
                 Problem::unavailable()
             }
+            _ if !public.is_session() && self.nodes.is_island() => {
+                problem.on_island(self.nodes.site())
+            }
             _ => problem,
         });
         self.note(&public, &answer, guest);

@@ -44,10 +44,11 @@ pub struct Access<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Access<RT> {
-    /// Why the front end of another city is not heard here: a drill cuts that off, so that it serves its own callers.
+    /// Why the gateway of another city is not heard here: a drill cuts that off, so that it serves its own callers.
     fn cuts_off(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
-        let city = centre.site_of_connector(who)?;
+        let gateway = centre.principal(who).filter(|known| known.roles.contains(Role::Gateway))?;
+        let city = gateway.site.as_ref()?;
         let is_cut_off = city == drill.site() && city.as_str() != self.site;
         is_cut_off.then(|| format!("drill {} goes on: {city} hears no other city", drill.id))
     }

@@ -69,8 +69,8 @@ impl<'a> Person<'a> {
         ask(self.gateway, request, &format!("Cookie: {}\r\n", self.cookie), body)
     }
 
-    /// Follows the agent's session, as a page does, until it is on this island, or on none.
-    fn until_on(&mut self, island: &Value) {
+    /// Follows the agent's session, as a page does, until it is on this island, or on none. Returns what the page shows then.
+    fn until_on(&mut self, island: &Value) -> Value {
         let begun = Instant::now();
         while begun.elapsed() < PATIENCE {
             let mut page = self.ask(&format!("GET /seat/events?session={}", self.session), "");
@@ -80,7 +80,7 @@ impl<'a> Person<'a> {
                 if name == "state" {
                     self.session = told["session"].as_u64().expect("a number");
                     if told["island"] == *island {
-                        return;
+                        return told;
                     }
                 }
             }
@@ -133,6 +133,7 @@ fn agents_of_a_city_that_is_cut_off_go_on_at_their_pages_and_nobody_signs_in_twi
     let mut anna = Person::welcome(&world, &gateway, "anna");
     Person::welcome(&world, &gateway, "borys");
     anna.until_on(&Value::Null);
+    assert_eq!(anna.ask("POST /seat/acts", r#"{"do":"ready"}"#).status, 200);
 
     // Nobody has a telephone here, so a person decides.
     for city in ["lviv", "dnipro"] {
@@ -144,8 +145,7 @@ fn agents_of_a_city_that_is_cut_off_go_on_at_their_pages_and_nobody_signs_in_twi
         assert!(killed.elapsed() < PATIENCE, "{:?}", world.operator(&begin));
         test_support::back_off(killed);
     }
-    anna.until_on(&json!("kyiv"));
-    assert_eq!(anna.ask("POST /seat/acts", r#"{"do":"ready"}"#).status, 200);
+    assert_eq!(anna.until_on(&json!("kyiv"))["presence"]["state"], "ready");
     let typed = json!({ "name": "borys", "password": PASSWORD });
     let mut borys = Person::enter(&gateway, "POST /seat/sign-in", &typed);
     borys.until_on(&json!("kyiv"));
@@ -153,7 +153,7 @@ fn agents_of_a_city_that_is_cut_off_go_on_at_their_pages_and_nobody_signs_in_twi
     for city in ["lviv", "dnipro"] {
         world.start(&["run"], city);
     }
-    anna.until_on(&Value::Null);
+    assert_eq!(anna.until_on(&Value::Null)["presence"]["state"], "ready");
     borys.until_on(&Value::Null);
     for person in [&anna, &borys] {
         assert_eq!(person.ask("GET /seat/me", "").status, 200, "the cluster knows the session");

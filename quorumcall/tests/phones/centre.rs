@@ -113,7 +113,7 @@ impl Centre {
         let centre = Self { cluster, operator };
         let mut file = queues_and_agents.to_owned();
         for city in cities::CITIES {
-            file += &format!("[[site]]\nid = \"{city}\"\nname = \"{city}\"\n");
+            file += &format!("[[site]]\nid = \"{city}\"\nname = \"{city}\"\nisland = \"never\"\n");
             file += &format!(
                 "[[principal]]\nid = \"pbx-{city}\"\nroles = [\"ingress\", \"gateway\"]\nsite = \"{city}\"\n"
             );
@@ -204,6 +204,17 @@ impl Centre {
     /// The same, with more settings of what callers hear.
     pub fn connect_with(&self, city: &str, asterisk: &Asterisk, waiting: &str) -> Connector {
         let mut connector = self.connector(city, asterisk, waiting);
+        connector.start();
+        connector
+    }
+
+    /// Starts the connector of Lviv, which stays with the majority when Kyiv is [cut off](Self::cut_off).
+    pub fn connect_lviv(&self, asterisk: &Asterisk) -> Connector {
+        let mut connector = self.connector("lviv", asterisk, "");
+        let path = connector.folder.join("gateway.toml");
+        let settings = fs::read_to_string(&path).expect("a configuration");
+        let source = format!("source = \"{}\"\n", comes_from(OTHERS[0]));
+        fs::write(&path, source + &settings).expect("writable");
         connector.start();
         connector
     }
@@ -463,7 +474,12 @@ impl Connector {
 
     /// Waits until it has logged this since it was started.
     pub fn until_says(&self, text: &str) {
-        until(text, || self.log().get(self.said..).is_some_and(|said| said.contains(text)));
+        until(text, || self.has_said(text));
+    }
+
+    /// Whether it has done so.
+    pub fn has_said(&self, text: &str) -> bool {
+        self.log().get(self.said..).is_some_and(|said| said.contains(text))
     }
 
     fn log(&self) -> String {

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use client::Client;
-use phone_lab::{Asterisk, Call, Dial, Phone, Reaction, network, with_asterisk};
+use phone_lab::{Asterisk, Call, Config, Dial, Phone, Reaction, network, with_asterisk};
 use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
@@ -16,6 +16,7 @@ use crate::centre::{CENTRE, Centre, Connector};
 use crate::cities::PATIENCE;
 use crate::kyiv;
 use crate::receiver::{Delivery, receiver};
+use crate::recording::files;
 
 const AGENTS: [&str; 3] = ["anna", "borys", "vira"];
 const ISLAND: &str = r#"
@@ -28,11 +29,13 @@ return_after = "1s"
 [[site]]
 id = "lviv"
 name = "lviv"
+island = "10s"
 
 [[queue]]
 id = "sales"
 name = "Sales"
 wrap_up = "10m"
+recording = { share = 100, keep = "90d" }
 
 [[agent]]
 id = "maria"
@@ -47,6 +50,7 @@ name = "Lena"
 home_site = "lviv"
 phone = "lena"
 queues = { sales = 1 }
+wrap_up = "0s"
 
 [[disposition]]
 id = "solved"
@@ -57,6 +61,8 @@ key = "1"
 const HTTP: &str = "[http]\nlisten = \"127.0.0.1:8080\"";
 /// The longest time from the cut until somebody is answered who has called since, beside what a call takes anyway.
 const SERVED_WITHIN: Duration = Duration::from_secs(15);
+/// The line is cut for this long at least.
+const CUT_FOR: Duration = Duration::from_secs(60);
 /// The longest time for an island to be gone when its city works with the others again.
 const GONE_WITHIN: Duration = Duration::from_secs(60);
 /// How often somebody calls, and how long they talk.
@@ -69,9 +75,10 @@ const LOOK_AGAIN: Duration = Duration::from_millis(50);
 /// Reports count a wait until the two are connected, and phones until one hears the other.
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
-/// Ann talks all the time. Oleh waits until somebody comes to work on the island.
+/// Ann talks all the time. Oleh waits until somebody comes to work on the island. Ivan calls Lviv meanwhile.
 const ANN: &str = "+380441110001";
 const OLEH: &str = "+380441110002";
+const IVAN: &str = "+380321110003";
 
 /// A customer whom an agent has answered.
 #[derive(Clone, Debug)]
@@ -229,6 +236,10 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
         centre.apply(ISLAND);
         let kyiv = Asterisk::start(kyiv().phone("maria", "204"));
         let mut connector = centre.connect_with("kyiv", &kyiv, HTTP);
+        let lviv =
+            Asterisk::start(Config::new("lviv", 2).queue("601", "sales").phone("lena", "301"));
+        let of_lviv = centre.connect_lviv(&lviv);
+        let (lena, ivan) = (lviv.phone("lena"), lviv.caller("ivan"));
         let (at, events) = receiver();
         let url = format!("http://{at}/hook");
         let add = ["webhook", "add", "crm", "--url", &url, "--event", "contact.closed", "--yes"];
@@ -264,16 +275,30 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
         let oleh_waited = waits.began().elapsed();
         let marias = pass_on(&waits, &boryss, [&borys, &maria], &connector).await;
 
+        assert!(!files(&kyiv.recordings()).is_empty(), "the island has Oleh recorded");
+
+        // The majority serves its own callers, and none of Kyiv.
+        assert_eq!(lena.call("*45").until_over().await.code, 0);
+        let ivans = ivan.dial(Dial::to("601").from(IVAN));
+        let lenas = lena.until_rings().await;
+        lenas.answer();
+        ivans.until_hears("lena").await;
+
         let killed = Instant::now();
         centre.kill(1);
         connector.kill();
         centre.start_again(1);
         connector.start();
         let restarted = Instant::now();
-        floor.until_served(Instant::now()).await;
+        let first = floor.until_served(restarted).await;
+        let took = first.answered - killed;
+        println!("the first new caller is answered {took:.1?} after node and gateway were killed");
+        assert!(took < SERVED_WITHIN + (usual.answered - usual.called), "{first:?}");
         talks.until_hears("vira").await;
         waits.until_hears("maria").await;
 
+        floor.until_served(cut + CUT_FOR - CALL_EVERY).await;
+        sleep(CUT_FOR.saturating_sub(cut.elapsed())).await;
         network::mend();
         floor.until_served(Instant::now()).await;
         centre.cut_off();
@@ -293,6 +318,11 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
             call.until_hears(hears).await;
         }
         assert_eq!((vira.called(), maria.called()), (1, 2), "no phone rings that talks");
+        ivans.until_hears("lena").await;
+        assert_eq!(lena.called(), 1);
+        assert!(!of_lviv.has_said("this city is cut off"), "it has always reached a majority");
+        ivans.hang_up();
+        lenas.until_over().await;
         talks.hang_up();
         waits.hang_up();
         viras.until_over().await;
@@ -317,8 +347,8 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
         };
         let mut in_report: Vec<_> = report.iter().map(who).collect();
         let seen = served.iter().map(|one| (one.number.clone(), one.agent.clone()));
-        let others =
-            [(ANN, "vira"), (OLEH, "maria")].map(|(who, by)| (who.to_owned(), by.to_owned()));
+        let others = [(ANN, "vira"), (OLEH, "maria"), (IVAN, "lena")]
+            .map(|(who, by)| (who.to_owned(), by.to_owned()));
         let mut seen: Vec<_> = seen.chain(others).collect();
         in_report.sort();
         seen.sort();
@@ -337,6 +367,7 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
                 assert!(waited(contact) + HEARD_WITHIN >= oleh_waited, "{contact}");
                 assert_eq!(contact["disposition"], "solved", "as Borys has said: {contact}");
                 assert_ne!(contact["wrap_up_ms"], 0, "{contact}");
+                assert!(contact["recording"].is_string(), "{contact}");
             }
         }
         let mut contacts: Vec<_> = report.iter().map(|one| told(one, "contact")).collect();

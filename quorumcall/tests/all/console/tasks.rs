@@ -1,5 +1,8 @@
 //! Five tasks of a shift, each from the first screen by keys alone, in a real terminal. Their keys are counted.
 
+use std::thread;
+use std::time::Duration;
+
 use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
 use acd::ids::{ContactId, QueueId, SiteId};
@@ -20,7 +23,13 @@ fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
     pane.until(&["service level"]);
     for (keys, then) in steps {
         match *keys {
-            "y" => pane.consent(),
+            "y\r" => {
+                pane.consent();
+                // The reason of the elevation will do. An Enter that comes before the question is read does not count.
+                pane.until(&["Why?"]);
+                thread::sleep(Duration::from_millis(600));
+                pane.press("\r");
+            }
             keys => pane.press(keys),
         }
         pane.until(&[then]);
@@ -60,29 +69,22 @@ fn five_tasks_of_a_shift_take_few_keys() {
 
     pane.press("Enight shift\r");
     pane.until(&["MAY CHANGE"]);
-    let mend = [
-        ("7", "agent ready --queue post"),
-        ("d", "Make 6 agents ready?"),
-        ("y", "Why?"),
-        ("\r", "in full"),
-    ];
+    let mend =
+        [("7", "agent ready --queue post"), ("d", "Make 6 agents ready?"), ("y\r", "in full")];
     assert_eq!(does(&mut pane, &mend), 4);
     operator.until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
 
     let move_and_back = [
         ("4", "agent-5"),
         ("*mb\t2h\r", "Move 6 agents to billing for 2h?"),
-        ("y", "Why?"),
-        ("\r", "in 1h 59m"),
+        ("y\r", "in 1h 59m"),
         ("b", "Move 6 agents back?"),
-        ("y", "Why?"),
-        ("\r", "in full"),
+        ("y\r", "in full"),
     ];
     assert_eq!(does(&mut pane, &move_and_back), 13);
     operator.until(&["agent", "list"], |json| !json.to_string().contains("billing"));
 
-    let close =
-        [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y", "Why?"), ("\r", "in full")];
+    let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y\r", "in full")];
     assert_eq!(does(&mut pane, &close), 10);
     let listed = operator.run(&["queue", "list"]);
     assert!(crate::cities::text(&listed.stdout).contains(" 18:00:00"), "{listed:?}");
