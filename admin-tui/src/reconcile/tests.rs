@@ -92,7 +92,9 @@ fn a_file_is_applied_and_applied_again_changes_nothing() {
         plan.out
     );
     assert!(
-        plan.out.contains("~ site kyiv (revision 1)\n    leader_priority: 50 → 90\n"),
+        plan.out.contains(
+            "~ site kyiv (revision 1)\n    island: \"10s\"\n    leader_priority: 50 → 90\n"
+        ),
         "{}",
         plan.out
     );

@@ -27,7 +27,8 @@ fn agents_queues_and_codes_are_found_by_a_part_of_their_name() {
     }
     let closed = node.run(&["find", "gener"]).ok().out;
     assert!(closed.contains("closed until 2027-02-01 10:00:00Z"), "{closed}");
-    assert_eq!(found(&node, &["disk"]), hit("code", "E-DISK"));
+    assert_eq!(found(&node, &["e-disk"]), hit("code", "E-DISK"));
+    assert_eq!(found(&node, &["site-lo"]), hit("code", "site-lost"));
     assert_eq!(found(&node, &["anna", "general"]), [], "all words must fit");
     let nothing = node.run(&["find", "nobody"]).ok().out;
     assert!(nothing.starts_with("nothing was found; a day looks further back"), "{nothing}");

@@ -48,8 +48,9 @@ fn a_cluster_that_is_not_upgraded_yet_gets_the_same_objects() {
     let made = |rules| -> Vec<Object> {
         let node = Node::start();
         begin_anew(&node, rules);
-        apply_file(&node, &file(), &[]).ok();
-        let again = diff_file(&node, &file(), &["--check"]).ok();
+        let file = file().replace("[[site]]\n", "[[site]]\nisland = \"never\"\n");
+        apply_file(&node, &file, &[]).ok();
+        let again = diff_file(&node, &file, &["--check"]).ok();
         assert!(again.out.starts_with("no changes: "), "{}", again.out);
         let configuration = node.inside().centre.configuration();
         configuration.wholes().map(|(object, _)| object).collect()
