@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::backups_server::BackupsServer;
+use proto::api::v1::commands_server::CommandsServer;
 use proto::api::v1::joining_server::JoiningServer;
 use proto::peer::v1::peer_server::PeerServer;
 
@@ -25,7 +26,7 @@ use crate::sessions::Sessions;
 use crate::ssh_login::{SshLogin, Threshold};
 use crate::storage::reads::ReadTraces;
 use crate::streams::Streams;
-use crate::submit::{CommandRouter, CommandsServer, CommandsService};
+use crate::submit::{self, CommandRouter, CommandsService};
 
 /// The largest message of a node in bytes.
 const PEER_MESSAGE_BYTES_MAX: usize = 32 << 20;
@@ -172,7 +173,9 @@ impl<RT: AsyncRuntime> Assembly<RT> {
                     .max_decoding_message_size(PEER_MESSAGE_BYTES_MAX)
                     .max_encoding_message_size(PEER_MESSAGE_BYTES_MAX),
             )
-            .add_service(CommandsServer::new(commands));
+            .add_service(
+                CommandsServer::new(commands).max_decoding_message_size(submit::MESSAGE_BYTES_MAX),
+            );
         let Storage { disk, snapshots, records, .. } = &self.storage;
         let backups = BackupsService::new(
             node.clone(),

@@ -7,7 +7,6 @@
 //! transfers go at the [`Pace`] at which heartbeats still get through.
 
 mod acknowledged;
-mod append;
 mod commits;
 pub(crate) mod convert;
 mod copies;

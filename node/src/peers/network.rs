@@ -26,7 +26,6 @@ use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
 
 use super::acknowledged::Acknowledged;
-use super::append::append;
 use super::commits::with_entries;
 use super::convert;
 use super::members::{Directory, headers};
@@ -45,7 +44,7 @@ use crate::storage::{Snapshot, StorageError};
 
 /// The largest message between nodes, in bytes. Requests are cut at 1 MiB of entries; one entry may
 /// be larger.
-pub(super) const MESSAGE_BYTES_MAX: usize = 32 << 20;
+const MESSAGE_BYTES_MAX: usize = 32 << 20;
 /// The pause after a stream of log entries could not be opened. openraft only waits inside its
 /// stream, which is not read when the call fails, so without this it would try again hundreds of
 /// times a second.
@@ -250,7 +249,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
 }
 
 /// gRPC needs an origin in every call; the certificate identifies the peer.
-pub(super) fn origin() -> Uri {
+fn origin() -> Uri {
     Uri::from_static("https://quorumcall")
 }
 
@@ -425,7 +424,11 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                 Lane::Log => {
                     let requests = Box::pin(with_entries(requests));
                     let requests = in_pieces(requests, flight.clone());
-                    append(self.channels.log.clone(), acknowledged.reminder(leader), requests).await
+                    let mut call = tonic::Request::new(requests.map(convert::append_to_wire::<RT>));
+                    if let Some(reminder) = acknowledged.reminder(leader) {
+                        reminder.write(call.metadata_mut());
+                    }
+                    grpc(self.channels.log.clone()).append(call).await
                 }
                 Lane::Urgent => {
                     let timeout = option.soft_ttl();

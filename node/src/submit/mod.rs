@@ -15,9 +15,7 @@ mod arrivals;
 mod batcher;
 mod forward;
 mod inbox;
-mod outcomes;
 mod router;
-mod server;
 mod service;
 mod tally;
 mod unanswered;
@@ -29,8 +27,9 @@ pub use batcher::{BatchLimits, Batcher, BeginTerm, Term};
 pub use forward::Forwarder;
 pub use inbox::{Class, Full, Inbox, InboxLimits, Submitted};
 pub use router::{CommandRouter, ask};
-pub use server::CommandsServer;
-pub use service::{CommandsService, answer_from_wire, answer_to_wire, outcome_from_wire};
+pub use service::{
+    CommandsService, MESSAGE_BYTES_MAX, answer_from_wire, answer_to_wire, outcome_from_wire,
+};
 pub use tally::{OUTCOMES, Origin, SubmitTally};
 pub use unanswered::Unanswered;
 pub use way_in::way_in;

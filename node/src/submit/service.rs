@@ -8,18 +8,18 @@ use futures::stream::{self, BoxStream};
 use language::refusal_values;
 use openraft_rt::{AsyncRuntime, Instant as _, Select3};
 use proto::api::v1 as api;
-use proto::api::v1::SubmitRequest;
 use proto::api::v1::answer::{Answer as Wire, Committed, Refused, Unavailable, Unknown};
+use proto::api::v1::commands_server::Commands;
 use proto::api::v1::submit_request::Command;
 use proto::api::v1::submit_response::Outcome;
+use proto::api::v1::{SubmitRequest, SubmitResponse};
 use tokio::sync::mpsc::{self, UnboundedSender};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::answer::{Answer, ReplyTo};
-use super::arrivals::PutAgain;
+use super::arrivals::{PutAgain, told};
 use super::forward::COMMANDS_PER_MESSAGE_MAX;
 use super::inbox::{Class, Submitted};
-use super::outcomes::Outcomes;
 use super::router::{CommandRouter, Route};
 use super::unanswered::Unanswered;
 use crate::identity;
@@ -27,6 +27,8 @@ use crate::peers::Directory;
 use crate::rpc::Caller;
 use crate::shutdown::Shutdown;
 
+/// The largest message of a client in bytes.
+pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
 /// Open commands of one stream. Further ones are not read.
 const IN_FLIGHT_MAX: usize = 4_096;
 /// Bytes of a command, twice those of the largest. `acd` limits the content, but the log keeps the
@@ -34,9 +36,6 @@ const IN_FLIGHT_MAX: usize = 4_096;
 const SUBMISSION_BYTES_MAX: usize = 128 << 10;
 /// Messages of answers that may wait for a slow client. After that, its commands are not read.
 const RESPONSES_WAITING_MAX: usize = 16;
-
-/// Messages of answers, encoded.
-pub(super) type Responses = BoxStream<'static, Result<Vec<u8>, Status>>;
 
 pub struct CommandsService<RT: AsyncRuntime> {
     pub router: CommandRouter<RT>,
@@ -51,12 +50,14 @@ enum Client {
     Other(Caller),
 }
 
-impl<RT: AsyncRuntime> CommandsService<RT> {
-    /// Opens a stream.
-    pub(super) fn submit(
+#[tonic::async_trait]
+impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
+    type SubmitStream = BoxStream<'static, Result<SubmitResponse, Status>>;
+
+    async fn submit(
         &self,
         request: Request<Streaming<SubmitRequest>>,
-    ) -> Result<Response<Responses>, Status> {
+    ) -> Result<Response<Self::SubmitStream>, Status> {
         let caller = request.extensions().get::<Caller>().cloned();
         let caller = caller.ok_or_else(|| Status::unauthenticated("no certificate"))?;
         let client = if identity::node_of(&caller.principal).is_some() {
@@ -91,7 +92,7 @@ struct Session<RT: AsyncRuntime> {
     /// Answers arrive with the number of their command.
     answers_to: UnboundedSender<(u64, Answer)>,
     answers: mpsc::UnboundedReceiver<(u64, Answer)>,
-    responses: mpsc::Sender<Result<Vec<u8>, Status>>,
+    responses: mpsc::Sender<Result<SubmitResponse, Status>>,
     unanswered: Unanswered<RT>,
     put_again: PutAgain,
     ended: bool,
@@ -104,7 +105,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                 return;
             }
             let may_read = !self.ended && self.unanswered.len() < IN_FLIGHT_MAX;
-            let mut outcomes = Outcomes::default();
+            let mut outcomes = Vec::new();
             let next = {
                 let answer = pin!(self.answers.recv());
                 let requests = &mut self.requests;
@@ -120,7 +121,7 @@ impl<RT: AsyncRuntime> Session<RT> {
             match next {
                 Select3::First(Some(first)) => {
                     let count = 1 + self.answers.len();
-                    outcomes = Outcomes::with_room(count.min(COMMANDS_PER_MESSAGE_MAX));
+                    outcomes.reserve(count.min(COMMANDS_PER_MESSAGE_MAX));
                     self.answered(first, &mut outcomes);
                     while outcomes.len() < COMMANDS_PER_MESSAGE_MAX
                         && let Ok(more) = self.answers.try_recv()
@@ -152,18 +153,19 @@ impl<RT: AsyncRuntime> Session<RT> {
                     self.answered((number, Answer::unknown("no answer in time")), &mut outcomes);
                 }
             }
-            if !outcomes.is_empty() && self.responses.send(Ok(outcomes.into_bytes())).await.is_err()
+            if !outcomes.is_empty()
+                && self.responses.send(Ok(SubmitResponse { outcomes })).await.is_err()
             {
                 return;
             }
         }
     }
 
-    fn answered(&mut self, (number, answer): (u64, Answer), outcomes: &mut Outcomes) {
+    fn answered(&mut self, (number, answer): (u64, Answer), outcomes: &mut Vec<Outcome>) {
         // A command without an entry was already reported as unknown.
         if let Some(tag) = self.unanswered.answered(number) {
             let over = self.put_again.is_over(number, &answer);
-            outcomes.push(tag, answer, over);
+            outcomes.push(Outcome { tag, answer: Some(told(answer, over)) });
         }
     }
 

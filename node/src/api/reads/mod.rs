@@ -50,7 +50,6 @@ pub use traces::hand_over_traces;
 pub(super) use traces::leave_trace;
 
 use std::cmp::Ordering;
-use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -445,7 +444,7 @@ fn one_of(word: Option<&str>, what: &str, words: &[&'static str]) -> Result<(), 
 
 /// A sorted page of at most `size` rows, after the first `skip` ones.
 pub(super) fn page<R>(
-    rows: Vec<R>,
+    mut rows: Vec<R>,
     skip: usize,
     size: usize,
     order: impl Fn(&R, &R) -> Ordering,
@@ -454,26 +453,17 @@ pub(super) fn page<R>(
     if skip >= end {
         return Vec::new();
     }
-    let places = places(rows.len(), skip..end, &|a, b| order(&rows[a], &rows[b]));
-    let mut rows: Vec<_> = rows.into_iter().map(Some).collect();
-    places.into_iter().filter_map(|place| rows[place].take()).collect()
-}
-
-/// The indexes of the rows of a page, in order. It does not know the rows, so one copy of the algorithm sorts them all.
-fn places(rows: usize, page: Range<usize>, order: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
-    let order = |a: &usize, b: &usize| order(*a, *b);
-    let mut places: Vec<usize> = (0..rows).collect();
-    // Only the rows up to the end of the page are sorted.
-    if page.end < rows {
-        places.select_nth_unstable_by(page.end, order);
-        places.truncate(page.end);
+    // Only the rows of the page are sorted.
+    if end < rows.len() {
+        rows.select_nth_unstable_by(end, &order);
+        rows.truncate(end);
     }
-    if page.start > 0 {
-        places.select_nth_unstable_by(page.start, order);
-        places.drain(..page.start);
+    if skip > 0 {
+        rows.select_nth_unstable_by(skip, &order);
+        rows.drain(..skip);
     }
-    places.sort_unstable_by(order);
-    places
+    rows.sort_unstable_by(order);
+    rows
 }
 
 #[cfg(test)]
