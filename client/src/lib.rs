@@ -39,7 +39,7 @@
 //! | `administration`, `identities`, `duty`, [`webhook`], `backup` | what operators do |
 //! | `clock` | the cluster's time, for requests |
 //! | [`ssh_login`] | people who come in by SSH |
-//! | [`counters`], [`record`], [`labels`] | counters and closed contacts in JSON; words for people |
+//! | [`live`], [`counters`], [`record`], [`labels`] | the present, counters and closed contacts in JSON; words for people |
 
 #![warn(missing_docs)]
 
@@ -63,6 +63,7 @@ mod invitation;
 pub mod islands;
 mod known_nodes;
 pub mod labels;
+pub mod live;
 mod new_key;
 mod outbox;
 mod outcome;

@@ -27,13 +27,13 @@ export function news(queues, sites, alarms) {
     const queue = /^queue-\w+:(.+)$/.exec(id)?.[1]
     return queue !== undefined && !queues.some(one => one.queue === queue)
   }
-  const untold = new Map(alarms.filter(({alarm}) => !isElsewhere(alarm)).map(alarm => [alarm.alarm, alarm]))
+  const untold = new Map(alarms.filter(({id}) => !isElsewhere(id)).map(alarm => [alarm.id, alarm]))
   /** @param {string} key @param {string} text @param {string[]} ids of its alarms @param {boolean} critical without one */
   const tell = (key, text, ids, critical) => {
     const alarm = ids.map(id => untold.get(id)).find(Boolean)
     if (!text) return []
     if (!alarm) return [{key, text, advice: '', critical}]
-    untold.delete(alarm.alarm)
+    untold.delete(alarm.id)
     return [{key, text: beside([text, ...heldBy(alarm)]), advice: adviceOn(alarm, queues), critical: alarm.critical}]
   }
   const ofSites = sites.flatMap(site => {
@@ -48,7 +48,7 @@ export function news(queues, sites, alarms) {
     return tell(`queue:${id}`, unserved || longWait(queue), [`queue-${unserved ? 'unserved' : 'waiting'}:${id}`], true)
   })
   const others = [...untold.values()].map(alarm => ({
-    key: alarm.alarm,
+    key: alarm.id,
     text: lineOf(alarm),
     advice: adviceOn(alarm, queues),
     critical: alarm.critical,

@@ -74,7 +74,7 @@ function showQueue(row, queue) {
   row.dataset.level = standing(queue)
   write(name.children[0], queue.open ? queue.name : t('{name} (closed)', {name: queue.name}))
   // A gateway of an earlier release does not say it, and takes the quarter of an hour that runs and the one before.
-  const from = judged?.from ?? new Date(Math.floor(time() / QUARTER_MS - 1) * QUARTER_MS).toISOString()
+  const from = new Date(judged?.from_ms ?? Math.floor(time() / QUARTER_MS - 1) * QUARTER_MS).toISOString()
   link(level.children[0], percent(levelOf(queue)), 'contacts', {queue: id, counted_as: 'offered', from})
   write(level.children[1], queue.unserved ? t('nobody is there for them') : aim(queue))
   const levels = draw(curve.children[0], queue, time())

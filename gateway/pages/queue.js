@@ -9,7 +9,7 @@ import {when} from './words.js'
  *   queue: string, name: string, channels: string[], open: boolean, closed_until: string | null,
  *   when_closed: 'reject' | 'callback' | {queue: string}, waiting: number, stranded: number, unserved: number,
  *   offered: number, with_agents: number, longest_wait_ms: number | null, service_level: number | null,
- *   judged_by?: {service_level: number | null, from: string} | null, target: {percent: number, within_ms: number} | null,
+ *   judged_by?: {service_level: number | null, from_ms: number} | null, target: {percent: number, within_ms: number} | null,
  *   agents: {free: number, busy: number, not_ready: number}, revision: number,
  * }} Queue
  */

@@ -21,6 +21,7 @@ mod flow;
 mod forecast;
 mod identity;
 mod length;
+mod live;
 mod membership;
 mod node;
 mod offer;

@@ -12,7 +12,7 @@ use serde::Serialize;
 /// Agents by state, for programs and for people.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
-pub(crate) struct AgentCounts(counters::AgentCounts);
+pub(crate) struct AgentCounts(pub counters::AgentCounts);
 
 impl Deref for AgentCounts {
     type Target = counters::AgentCounts;

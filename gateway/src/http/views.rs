@@ -1,10 +1,8 @@
 //! The contact centre in JSON: the usual terms, times in RFC 3339, durations in milliseconds. The OpenAPI document is made of
 //! these types, so the comments on their fields are for people who write programs.
 //!
-//! What `-o json` and HTTP both tell has one type, in `client`. Live queues, agents, cities and contacts are the exception: they
-//! have types here and others in `admin-tui/src/cli`. Release 5d74c742 gave most of their fields two names and forms, such as
-//! `with_agents` and `connected`, or RFC 3339 and milliseconds, and programs read both. A new field stands in both types under
-//! one name, which `quorumcall/tests/all/http.rs` checks.
+//! What `-o json` and HTTP both tell has one type, in `client`: [`client::live`] has those of the present, and says which fields
+//! stay apart.
 
 mod centre;
 mod contacts;

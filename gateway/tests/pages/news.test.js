@@ -16,7 +16,7 @@ const billing = {
   agents: {not_ready: 1},
 }
 const alarm = (id, acknowledged_by = null, note = null) => ({
-  alarm: id,
+  id,
   text: `${id} stands`,
   texts: {},
   meaning: `What ${id} means.`,
@@ -24,7 +24,7 @@ const alarm = (id, acknowledged_by = null, note = null) => ({
   command: `explain ${id}`,
   critical: true,
   acknowledged_by,
-  acknowledged_since: null,
+  acknowledged_since_ms: null,
   note,
 })
 

@@ -61,7 +61,7 @@ const APART: [(&str, &str, &str); 4] = [
     (
         "queue",
         "support",
-        "channels closed_until closed_until_ms connected expected_wait expected_wait_ms id judged_by \
+        "channels closed_until closed_until_ms connected expected_wait expected_wait_ms id \
          longest_wait_ms metrics oldest_wait_ms outgoing queue service_level when_closed \
          with_agents",
     ),

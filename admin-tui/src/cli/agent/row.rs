@@ -17,20 +17,14 @@ use crate::output::{AgentMetrics, OutgoingMetrics, duration, incomplete};
 #[derive(Debug, Serialize)]
 pub(crate) struct AgentRow {
     pub id: String,
-    /// The display name.
-    pub name: String,
     /// offline, ready, not-ready, unreachable.
     pub presence: &'static str,
     /// The reason why the agent is not ready.
     pub reason: Option<NotReady>,
     /// The reason why the agent will not be ready once free.
     pub pending: Option<NotReady>,
-    /// The site of the session.
-    pub site: Option<String>,
     /// The node of the session.
     pub node: Option<u64>,
-    /// The site that the agent belongs to.
-    pub home_site: String,
     /// The time since when the agent has contacts, or has none.
     pub since_ms: u64,
     /// The agent's activity: talking, writing, connecting, ringing, on-hold, wrap-up, or as
@@ -49,14 +43,14 @@ pub(crate) struct AgentRow {
     pub phone: Option<PhoneRow>,
     /// Whether the agent works with the phone alone, without a desktop.
     pub alone: bool,
-    /// Teams that the agent belongs to.
-    pub teams: Vec<String>,
     /// Revision, for plans.
     pub revision: u64,
     /// Null: they are not for whoever asks.
     pub metrics: Option<AgentMetrics>,
     /// Metrics of calls that the agent made to customers. Null: none yet.
     pub outgoing: Option<OutgoingMetrics>,
+    #[serde(flatten)]
+    pub now: client::live::Agent,
 }
 
 #[derive(Debug, Serialize)]
@@ -80,9 +74,12 @@ pub(crate) struct Moved {
     pub until_ms: u64,
 }
 
+crate::cli::live::flattened!(AgentRow, Agent);
+
 impl AgentRow {
     pub(crate) fn of(stored: api::AgentStatus) -> Result<Self, Failure> {
         let closed_media = stored.closed_media().map(labels::medium).collect();
+        let now = (&stored).into();
         let api::AgentStatus {
             config,
             revision,
@@ -100,7 +97,7 @@ impl AgentRow {
             doing,
             doing_since_ms,
             set_by: _,
-            teams,
+            teams: _,
             options: _,
         } = stored;
         let config = config.ok_or_else(|| incomplete(tr!("has an agent without a name")))?;
@@ -117,7 +114,7 @@ impl AgentRow {
             }
             None => (config.queues, None),
         };
-        let (site, node) = session.map(|session| (session.site, session.node)).unzip();
+        let node = session.map(|session| session.node);
         let (doing, doing_since_ms) = match doing.is_empty() {
             // A node of an earlier release reports stages only.
             true => {
@@ -138,13 +135,10 @@ impl AgentRow {
             });
         Ok(Self {
             id: config.id,
-            name: config.name,
             presence,
             reason,
             pending: pending.as_ref().map(NotReady::of),
-            site,
             node,
-            home_site: config.home_site,
             since_ms: activity_since_ms,
             doing,
             doing_since_ms,
@@ -154,10 +148,10 @@ impl AgentRow {
             closed_media,
             phone: phone.map(|stored::Phone { name, site }| PhoneRow { name, site }),
             alone,
-            teams,
             revision,
             metrics: metrics.map(AgentMetrics::of),
             outgoing: outgoing.map(OutgoingMetrics::of),
+            now,
         })
     }
 

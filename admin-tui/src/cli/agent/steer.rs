@@ -215,7 +215,7 @@ impl Row {
             state_text: row.state_text(),
             agent: row.id,
             presence: row.presence,
-            site: row.site,
+            site: row.now.site,
             contacts: row.work.len(),
             revision: row.revision,
             is_moved: row.moved.is_some(),

@@ -302,7 +302,8 @@ impl Printed for Story {
         let stage = language::text(&self.stage);
         line("", &tr!("contact {contact}: {stage} in {queue}", contact, stage, queue));
         if let Some(live) = &self.live {
-            let ContactRow { channel, priority, site, ingress, arrived_ms, .. } = live;
+            let ContactRow { channel, ingress, arrived_ms, .. } = live;
+            let (priority, site) = (&live.priority, &live.site);
             let kind = tr!(
                 "{channel}, priority {priority}, at {site}, by {ingress}",
                 channel = language::text(channel),

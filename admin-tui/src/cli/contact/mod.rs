@@ -104,11 +104,6 @@ struct ContactRow {
     /// The same of how it waits: a customer who was called back and is on the line waits as a caller.
     #[serde(skip)]
     waits_as: &'static str,
-    /// 0-9.
-    priority: u32,
-    queue: String,
-    /// The site of its media.
-    site: String,
     /// The principal that enqueued it.
     ingress: String,
     /// scheduled, queued, stranded, offered, accepted, connected, held, wrap-up.
@@ -133,19 +128,24 @@ struct ContactRow {
     /// Waiting contacts of the queue in an earlier place. Null: it does not wait, or it is part of
     /// a list.
     ahead: Option<u32>,
+    #[serde(flatten)]
+    now: client::live::Contact,
 }
+
+crate::cli::live::flattened!(ContactRow, Contact);
 
 impl ContactRow {
     fn of(stored: api::ContactStatus, now_ms: u64) -> Self {
         let channel = labels::channel(stored.channel());
         let waits_as = stored.waits_as.map_or(channel, |_| labels::channel(stored.waits_as()));
+        let now = (&stored).into();
         let api::ContactStatus {
             id,
             seq,
             channel: _,
-            priority,
-            queue,
-            site,
+            priority: _,
+            queue: _,
+            site: _,
             ingress,
             stage,
             arrived_ms,
@@ -169,9 +169,6 @@ impl ContactRow {
             seq,
             channel,
             waits_as,
-            priority,
-            queue,
-            site,
             ingress,
             waited_ms: is_in_line.then(|| now_ms.saturating_sub(entered_queue_ms)),
             stage,
@@ -185,6 +182,7 @@ impl ContactRow {
             orphaned,
             muted,
             ahead,
+            now,
         }
     }
 

@@ -83,7 +83,7 @@ impl Live {
         let Self { row, attributes, .. } = self;
         Hit {
             arrived_ms: Some(row.arrived_ms),
-            queue: Some(row.queue),
+            queue: Some(row.now.queue),
             agent: row.with.map(|with| with.agent),
             waited_ms: row.waited_ms,
             ..Hit::contact(&row.id, row.channel, &attributes).in_state(&row.stage)

@@ -285,7 +285,8 @@ impl Plan for ContactPlan {
     }
 
     fn text(&self) -> String {
-        let ContactRow { channel, queue, stage, waited_ms, site, .. } = &self.live;
+        let ContactRow { channel, stage, waited_ms, now, .. } = &self.live;
+        let (queue, site) = (&now.queue, &now.site);
         let mut facts = Facts::default();
         let (channel, stage) = (language::text(channel), language::text(stage));
         facts.fact(

@@ -102,30 +102,15 @@ fn show(options: &Options, args: &QueueShowArgs) -> Result<String, Failure> {
 #[derive(Debug, Serialize)]
 pub(crate) struct QueueRow {
     pub id: String,
-    /// The display name.
-    pub name: String,
-    /// Whether it takes contacts now.
-    pub open: bool,
     /// The end of a closure by hand.
     pub closed_until_ms: Option<u64>,
-    pub waiting: u32,
-    /// Contacts that ring at an agent or are being connected.
-    pub offered: u32,
     /// Contacts with an agent.
     pub connected: u32,
-    /// Contacts whose ingress is lost.
-    pub stranded: u32,
-    /// Contacts that nobody on duty can take now or soon.
-    pub unserved: u32,
     /// The longest present wait.
     pub oldest_wait_ms: Option<u64>,
     /// The expected wait of a new contact, by both estimators.
     pub expected_wait: ExpectedWait,
-    /// Agents who serve it, by state.
-    pub agents: AgentCounts,
     pub target: Target,
-    /// Revision, for plans.
-    pub revision: u64,
     pub metrics: QueueMetrics,
     /// Metrics of calls that agents made to customers. Null: none yet.
     pub outgoing: Option<OutgoingMetrics>,
@@ -135,6 +120,8 @@ pub(crate) struct QueueRow {
     /// When it takes contacts again: see [`opens`](Self::opens).
     #[serde(skip)]
     opens_ms: Option<u64>,
+    #[serde(flatten)]
+    pub now: client::live::Queue,
 }
 
 #[derive(Debug, Serialize)]
@@ -145,24 +132,27 @@ pub(crate) struct ExpectedWait {
     pub queue_length_ms: Option<u64>,
 }
 
+crate::cli::live::flattened!(QueueRow, Queue);
+
 impl QueueRow {
     pub(crate) fn of(stored: api::QueueStatus) -> Result<Self, Failure> {
+        let now = (&stored).into();
         let api::QueueStatus {
             config,
-            revision,
-            open,
+            revision: _,
+            open: _,
             closed_until_ms,
-            waiting,
-            offered,
+            waiting: _,
+            offered: _,
             connected,
-            stranded,
+            stranded: _,
             oldest_wait_ms,
-            agents,
+            agents: _,
             metrics,
             expected_head_of_line_ms,
             expected_queue_length_ms,
             outgoing,
-            unserved,
+            unserved: _,
             options: _,
             opens_ms,
         } = stored;
@@ -170,26 +160,19 @@ impl QueueRow {
         let target = config.target.unwrap_or_default();
         Ok(Self {
             id: config.id,
-            name: config.name,
-            open,
             closed_until_ms,
-            waiting,
-            offered,
             connected,
-            stranded,
-            unserved,
             oldest_wait_ms,
             expected_wait: ExpectedWait {
                 head_of_line_ms: expected_head_of_line_ms,
                 queue_length_ms: expected_queue_length_ms,
             },
-            agents: AgentCounts::of(agents),
             target: target.into(),
-            revision,
             metrics: QueueMetrics::of(metrics),
             outgoing: outgoing.map(OutgoingMetrics::of),
             closed: config.closed.and_then(|closed| closed.outcome),
             opens_ms,
+            now,
         })
     }
 
@@ -315,7 +298,7 @@ impl Printed for QueueShown {
             .fact("before an agent", queue.offered.to_string())
             .fact("with an agent", queue.connected.to_string())
             .fact("stranded", queue.stranded.to_string())
-            .fact("agents", queue.agents.words())
+            .fact("agents", AgentCounts(queue.agents).words())
             .fact(
                 "target",
                 tr!("{share} % within {time}", share = target, time = duration(within_ms)),

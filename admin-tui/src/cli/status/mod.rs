@@ -188,7 +188,7 @@ impl Status {
             members_revision,
             survival,
             drill: drill.map(Drilled::of),
-            alarms: alarms.into_iter().map(AlarmRow::of).collect(),
+            alarms: alarms.into_iter().map(AlarmRow::from).collect(),
             nodes,
             sites,
             lines,
@@ -244,7 +244,7 @@ impl Printed for Status {
         if let Some(drill) = &self.drill {
             facts.fact("drill", drill.words(self.freshness.now_ms));
         }
-        if let Some(alarms) = AlarmRow::summary(&self.alarms) {
+        if let Some(alarms) = alarm::summary(&self.alarms) {
             facts.fact("alarms", alarms);
         }
         let islands = self.islands.iter().map(IslandRow::words);

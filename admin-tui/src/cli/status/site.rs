@@ -7,7 +7,6 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::NodeRow;
-use crate::labels;
 use crate::output::{
     AgentCounts, BusyCounts, Freshness, QueueMetrics, Table, ahead, left, percent, right, share,
 };
@@ -15,10 +14,6 @@ use crate::output::{
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct SiteRow {
     pub id: String,
-    /// The display name.
-    pub name: String,
-    /// active, suspect, lost, returning, draining, drained.
-    pub state: &'static str,
     /// Whether the leader has heard nothing from the site for a moment. Without a leader, this
     /// applies to the answering node.
     pub silent: bool,
@@ -43,8 +38,6 @@ pub(crate) struct SiteRow {
     pub busy_agents: Option<BusyCounts>,
     /// Contacts and offers of agents who work there.
     pub engaged: u32,
-    /// Contacts waiting with their media there.
-    pub waiting: u32,
     /// Sites whose agents have its contacts, the one with the most first. Null: the site is in service, or the node is
     /// of an earlier release.
     pub carried_by: Option<Vec<Carrier>>,
@@ -56,6 +49,8 @@ pub(crate) struct SiteRow {
     pub metrics: QueueMetrics,
     #[serde(skip)]
     pub(crate) load: Ratio,
+    #[serde(flatten)]
+    pub now: client::live::Site,
 }
 
 /// A site whose phones another one cannot reach.
@@ -115,6 +110,8 @@ impl Drain {
     }
 }
 
+crate::cli::live::flattened!(SiteRow, Site);
+
 impl SiteRow {
     /// `nodes`: all members, as the answering node hears them.
     pub(crate) fn of(stored: api::SiteStatus, nodes: &[NodeRow], freshness: &Freshness) -> Self {
@@ -128,14 +125,14 @@ impl SiteRow {
     }
 
     fn told(stored: api::SiteStatus) -> Self {
-        let state = labels::site_state(stored.state.as_ref());
+        let now = (&stored).into();
         let returns_ms = match stored.state.and_then(|state| state.state) {
             Some(stored::site_state::State::Returning(returning)) => returning.until_ms,
             _ => None,
         };
         let api::SiteStatus {
             id,
-            name,
+            name: _,
             state: _,
             silent,
             drain,
@@ -144,7 +141,7 @@ impl SiteRow {
             nodes,
             agents,
             engaged,
-            waiting,
+            waiting: _,
             metrics,
             handling_ms,
             available_ms,
@@ -159,8 +156,6 @@ impl SiteRow {
         let load = Ratio::new(handling_ms, handling_ms.saturating_add(available_ms));
         Self {
             id,
-            name,
-            state,
             silent,
             returns_ms,
             drain: drain.map(Drain::of),
@@ -172,12 +167,12 @@ impl SiteRow {
             agents_by_state: agents,
             busy_agents: busy.map(BusyCounts::of),
             engaged,
-            waiting,
             carried_by: carried_by.map(carriers),
             occupancy: share(load),
             unreachable: cut_off.into_iter().map(unreachable).collect(),
             metrics: QueueMetrics::of(metrics),
             load,
+            now,
         }
     }
 

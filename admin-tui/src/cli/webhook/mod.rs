@@ -94,19 +94,14 @@ impl From<stored::WebhookConfig> for Configured {
 struct WebhookRow {
     #[serde(flatten)]
     config: Configured,
-    revision: u64,
     /// The gateway that sends its events. Null: none does.
     sender: Option<String>,
     /// Up to then it has all events.
     delivered_ms: u64,
-    /// Events that were read for it, and that it has not taken yet.
-    waiting: u32,
-    /// Why it did not take the last event. Null: it did.
-    failure: Option<String>,
-    /// Whether it wants nothing any more.
-    gone: bool,
     /// Events that it did not take in time. Null: none lately.
     missed: Option<Missed>,
+    #[serde(flatten)]
+    now: client::live::Webhook,
 }
 
 #[derive(Debug, Serialize)]
@@ -115,21 +110,21 @@ struct Missed {
     to_ms: u64,
 }
 
+crate::cli::live::flattened!(WebhookRow, Webhook);
+
 impl WebhookRow {
     fn of(webhook: stored::Webhook, now_ms: u64) -> Self {
-        let stored::Webhook { config, secret: _, revision, progress, sender, reserved_ms } =
+        let now = (&webhook).into();
+        let stored::Webhook { config, secret: _, revision: _, progress, sender, reserved_ms } =
             webhook;
         let progress = progress.unwrap_or_default();
         let missed = progress.missed;
         Self {
             config: config.unwrap_or_default().into(),
-            revision,
             sender: sender.filter(|_| now_ms < reserved_ms),
             delivered_ms: progress.upto_ms,
-            waiting: progress.waiting,
-            failure: progress.failure,
-            gone: progress.gone,
             missed: missed.map(|missed| Missed { from_ms: missed.from_ms, to_ms: missed.to_ms }),
+            now,
         }
     }
 

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use acd::limits::INTERVAL;
-use acd::metrics::QueueCounters as Sums;
 use client::counters::{AgentCounts, QueueCounters, Target, share};
-use client::labels::{not_ready, site_state};
+use client::labels::not_ready;
+use client::live;
 use client::record::Channel;
 use language::{Advice, Language, received};
 use proto::api::v1 as api;
@@ -48,9 +47,6 @@ pub(in crate::http) struct Sites {
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(in crate::http) struct Alarm {
-    /// Its kind and what it is about: `site-lost:lviv`.
-    alarm: String,
-    text: String,
     /// The same in other languages, by their codes.
     texts: BTreeMap<String, String>,
     /// What it means, and what ends it.
@@ -61,44 +57,19 @@ pub(in crate::http) struct Alarm {
     command: String,
     /// The command for a queue of which nobody is on a break. null: the alarm is about something else.
     command_without_breaks: Option<String>,
-    /// Whether it needs somebody now.
-    critical: bool,
-    since: Option<Time>,
-    /// Who has it. null: nobody.
-    acknowledged_by: Option<String>,
-    acknowledged_since: Option<Time>,
-    /// What the next shift should know.
-    note: Option<String>,
-}
-
-/// The service level by which a queue is judged.
-#[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct LevelNow {
-    /// Answered within the target / offered, in the quarter of an hour that runs, and at its beginning also in the one before.
-    /// null: nobody's waiting ended.
-    service_level: Option<f64>,
-    /// The beginning of the time that it is about.
-    from: Option<Time>,
+    #[serde(flatten)]
+    now: live::Alarm,
 }
 
 /// A queue as it is now.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Queue {
     queue: String,
-    name: String,
     channels: Vec<Channel>,
-    open: bool,
     /// Until when a supervisor or operator has closed it. null: nobody has.
     closed_until: Option<Time>,
     /// What becomes of contacts that come while it is closed: they are turned away, called back, or wait in another queue.
     when_closed: WhenClosed,
-    waiting: u32,
-    /// Contacts whose front end is gone. They keep their places.
-    stranded: u32,
-    /// Customers on the line, in a chat or due for a callback whom nobody on duty can take now or within a minute.
-    unserved: u32,
-    /// Contacts that ring at an agent or are being connected.
-    offered: u32,
     with_agents: u32,
     longest_wait_ms: Option<u64>,
     expected_wait_ms: Option<u64>,
@@ -107,11 +78,8 @@ pub(in crate::http) struct Queue {
     /// Answered within the target / offered, in the quarter of an hour that runs and the one before. null: nobody's waiting
     /// ended.
     service_level: Option<f64>,
-    /// How well it does now, as the console has it. null: it was never looked at.
-    judged_by: Option<LevelNow>,
-    agents: AgentCounts,
-    /// One more with each change of the queue.
-    revision: u64,
+    #[serde(flatten)]
+    now: live::Queue,
 }
 
 /// The `closed` rule of a queue, in the words of `centre.toml`.
@@ -128,16 +96,10 @@ enum WhenClosed {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Agent {
     agent: String,
-    name: String,
-    /// The city that the agent belongs to.
-    home_site: String,
-    /// Where the agent works now.
-    site: Option<String>,
     /// The queues of the agent without a move.
     queues: Vec<String>,
     /// Other queues for a while. null: none.
     moved: Option<Moved>,
-    teams: Vec<String>,
     /// talking, writing, connecting, ringing, on-hold, wrap-up, ready, not-ready, unreachable or offline.
     state: String,
     since: Option<Time>,
@@ -150,6 +112,8 @@ pub(in crate::http) struct Agent {
     contacts: Vec<Work>,
     #[serde(flatten)]
     details: Option<Details>,
+    #[serde(flatten)]
+    now: live::Agent,
 }
 
 /// What moves are planned from.
@@ -194,16 +158,12 @@ pub(in crate::http) struct ReasonKind(&'static str);
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Site {
     site: String,
-    name: String,
-    #[schemars(extend(
-        "enum" = ["active", "suspect", "lost", "returning", "draining", "drained", "unknown"]
-    ))]
-    state: &'static str,
     /// null: it is not lost.
     lost_since: Option<Time>,
-    waiting: u32,
     with_agents: u32,
     agents: AgentCounts,
+    #[serde(flatten)]
+    now: live::Site,
 }
 
 /// The service level of a quarter of an hour. None: nobody's waiting ended.
@@ -211,20 +171,12 @@ pub(in crate::http) fn service_level(counters: stored::QueueCounters) -> Option<
     share(QueueCounters::of(Some(counters)).sums().service_level().negative)
 }
 
-/// The service level of two quarters of an hour together, and the one by which the queue is judged.
-fn levels(metrics: stored::QueueMetrics) -> (Option<f64>, LevelNow) {
-    let stored::QueueMetrics { interval_start_ms: from_ms, interval, previous, .. } = metrics;
-    let [running, before] =
-        [interval, previous].map(|counters| *QueueCounters::of(counters).sums());
-    let from_ms = match running.is_telling() {
-        true => from_ms,
-        false => from_ms.saturating_sub(INTERVAL.0),
-    };
-    let mut both = before;
+/// The service level of two quarters of an hour together.
+fn level_of_both(metrics: &stored::QueueMetrics) -> Option<f64> {
+    let [running, mut both] = [&metrics.interval, &metrics.previous]
+        .map(|counters| *QueueCounters::of(counters.clone()).sums());
     both.merge(&running);
-    let [both, judged] =
-        [both, Sums::lately(&running, &before)].map(|sums| share(sums.service_level().negative));
-    (both, LevelNow { service_level: judged, from: time(from_ms) })
+    share(both.service_level().negative)
 }
 
 pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
@@ -235,26 +187,17 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
         Some(Overflow::Callback(_)) => WhenClosed::Callback,
         Some(Overflow::Reject(_)) | None => WhenClosed::Reject,
     };
-    let (service_level, judged_by) = queue.metrics.clone().map(levels).unzip();
     Queue {
         queue: config.id,
-        name: config.name,
         channels,
-        open: queue.open,
         closed_until: queue.closed_until_ms.and_then(time),
         when_closed,
-        waiting: queue.waiting,
-        stranded: queue.stranded,
-        unserved: queue.unserved,
-        offered: queue.offered,
         with_agents: queue.connected,
         longest_wait_ms: queue.oldest_wait_ms,
         expected_wait_ms: queue.expected_head_of_line_ms,
         target: config.target.map(Into::into),
-        service_level: service_level.flatten(),
-        judged_by,
-        agents: AgentCounts::of(queue.agents),
-        revision: queue.revision,
+        service_level: queue.metrics.as_ref().and_then(level_of_both),
+        now: queue.into(),
     }
 }
 
@@ -285,12 +228,8 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     };
     Agent {
         agent: config.id,
-        name: config.name,
-        home_site: config.home_site,
-        site: agent.session.as_ref().map(|session| session.site.clone()),
         queues: config.queues.into_iter().map(|served| served.queue).collect(),
         moved: agent.moved.as_ref().map(moved),
-        teams: agent.teams.clone(),
         state: agent.doing.clone(),
         since: time(agent.doing_since_ms),
         reason: text.flatten().map(str::to_owned),
@@ -298,6 +237,7 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
         set_by: agent.set_by.clone(),
         contacts: agent.work.iter().map(work).collect(),
         details: None,
+        now: agent.into(),
     }
 }
 
@@ -326,18 +266,12 @@ pub(in crate::http) fn alarms(all: &[stored::Alarm], drilled: Option<(&str, u64)
             others.map(|language| (language.code().to_owned(), language.within(words))).into()
         };
         Alarm {
-            alarm: alarm.id.clone(),
-            text: alarm.text.clone(),
             texts: translated(&|| received(&alarm.text).into_owned()),
             meaning: Language::English.within(meaning),
             meanings: translated(&meaning),
             command: line.map(shown).unwrap_or_default(),
             command_without_breaks: otherwise.flatten().map(shown),
-            critical: alarm.critical,
-            since: time(alarm.since_ms),
-            acknowledged_by: alarm.acknowledged_by.clone(),
-            acknowledged_since: alarm.acknowledged_since_ms.and_then(time),
-            note: alarm.note.clone(),
+            now: alarm.clone().into(),
         }
     };
     open.map(alarm).collect()
@@ -349,12 +283,10 @@ pub(in crate::http) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) ->
     let lost = alarms.iter().find(|alarm| alarm.id == lost);
     Site {
         site: site.id.clone(),
-        name: site.name.clone(),
-        state: site_state(site.state.as_ref()),
         lost_since: lost.and_then(|alarm| time(alarm.since_ms)),
-        waiting: site.waiting,
         with_agents: site.engaged,
         agents: AgentCounts::of(site.agents),
+        now: site.into(),
     }
 }
 
@@ -448,8 +380,8 @@ mod tests {
         assert_eq!(shown.as_array().map(Vec::len), Some(2));
         assert_eq!(alarm["command_without_breaks"], Value::Null);
         assert_eq!(shown[1]["command_without_breaks"], "agent move --to billing --for 1h …");
-        assert_eq!((&alarm["alarm"], &alarm["critical"]), (&json!("site-lost:lviv"), &json!(true)));
-        assert_eq!(alarm["acknowledged_since"], "2026-12-21T18:30:00.123Z");
+        assert_eq!((&alarm["id"], &alarm["critical"]), (&json!("site-lost:lviv"), &json!(true)));
+        assert_eq!(alarm["acknowledged_since_ms"], AT);
         assert_eq!(alarm["note"], "the carrier looks for the break");
         for (words, begin) in [
             (&alarm["texts"]["uk"], "lviv втрачено"),
@@ -526,12 +458,12 @@ mod tests {
         let config = stored::QueueConfig { target: Some(target), ..stored::QueueConfig::default() };
         status.config = Some(config);
         let shown = json!(queue(&status));
-        let judged_by = json!({ "service_level": 0.75, "from": "2026-12-21T18:00:00Z" });
+        let judged_by = json!({ "service_level": 0.75, "from_ms": 1_797_876_000_000_u64 });
         assert_eq!(shown["judged_by"], judged_by, "a single contact says nothing yet");
         assert_eq!(shown["target"], json!({ "percent": 80, "within_ms": 20_000 }));
         status.metrics = Some(metrics(20, 10));
         let shown = json!(queue(&status));
-        let judged_by = json!({ "service_level": 0.5, "from": "2026-12-21T18:15:00Z" });
+        let judged_by = json!({ "service_level": 0.5, "from_ms": 1_797_876_900_000_u64 });
         assert_eq!(shown["judged_by"], judged_by);
         assert_eq!(shown["service_level"], 0.5652, "of both quarters, as released");
         let unused = json!(queue(&api::QueueStatus::default()));

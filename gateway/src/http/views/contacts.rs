@@ -62,14 +62,10 @@ pub(in crate::http) struct Live {
     contact: String,
     /// queued, offered, accepted, connected, held, wrap-up, scheduled, stranded or closed.
     state: String,
-    queue: String,
     channel: Channel,
     /// The channel as which it waits, if that is another one: a customer who was called back and is on the line waits as
     /// `voice`.
     waits_as: Option<String>,
-    priority: u32,
-    /// The city in which its media is.
-    site: String,
     /// The front end or program that put it in.
     put_in_by: String,
     arrived_at: Option<Time>,
@@ -80,6 +76,8 @@ pub(in crate::http) struct Live {
     attributes: Attributes,
     #[serde(flatten)]
     details: Option<Details>,
+    #[serde(flatten)]
+    now: client::live::Contact,
 }
 
 /// Lists are without these.
@@ -211,16 +209,14 @@ fn live(contact: &api::ContactStatus, details: Option<Details>) -> Live {
     Live {
         contact: contact.id.clone(),
         state: contact.stage.clone(),
-        queue: contact.queue.clone(),
         channel: contact.channel().into(),
         waits_as: contact.waits_as.map(|_| super::channel(contact.waits_as())),
-        priority: contact.priority,
-        site: contact.site.clone(),
         put_in_by: contact.ingress.clone(),
         arrived_at: time(contact.arrived_ms),
         agent: contact.with.as_ref().map(|with| with.agent.clone()),
         attributes: Attributes(attributes(&contact.attributes)),
         details,
+        now: contact.into(),
     }
 }
 

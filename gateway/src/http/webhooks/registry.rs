@@ -69,26 +69,20 @@ pub(in crate::http) struct Webhook {
     queues: Vec<String>,
     /// Addresses in private networks to which events may be sent. No other ones are used there.
     addresses: Vec<String>,
-    /// One more with each change.
-    revision: u64,
     /// The gateway that sends its events. null: none does.
     sent_by: Option<String>,
     /// The place up to which it has all its events. `/v1/events` goes on from there with it as `Last-Event-ID`.
     cursor: String,
     /// The time of that place.
     delivered_until: Option<Time>,
-    /// Events that were read for it, and that it has not taken yet.
-    waiting: u32,
-    /// Why it did not take the last event. null: it did.
-    failure: Option<String>,
     /// Whether it was sent a test event since it was changed.
     tested: bool,
     /// Why it did not take that. null: it did.
     test_failure: Option<String>,
-    /// Whether it answered 410: it gets nothing more until it is changed.
-    gone: bool,
     /// The time of events that it did not take in time. null: none lately.
     missed: Option<Missed>,
+    #[serde(flatten)]
+    now: client::live::Webhook,
 }
 
 impl NewWebhook {
@@ -203,16 +197,13 @@ fn shown(webhook: &stored::Webhook, now_ms: u64) -> Webhook {
         events,
         queues,
         addresses,
-        revision: *revision,
         sent_by: sender.clone().filter(|_| now_ms < *reserved_ms),
         cursor: events::id(cursor),
         delivered_until: time(progress.upto_ms),
-        waiting: progress.waiting,
-        failure: progress.failure,
         tested,
         test_failure: progress.test_failure.filter(|_| tested),
-        gone: progress.gone,
         missed: progress.missed.map(Missed::from),
+        now: webhook.into(),
     }
 }
 

@@ -176,7 +176,7 @@ impl Row {
     fn new(args: &AgentMoveArgs, stored: api::AgentStatus) -> Result<Self, Failure> {
         let usual = stored.config.as_ref().map(|config| by_queue(&config.queues));
         let agent = AgentRow::of(stored)?;
-        let serves_now = agent.queues;
+        let serves_now = agent.queues.clone();
         let home_now = agent.moved.as_ref().map_or(&agent.home_site, |moved| &moved.home_site);
         // A permanent move changes the queues that the agent serves without a temporary one.
         let base = match args.length {
@@ -221,7 +221,7 @@ impl Row {
             agent: agent.id,
             presence: agent.presence,
             doing: agent.doing,
-            site: agent.site,
+            site: agent.now.site,
             contacts: agent.work.len(),
             revision: agent.revision,
             serves_now,
