@@ -29,9 +29,9 @@ export function lasts(filled, zone, now, opened = now) {
   const wanted = Number(until[1]) * 60 + Number(until[2])
   const ahead = (/** @type {number} */ at) => ((wanted - minuteOf(at, zone)) * MINUTE_MS + DAY_MS) % DAY_MS
   const end = opened - (opened % MINUTE_MS) + (ahead(opened) || DAY_MS)
-  // Clocks may be changed until then.
+  // Clocks may be changed until then. A time that they skip comes an hour later.
   const changed = ((ahead(end) + DAY_MS / 2) % DAY_MS) - DAY_MS / 2
-  return end + changed - now
+  return end + (ahead(end + changed) ? 0 : changed) - now
 }
 
 /**

@@ -1,7 +1,7 @@
 //! Joining: tokens, and the nodes that redeem them.
 
 use crate::centre::Centre;
-use crate::config::SiteConfig;
+use crate::config::{SiteConfig, WholeSite};
 use crate::event::Event;
 use crate::ids::{NodeId, Seq, SiteId};
 use crate::limits;
@@ -125,7 +125,7 @@ impl Centre {
     }
 
     /// The site of a node that joins. A city comes with its first node; where only a witness is,
-    /// nobody leads if there is another choice.
+    /// nobody leads if there is another choice. Any other city serves alone if those that are there do.
     pub(super) fn site_to_join(
         &mut self,
         id: SiteId,
@@ -139,7 +139,10 @@ impl Centre {
         if role == NodeRole::Witness {
             config.leader_priority = 0;
         }
-        self.put_site(0, config.into(), None)?;
+        let mut site = WholeSite::from(config);
+        let others = self.sites.iter().filter_map(|site| site.options.island);
+        site.options.island = others.min().filter(|_| role != NodeRole::Witness);
+        self.put_site(self.version, site, None)?;
         self.find_site(&id)
     }
 }

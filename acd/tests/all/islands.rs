@@ -190,6 +190,15 @@ fn agents_whose_sessions_went_to_another_city_go_on_where_their_phones_are() {
 }
 
 #[test]
+fn a_city_that_joins_serves_alone_if_the_others_do() {
+    for (mut s, after) in [(centre(), Some(seconds(10))), (Scene::new(), None)] {
+        s.must("olena", crate::joining::issue(1, "odesa", acd::site::NodeRole::Voter));
+        s.must("node-1", crate::joining::redeem(1, 1, "odesa-1:7400"));
+        assert_eq!(s.centre.site(&site("odesa")).unwrap().options.island, after);
+    }
+}
+
+#[test]
 fn calls_from_before_an_upgrade_go_on_like_others() {
     let mut s = Scene::of_rules(3);
     s.put_queue(queue_config("billing"));

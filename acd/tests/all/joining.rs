@@ -14,11 +14,11 @@ use crate::scene::*;
 
 const HOUR: Millis = Millis::hours(1);
 
-fn issue(hash: u128, at: &str, role: NodeRole) -> SiteCommand {
+pub fn issue(hash: u128, at: &str, role: NodeRole) -> SiteCommand {
     SiteCommand::IssueToken { hash, site: site(at), role, ttl: HOUR }
 }
 
-fn redeem(hash: u128, key: u128, address: &str) -> SiteCommand {
+pub fn redeem(hash: u128, key: u128, address: &str) -> SiteCommand {
     let address = Address::new(address).unwrap();
     SiteCommand::RedeemToken { hash, key, incarnation: 77, address }
 }

@@ -26,7 +26,7 @@ pub(super) fn by_default(wanted: &mut [Whole], file: &CentreFile, running: &Runn
     for object in wanted {
         if let Whole::Site(site) = object
             && is_unsaid(&site.config.id)
-            && (is_new && !file.queues.is_empty() || is_on(&site.config.id))
+            && (is_new || is_on(&site.config.id))
         {
             site.options.island = Some(ISLAND_AFTER);
         }

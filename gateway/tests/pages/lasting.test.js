@@ -21,6 +21,7 @@ test('a closure lasts for two hours, or until six in the evening of the centre',
   assert.ok(lasts(filled(undefined, '12:00'), KYIV, noon + 5_000, noon - 60_000) <= 0, 'whoever presses late means today')
   const eve = Date.parse('2026-03-28T12:00:00+02:00')
   assert.equal(lasts(filled(undefined, '12:00'), KYIV, eve), 23 * hour, 'clocks are changed in that night')
+  assert.equal(lasts(filled(undefined, '03:30'), KYIV, eve), 15.5 * hour, 'they skip that time')
   for (const none of ['', 'Nowhere/Known']) assert.equal(lasts(filled(undefined, '18:00'), none, noon), 13 * hour)
   assert.deepEqual([inCentre(noon, KYIV), inCentre(noon, 'America/New_York')], ['12:00', undefined])
 })

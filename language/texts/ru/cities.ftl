@@ -412,6 +412,7 @@ node-has-heard-no-majority-since-it-was-started = { $node } не слышал б
 Let-site-serve-its-own-callers = Пусть { $site } сам обслуживает своих клиентов?
 forbid-its-island = запретить его остров
 plan-site-serves-nobody-alone = план: { $site } никого не обслуживает сам
+an-island-has-begun-and-may-serve = остров начался и, возможно, обслуживает клиентов
 end-its-island = закончить его остров
 who-waits-there-keeps-the-place-and-agents-who-work-there-get-the-calls = кто там ждёт, сохраняет место, а звонки получают операторы, которые там работают
 nothing-else-is-done-there-no-e-mails-chats-callbacks-configuration = больше там ничего не делают: ни писем, ни чатов, ни обратных звонков, ни настроек

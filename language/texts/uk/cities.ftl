@@ -412,6 +412,7 @@ node-has-heard-no-majority-since-it-was-started = { $node } не чув біль
 Let-site-serve-its-own-callers = Нехай { $site } саме обслуговує своїх клієнтів?
 forbid-its-island = заборонити його острів
 plan-site-serves-nobody-alone = план: { $site } нікого не обслуговує саме
+an-island-has-begun-and-may-serve = острів почався й, можливо, обслуговує клієнтів
 end-its-island = закінчити його острів
 who-waits-there-keeps-the-place-and-agents-who-work-there-get-the-calls = хто там чекає, зберігає місце, а дзвінки отримують оператори, які там працюють
 nothing-else-is-done-there-no-e-mails-chats-callbacks-configuration = більше там нічого не роблять: ні листів, ні чатів, ні зворотних дзвінків, ні налаштувань

@@ -132,7 +132,7 @@ impl IslandVerb {
                 match done.map_err(refused)? {
                     // Its end is what bars the next one: that is on the disk, and reaches the audit trail.
                     api::IslandStatus { island: Some(begun), .. } if forbids && epoch.is_none() => {
-                        client.end_island(endpoint, begun.epoch, why).await.map_err(refused)
+                        client.end_island(endpoint, begun.epoch, why).await.map_err(half_forbidden)
                     }
                     done => Ok(done),
                 }
@@ -154,6 +154,12 @@ fn refused(error: ClientError) -> Failure {
         ),
         error => error.into(),
     }
+}
+
+/// The failure to end an island that was begun only for that.
+fn half_forbidden(error: ClientError) -> Failure {
+    let Failure { code, why, .. } = error.into();
+    Failure::new(code, tr!("an island has begun, and may serve"), why, tr!("run the command again"))
 }
 
 impl IslandPlan {
