@@ -262,8 +262,11 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
                 ContactEvent::OfferEnded { end: OfferEnd::Declined, .. } => {
                     asked.any(over(Asked::Decline))
                 }
+                // A decline ends like this if it was the phone that refused, as it was in another call.
                 ContactEvent::OfferEnded { end: OfferEnd::BridgeFailed, .. } => {
-                    asked.any(over(Asked::BridgeFailed))
+                    asked.any(|answered| {
+                        over(Asked::BridgeFailed)(answered) || over(Asked::Decline)(answered)
+                    })
                 }
                 ContactEvent::OfferEnded { end: OfferEnd::Transferred, .. } => {
                     let is_left = ledger::is_passed_on(entry, id);

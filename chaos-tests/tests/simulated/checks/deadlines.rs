@@ -42,8 +42,8 @@ fn an_offer_that_rings_in_vain_while_nobody_leads_is_noticed() {
     assert_bad(&history, Invariant::I11);
 }
 
-#[test]
-fn an_offer_ends_before_its_time_only_if_the_phone_that_answers_it_rang_in_vain() {
+/// A call is offered to an agent who has nothing but a phone.
+fn offered_by_phone() -> Story {
     let mut story = Story::new();
     for to in 2..=acd::limits::CLUSTER_VERSION_MAX {
         story.must("olena", ClusterCommand::RaiseVersion { to });
@@ -53,6 +53,27 @@ fn an_offer_ends_before_its_time_only_if_the_phone_that_answers_it_rang_in_vain(
     let phone = Some(Phone { name, site: SiteId::new("kyiv").expect("a slug") });
     story.must("ada", AgentCommand::UsePhone { agent: agent("ada"), epoch, phone, alone: true });
     story.call("c-1");
+    story
+}
+
+#[test]
+fn a_phone_that_is_in_another_call_ends_its_offer_by_a_decline() {
+    let mut story = offered_by_phone();
+    let (contact, token) = (contact("c-1"), story.token("c-1"));
+    story.must("ada", AgentCommand::PhoneInUse { agent: agent("ada"), in_use: true });
+    story.must("ada", WorkCommand::Decline { contact, token });
+    let declined = story.index;
+    let mut history = story.end();
+    assert_good(&history);
+    change(&mut history, declined, &BOTH, |entry| {
+        entry.submissions[0].command = ClusterCommand::Tick.into();
+    });
+    assert_bad(&history, Invariant::I8);
+}
+
+#[test]
+fn an_offer_ends_before_its_time_only_if_the_phone_that_answers_it_rang_in_vain() {
+    let mut story = offered_by_phone();
     let (contact, token) = (contact("c-1"), story.token("c-1"));
     story.pass(500);
     let why = BridgeFailure::AgentNoAnswer;
