@@ -87,10 +87,8 @@ impl OwnIsland {
     /// Whether its city has done without it: no front end has come to it, and the cluster has all of a later island of the city. So
     /// what it knows of calls is out of date.
     pub fn is_passed_over(&self, cluster: &Centre) -> bool {
-        let is_later =
-            |other: &Island| other.site == self.island.site && other.began > self.island.began;
         self.front_ends.is_empty()
-            && cluster.given_back().any(|given| given.whole && is_later(&given.island))
+            && cluster.has_island_since(self.island.site.as_str(), self.island.began)
     }
 
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
@@ -212,6 +210,12 @@ impl Centre {
     /// What one island has handed back; none: nothing yet, or long ago.
     pub fn given_back_by(&self, epoch: u64) -> Option<&GivenBack> {
         self.given_back.get(&epoch)
+    }
+
+    /// Whether the cluster has all of an island of a city that began after this time.
+    pub fn has_island_since(&self, site: &str, time: LogTime) -> bool {
+        let is_later = |island: &Island| island.site.as_str() == site && island.began > time;
+        self.given_back().any(|given| given.whole && is_later(&given.island))
     }
 }
 

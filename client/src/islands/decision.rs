@@ -12,6 +12,7 @@
 //! Until the cluster has all of an island, a front end stays there, even if nobody answers any more: the cluster does not know the
 //! island's conversations yet, and would part them.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use proto::api::v1 as api;
@@ -125,6 +126,13 @@ impl SeenNode {
         whole.any(|island| island.epoch == epoch)
             || island_that(&self.says, State::GivenBack) == Some(epoch)
     }
+
+    /// When the last island of a city began of which the cluster has all, as this node knows. None: there was none.
+    fn last_whole_ms(&self, site: &str) -> Option<u64> {
+        let whole = self.says.given_back.iter().filter(|back| back.whole);
+        let whole = whole.filter_map(|back| back.island.as_ref());
+        whole.filter(|island| island.site == site).map(|island| island.began_ms).max()
+    }
 }
 
 /// Whether the city of a node is among the others again.
@@ -159,7 +167,16 @@ impl Seen {
 
     /// An island of its city in this state, and the node that has it.
     fn island_that(&self, is: State) -> Option<(u64, &SeenNode)> {
-        self.here().find_map(|node| Some((island_that(&node.says, is)?, node)))
+        let mut nodes = self.here().filter(|node| is_back(&node.says) || !self.is_outrun(node));
+        nodes.find_map(|node| Some((island_that(&node.says, is)?, node)))
+    }
+
+    /// Whether the city has handed back a later island than that of this node, which then does not know its calls. The node may have
+    /// missed that if the line was cut again at once.
+    fn is_outrun(&self, node: &SeenNode) -> bool {
+        let island = node.says.island.as_ref().and_then(|status| status.island.as_ref());
+        let last_ms = self.nodes.iter().filter_map(|node| node.last_whole_ms(&self.site)).max();
+        island.is_some_and(|island| Some(island.began_ms) < last_ms)
     }
 
     /// How long ago anybody has heard of a leader with a majority. None: nobody has, as far as is known.
@@ -237,7 +254,8 @@ impl Seen {
         }
     }
 
-    /// Has the first node of the city that would do it begin an island, if it is time.
+    /// Has the first node of the city that would do it begin an island, if it is time. Those that have missed the return of the last
+    /// island come last: they do not know its conversations.
     fn begin(&self) -> Decision {
         let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > HEARD_MS) else {
             return Decision::Stay;
@@ -245,7 +263,8 @@ impl Seen {
         let is_time = |node: &&SeenNode| {
             node.begins_after_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
         };
-        let first = self.here().filter(is_time).min_by_key(|node| node.says.node);
+        let order = |node: &&SeenNode| (Reverse(node.last_whole_ms(&self.site)), node.says.node);
+        let first = self.here().filter(is_time).min_by_key(order);
         match first.filter(|_| self.has_callers) {
             Some(node) => Decision::Begin(node.address.clone()),
             None => Decision::Stay,
@@ -435,6 +454,21 @@ mod tests {
         assert_eq!(asked(|says| says.refuses = "it is a witness".to_owned()), begin(4));
         assert_eq!(asked(|says| says.after_ms = None), begin(4));
         assert_eq!(asked(|says| says.after_ms = Some(60_000)), begin(4));
+    }
+
+    #[test]
+    fn a_node_that_has_missed_the_return_of_an_island_serves_nobody_if_another_one_can() {
+        let mut knows = node(4, "kyiv", AFTER_MS);
+        let island = stored::Island { site: "kyiv".to_owned(), began_ms: 1, ..Default::default() };
+        let back = stored::GivenBack { island: Some(island), whole: true, ..Default::default() };
+        knows.says.given_back = vec![back];
+        let missed = node(1, "kyiv", AFTER_MS);
+        let has_an_older_one = with_island(missed.clone(), 7, State::Serves);
+        for other in [missed, has_an_older_one] {
+            assert_eq!(decide(&seen(vec![other, knows.clone()]), &Side::Cluster), begin(4));
+        }
+        let is_back = with_island(node(1, "kyiv", 0), 7, State::Serves);
+        assert_eq!(decide(&seen(vec![is_back, knows]), &Side::Cluster), end(7));
     }
 
     #[test]

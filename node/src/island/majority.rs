@@ -6,6 +6,7 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use acd::time::LogTime;
 use futures::future::join_all;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::GetIslandRequest;
@@ -120,9 +121,13 @@ async fn neighbour_with_island<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Node
         let mut islands = peers.islands(number, &member);
         let asked = islands.get_island(GetIslandRequest {});
         let answer = RT::timeout(NEIGHBOURS_WITHIN, asked).await.ok()?.ok()?;
-        let island = answer.into_inner().island?;
+        let status = answer.into_inner().island?;
+        // The other node may have missed that the city has done without its island.
+        let is_out_of_date = status.island.as_ref().is_some_and(|island| {
+            node.state().view().centre().has_island_since(&island.site, LogTime(island.began_ms))
+        });
         // One that is over goes on there if the line is cut again: what it had is nowhere else yet.
-        (island.state() != State::GivenBack).then_some(number)
+        (status.state() != State::GivenBack && !is_out_of_date).then_some(number)
     };
     join_all(others.into_iter().map(ask)).await.into_iter().flatten().next()
 }

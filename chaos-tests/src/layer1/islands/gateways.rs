@@ -18,8 +18,15 @@ impl World {
     fn says(&self, node: &Node) -> api::GetIslandResponse {
         let heard_ms = self.now - node.heard;
         // An island begins where the one before has ended, which one node has.
+        let is_up_to_date = |island: &Island| {
+            let began = island.now.centre.island().map(|own| own.island.began);
+            let known = &self.applied(node).centre;
+            began.is_some_and(|began| !known.has_island_since(CITIES[node.city], began))
+        };
         let has_one = |other: &&Node| {
-            other.city == node.city && other.id != node.id && !other.islands.is_empty()
+            other.city == node.city
+                && other.id != node.id
+                && other.islands.last().is_some_and(is_up_to_date)
         };
         let refuses = match self.nodes.iter().filter(|other| other.runs()).find(has_one) {
             Some(other) => format!("{} has an island", other.address()),
