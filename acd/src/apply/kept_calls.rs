@@ -8,7 +8,7 @@ use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
 use crate::contact::{Contact, Engagement, Stage};
-use crate::event::OfferEnd;
+use crate::event::{OfferEnd, SiteState};
 use crate::limits;
 use crate::table::Slot;
 use crate::time::Millis;
@@ -84,12 +84,15 @@ impl Centre {
         site.is_some_and(|site| self.sites.get(site).may_have_served(self.clocks.now))
     }
 
-    /// Nobody led for a while. Cities that may have served themselves meanwhile count that time of their agents.
+    /// Nobody led for a while. Cities that may have served themselves meanwhile count that time of their agents. One that was
+    /// suspect before has been cut off for longer than that.
     pub(super) fn leave_time_to_islands(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
-            let after = session.and_then(|session| self.sites.get(session.site).options.island);
-            after.is_some_and(|after| after <= gap)
+            session.map(|session| self.sites.get(session.site)).is_some_and(|city| {
+                let is_suspect = city.state == SiteState::Suspect;
+                city.options.island.is_some_and(|after| after <= gap || is_suspect)
+            })
         };
         let agents: Vec<_> = self.agents.slots().filter(may_have_served).collect();
         for agent in agents {

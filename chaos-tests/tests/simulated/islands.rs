@@ -31,11 +31,15 @@ const FAULTS: [&str; 11] = [
     "cut_off",
 ];
 
+/// Seeds with what few have: a node misses that another one of its city has handed back an island; a leader is gone again before
+/// it has counted a city as lost.
+const RARE: [u64; 2] = [1_852, 2_321];
+
 #[test]
 fn each_call_of_a_city_that_was_cut_off_is_there_once_and_nobody_was_parted() {
     let mut faults: BTreeMap<String, u64> = BTreeMap::new();
     let mut acknowledged = 0;
-    for seed in 0..50 {
+    for seed in (0..50).chain(RARE) {
         let outcome = run(seed, None);
         assert!(
             outcome.report.passes(),
