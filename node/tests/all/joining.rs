@@ -172,7 +172,7 @@ async fn who_joins_or_comes_back_takes_the_records_that_there_still_are() {
     };
     until("it has caught up", || has_caught_up(&lviv.daemon, first(&cluster))).await;
     until("it has all records", || has_all(&lviv.daemon)).await;
-    let applied = lviv.daemon.stop().await.applied;
+    let applied = stop_for_restart(lviv.daemon, &lviv.folder).await.applied;
     let joined = records(&lviv.folder);
     assert_eq!((begins(&joined), joined.missing), (Some(oldest), vec![]));
     let had = joined.segments.last().unwrap().to;
@@ -241,7 +241,7 @@ async fn a_member_that_has_moved_is_found_at_its_new_address() {
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
     // The leader takes it into Raft's membership a moment after the answer.
     let old = answered("it is a member", async || cluster.node(1).directory().get(2)).await.address;
-    lviv.daemon.stop().await;
+    stop_for_restart(lviv.daemon, &lviv.folder).await;
     let mut setup = Setup::load(&lviv.folder, SystemClock.now_ms()).unwrap();
     let (host, _) = old.rsplit_once(':').unwrap();
     let acceptor = bind(&format!("{host}:0")).await;
@@ -424,7 +424,7 @@ async fn a_node_that_was_removed_while_it_was_off_does_not_throw_the_last_copy_a
     let key = lviv.folder.join(AUTHORITY_FILE);
     until("it has the key", || key.exists()).await;
     let folder = lviv.folder.clone();
-    lviv.daemon.stop().await;
+    stop_for_restart(lviv.daemon, &folder).await;
     let retire = SiteCommand::RetireNode { node: NodeId(2), fewer: true, expected: None };
     act(&cluster, 1, retire).await;
     let gone =
@@ -445,7 +445,7 @@ async fn a_node_that_was_removed_while_it_was_off_does_not_throw_the_last_copy_a
         let why = tokio::time::timeout(PATIENCE, back.node().failed()).await.unwrap();
         assert!(why.contains("was removed from the cluster"), "{why}");
         assert_eq!(key.exists(), is_kept, "whether it is the last copy");
-        back.stop().await;
+        stop_for_restart(back, &folder).await;
     }
 }
 

@@ -235,7 +235,7 @@ async fn who_was_away_for_a_week_has_what_the_others_have_and_keeps_nothing_long
     let (ahead, behind) = (cluster.node(1).state(), away.daemon.node().state());
     until("it has caught up", || behind.last_applied() >= ahead.last_applied()).await;
     let left = cluster.node(1).now();
-    away.daemon.stop().await;
+    stop_for_restart(away.daemon, &away.folder).await;
     cluster.stop(1).await;
 
     let noon = |day: u64| LogTime((left.0 / DAY_MS + day) * DAY_MS + DAY_MS / 2);

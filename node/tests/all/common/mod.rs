@@ -210,11 +210,8 @@ impl Cluster {
     }
 
     pub async fn stop(&mut self, number: u64) -> node::daemon::Last {
-        let stopped = self.running[number as usize - 1].take().unwrap().stop().await;
-        let log = node::seams::RealDisk::new(self.data(number));
-        let free = || node::storage::FileLog::<TokioRuntime>::verify(&log).is_ok();
-        until("the log is let go", free).await;
-        stopped
+        let daemon = self.running[number as usize - 1].take().unwrap();
+        stop_for_restart(daemon, &self.data(number)).await
     }
 
     /// The certificate of a principal.
@@ -391,4 +388,13 @@ pub async fn leader(cluster: &Cluster) -> u64 {
     })
     .await;
     found.get()
+}
+
+/// Stops a node, and waits until its last task has let go of the log in this folder.
+pub async fn stop_for_restart(daemon: Daemon, data: &Path) -> node::daemon::Last {
+    let stopped = daemon.stop().await;
+    let log = node::seams::RealDisk::new(data);
+    let free = || node::storage::FileLog::<TokioRuntime>::verify(&log).is_ok();
+    until("the log is let go", free).await;
+    stopped
 }
