@@ -8,6 +8,7 @@ use acd::command::{
 use acd::config::{Phone, PhoneName, QueueConfig};
 use acd::event::{ContactEvent, Event, OfferEnd};
 use acd::ids::{NodeId, QueueId, SiteId};
+use acd::roles::{Role, Roles};
 use acd::time::LogTime;
 use chaos_tests::checks::Invariant;
 
@@ -60,7 +61,12 @@ fn offered_by_phone() -> Story {
 fn a_phone_that_is_in_another_call_ends_its_offer_by_a_decline() {
     let mut story = offered_by_phone();
     let (contact, token) = (contact("c-1"), story.token("c-1"));
-    story.must("ada", AgentCommand::PhoneInUse { agent: agent("ada"), in_use: true });
+    let (principal, roles) = (principal("desk"), Roles::of(&[Role::Gateway]));
+    story.must(
+        "olena",
+        ConfigCommand::PutPrincipal { principal, roles, site: None, expected: None },
+    );
+    story.must("desk", AgentCommand::PhoneInUse { agent: agent("ada"), in_use: true });
     story.must("ada", WorkCommand::Decline { contact, token });
     let declined = story.index;
     let mut history = story.end();
