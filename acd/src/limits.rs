@@ -270,9 +270,9 @@ pub const DRILL_JUDGED_MIN: u32 = 20;
 
 // -- Islands ------------------------------------------------------------------------------------
 
-/// Bytes of the items in a part that an island hands back, unless one item is longer. With it a command stays below the 128 KiB
-/// that nodes take.
-pub const ISLAND_PART_BYTES: usize = 64 * 1_024;
+/// Bytes of the items in a part that an island hands back, unless one item is longer. Other commands wait while a part is
+/// applied: some 0.2 ms.
+pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
 /// Time for which the cluster keeps the places of callers whose city is lost, and may serve them: longer than it takes to mend a
 /// line.
 pub const ISLAND_FOR: Millis = Millis::hours(12);

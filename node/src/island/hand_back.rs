@@ -3,8 +3,8 @@
 //! The state of the cluster says which part is the next one, so nothing has to be remembered. A part is made again from the
 //! records of the island, of which this process knows where the last parts begin.
 //!
-//! Cost: a part has 64 KiB, some hundred records. One is under way at a time, and the line rests for as long as it took. So 5,000
-//! calls take some 100 parts, and 15 s if the cities are far apart.
+//! Cost: a part has 8 KiB, about a dozen calls. So 5,000 calls take some 360 parts, which go at a [pace](super::pace) of 3 s, or 8 s
+//! if the cities are far apart.
 
 use std::ops::ControlFlow;
 use std::pin::pin;
@@ -13,8 +13,9 @@ use std::time::Duration;
 
 use acd::command::{ClusterCommand, Submission};
 use acd::island::HandBack;
-use openraft_rt::{AsyncRuntime, Instant as _};
+use openraft_rt::AsyncRuntime;
 
+use super::pace::one_after_another;
 use super::{Islands, Kept};
 use crate::identity::node_principal;
 use crate::node::Node;
@@ -23,7 +24,7 @@ use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::submit::Answer;
 
 /// Parts that are made together: 1 MiB.
-const PARTS_AT_ONCE: usize = 16;
+const PARTS_AT_ONCE: usize = 128;
 /// The pause between two looks whether there is something to hand back.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// The pause while an island serves that has too little for a part. An operator may take days to return its city, and each look
@@ -33,8 +34,6 @@ const GATHERS_FOR: Duration = Duration::from_secs(10);
 const REFUSED_AGAIN_AFTER: Duration = Duration::from_secs(60);
 /// The longest time for all nodes to tell the new leader which streams have ended.
 const SETTLES_WITHIN: Duration = Duration::from_secs(10);
-/// The longest rest after a part.
-const REST_MAX: Duration = Duration::from_millis(50);
 /// The time for this node to apply what the leader has committed.
 const APPLIED_WITHIN: Duration = Duration::from_secs(1);
 
@@ -115,21 +114,16 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let (state, records) = (kept.node.state().clone(), kept.node.records().clone());
         let made = RT::spawn_blocking(move || next_parts(&state, &records, from)).await;
         // An error means that the node ends.
-        let Ok((parts, places)) = made else { return LOOK_EVERY };
+        let Ok((mut parts, places)) = made else { return LOOK_EVERY };
         // After a restart, the records are read again from the first on.
         let comes_closer = places.up_to(next) != from;
         *kept.places.lock().unwrap_or_else(PoisonError::into_inner) = places;
-        let mut last = None;
-        for command in parts {
-            // The first ones may only have been made to get to the next.
-            if matches!(command, ClusterCommand::Adopt { part, .. } if part < next) {
-                continue;
-            }
-            match self.send(node, command).await {
-                Ok(index) => last = Some(index),
-                Err(pause) => return pause,
-            }
-        }
+        // The first ones may only have been made to get to the next.
+        parts.retain(|made| !matches!(made, ClusterCommand::Adopt { part, .. } if *part < next));
+        let last = match one_after_another::<RT, _, _, _, _>(parts, |part| send(node, part)).await {
+            Ok(last) => last,
+            Err(pause) => return pause,
+        };
         let Some(index) = last else {
             return match kept.over() {
                 _ if comes_closer => Duration::ZERO,
@@ -142,31 +136,6 @@ impl<RT: AsyncRuntime> Islands<RT> {
         // If that takes longer, the last parts are sent again, which changes nothing.
         let _ = RT::timeout(APPLIED_WITHIN, node.state().wait_applied(index)).await;
         Duration::ZERO
-    }
-
-    /// Sends a part to the cluster. Returns the index of its entry.
-    ///
-    /// # Errors
-    ///
-    /// The pause before it can be tried again.
-    async fn send(&self, node: &Node<RT>, part: ClusterCommand) -> Result<u64, Duration> {
-        let began = RT::Instant::now();
-        let by = node_principal(acd::ids::NodeId(node.number()));
-        match node.call(&Submission::new(by, part.into())).await {
-            Answer::Committed { index, .. } => {
-                let took = RT::Instant::now().saturating_duration_since(began);
-                RT::sleep(took.min(REST_MAX)).await;
-                Ok(index)
-            }
-            Answer::Refused { code, message, .. } if code != "part-missing" => {
-                tracing::error!(code, message, "the cluster does not take back what an island has");
-                Err(REFUSED_AGAIN_AFTER)
-            }
-            // The state tells which part is the next one.
-            Answer::Refused { .. } | Answer::Unavailable { .. } | Answer::Unknown { .. } => {
-                Err(LOOK_EVERY)
-            }
-        }
     }
 
     /// Forgets an island, as the cluster has all of it.
@@ -183,6 +152,26 @@ impl<RT: AsyncRuntime> Islands<RT> {
         if let Err(error) = self.shared.land.clone().delete(epoch).await {
             let epoch = format!("{epoch:016x}");
             tracing::warn!(epoch, %error, "the folder of this island stays until the next start");
+        }
+    }
+}
+
+/// Sends a part to the cluster. Returns the index of its entry.
+///
+/// # Errors
+///
+/// The pause before it can be tried again.
+async fn send<RT: AsyncRuntime>(node: &Node<RT>, part: ClusterCommand) -> Result<u64, Duration> {
+    let by = node_principal(acd::ids::NodeId(node.number()));
+    match node.call(&Submission::new(by, part.into())).await {
+        Answer::Committed { index, .. } => Ok(index),
+        Answer::Refused { code, message, .. } if code != "part-missing" => {
+            tracing::error!(code, message, "the cluster does not take back what an island has");
+            Err(REFUSED_AGAIN_AFTER)
+        }
+        // The state tells which part is the next one.
+        Answer::Refused { .. } | Answer::Unavailable { .. } | Answer::Unknown { .. } => {
+            Err(LOOK_EVERY)
         }
     }
 }

@@ -19,6 +19,7 @@
 mod hand_back;
 mod land;
 mod majority;
+mod pace;
 mod standing;
 
 use std::pin::pin;

@@ -1698,7 +1698,7 @@ pub mod cluster_command {
         /// Nothing comes after it.
         #[prost(bool, tag = "4")]
         pub last: bool,
-        /// Encoded IslandItem messages, at most 64 KiB, or a single one. None in the audit trail.
+        /// Encoded IslandItem messages, at most 8 KiB, or a single one. None in the audit trail.
         #[prost(bytes = "bytes", repeated, tag = "5")]
         pub items: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
     }
