@@ -14,6 +14,7 @@ use crate::ids::{
     SiteId, SkillId, TeamId,
 };
 use crate::metrics::{AgentCounters, Block, OutgoingCounters};
+use crate::queue::Queue;
 use crate::record::AgentState;
 use crate::roster::Profiles;
 pub use crate::roster::RosterEntry;
@@ -191,6 +192,11 @@ pub struct Agent {
 }
 
 impl Agent {
+    /// The time for the wrap-up of a contact of this queue: the agent's own, or else that of the queue.
+    pub(crate) fn wrap_up_in(&self, queue: &Queue) -> Millis {
+        self.options.wrap_up.unwrap_or(queue.config.wrap_up)
+    }
+
     /// A new agent, offline.
     pub(crate) fn new(
         config: AgentConfig,

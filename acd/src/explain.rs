@@ -293,6 +293,24 @@ impl Found {
 }
 
 impl Exclusions {
+    /// One contact for each of the first `demands_max` different demands among these. [`Centre::exclusions`] finds the same for
+    /// them as for all, and holds the state for less time.
+    pub fn examples<'a>(
+        board: &Board,
+        contacts: impl IntoIterator<Item = &'a Contact>,
+        demands_max: usize,
+    ) -> Vec<ContactId> {
+        let mut wishes = Vec::new();
+        let is_new = |contact: &&Contact| {
+            let wish = Wish::of(contact, board.queue(contact.queue), board.site(contact.site));
+            let is_new = !wishes.contains(&wish);
+            wishes.extend(is_new.then_some(wish));
+            is_new
+        };
+        let waiting = contacts.into_iter().filter(|contact| contact.stage == Stage::Queued);
+        waiting.filter(is_new).take(demands_max).map(|contact| contact.id.clone()).collect()
+    }
+
     /// The first rule that excludes each agent from a contact of a board, with how many, as
     /// [`Centre::explain`] tells it. None: it does not wait for an agent, or wants something that was not
     /// looked at.

@@ -262,8 +262,7 @@ impl Centre {
 
     /// The time that an agent has for wrap-up after a contact of a queue.
     pub(crate) fn wrap_up_time(&self, agent: Slot<Agent>, queue: Slot<Queue>) -> Millis {
-        let own = self.agents.get(agent).options.wrap_up;
-        own.unwrap_or(self.queues.get(queue).config.wrap_up)
+        self.agents.get(agent).wrap_up_in(self.queues.get(queue))
     }
 
     /// Begins the wrap-up of an agent who passes a customer on, if the queue has one and the agent is logged in. It

@@ -63,7 +63,7 @@ impl Doing {
     }
 
     /// The activity of the agent of a contact, and its beginning.
-    fn with(contact: &Contact) -> Option<(Self, LogTime)> {
+    pub(super) fn with(contact: &Contact) -> Option<(Self, LogTime)> {
         match contact.stage {
             Stage::Scheduled { .. } | Stage::Queued | Stage::Stranded { .. } => None,
             Stage::Offered { with, .. } => Some((Self::Ringing, with.offered)),

@@ -13,6 +13,7 @@ mod agents;
 mod configuration;
 mod doing;
 mod identities;
+mod long;
 mod names;
 mod past;
 mod queues;

@@ -1,8 +1,9 @@
 //! What boards show: rows worked out from a fork, while the centre goes on.
 
+use acd::alarm::JUDGED_MIN;
 use acd::board::{AgentTally, Board, BusyTally, Configured, Doing, QueueRow, SiteRow};
 use acd::command::{ConfigCommand, SiteCommand, Submission};
-use acd::config::Overflow;
+use acd::config::{Overflow, QueueConfig};
 use acd::explain::AGENTS_LISTED_MAX;
 use acd::time::{LogTime, Millis};
 
@@ -140,6 +141,32 @@ fn an_agent_does_what_supervisors_call_it_since_it_began() {
     assert_eq!(does(&s, "boris"), (Doing::WrapUp, 2));
     s.lose_session("boris");
     assert_eq!(does(&s, "boris").0, Doing::Unreachable);
+}
+
+#[test]
+fn what_an_agent_does_is_long_near_its_limit_or_far_above_the_average() {
+    let mut s = day();
+    let long_after = |s: &Scene, id: &str| {
+        let board = s.centre.board();
+        let agent = board.agent(s.centre.agent_slot(&agent(id)).unwrap());
+        board.long_from(agent).map(|from| from.since(board.doing(agent).1))
+    };
+    assert_eq!(long_after(&s, "boris"), None, "he is free");
+    assert_eq!(long_after(&s, "vira"), Some(Millis::hours(1)));
+    let (offer_timeout, wrap_up) = (seconds(20), seconds(40));
+    s.put_queue(QueueConfig { offer_timeout, wrap_up, ..queue_config("loans") });
+    for number in 0..=JUDGED_MIN {
+        let id = format!("loan-{number}");
+        s.call(&id, "loans", "lviv");
+        assert_eq!(long_after(&s, "boris"), Some(seconds(15)));
+        s.connect(&id);
+        let average = (number == JUDGED_MIN).then_some(seconds(3 * 50));
+        assert_eq!(long_after(&s, "boris"), average, "a few calls have no average");
+        s.pass(seconds(10));
+        s.hang_up(&id, "lviv");
+        assert_eq!(long_after(&s, "boris"), Some(seconds(30)));
+        s.pass(wrap_up);
+    }
 }
 
 #[test]

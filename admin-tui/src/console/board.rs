@@ -1,6 +1,5 @@
 //! The latest board of the cluster, in the terms of the command line.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use client::CURRENT_MS_MAX;
@@ -8,7 +7,6 @@ use language::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::limits::Limits;
 use crate::cli::{AgentRow, LineRow, NodeRow, QueueRow, SiteRow};
 use crate::failure::Failure;
 use crate::output::{Freshness, incomplete, note_zone};
@@ -28,8 +26,6 @@ pub(crate) struct Board {
     pub sites: Vec<SiteRow>,
     pub lines: Vec<LineRow>,
     pub queues: Vec<QueueRow>,
-    /// The limits of each queue for its agents.
-    pub limits: BTreeMap<String, Limits>,
     /// The requested rows: agents or contacts.
     pub agents: Vec<AgentRow>,
     pub contacts: Vec<api::WaitingContact>,
@@ -69,9 +65,6 @@ impl Board {
         let nodes = NodeRow::all(cluster.nodes, &freshness);
         let sites = cluster.sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
         let lines = LineRow::all(cluster.lines, cluster.lines_shortened, &nodes, &freshness);
-        let configs = queues.iter().filter_map(|queue| queue.config.as_ref());
-        let limits: BTreeMap<_, _> =
-            configs.map(|config| (config.id.clone(), Limits::of(config))).collect();
         Ok(Self {
             at,
             epoch,
@@ -82,7 +75,6 @@ impl Board {
             sites: sites.collect(),
             lines,
             nodes,
-            limits,
             queues: queues.into_iter().map(QueueRow::of).collect::<Result<_, _>>()?,
             agents: agents.into_iter().map(AgentRow::of).collect::<Result<_, _>>()?,
             contacts,

@@ -41,7 +41,6 @@ mod hours;
 mod islands;
 mod key;
 mod keys;
-mod limits;
 mod list;
 mod marks;
 mod model;

@@ -3,7 +3,7 @@
 use acd::board::Doing;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
-use language::{Sought, fixed};
+use language::{Sought, fixed, tr};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows, Word};
 use proto::stored::v1::Channel;
@@ -12,7 +12,7 @@ use super::list::{MARKED_MAX, Place};
 use super::model::Model;
 use super::view;
 use super::views::{BY_STATE, View};
-use crate::cli::states;
+use crate::cli::{SiteRow, states};
 use crate::labels;
 
 impl Model {
@@ -36,7 +36,10 @@ impl Model {
                 let moved = AgentWindow { moved: true, size: 1_000, ..AgentWindow::default() };
                 Some(Rows::Agents(moved))
             }
-            View::Contacts(queue) => Some(Rows::Contacts(contacts(queue, &place, skip, size))),
+            View::Contacts(queue) => {
+                let sites = self.board().map_or(&[][..], |board| &board.sites);
+                Some(Rows::Contacts(contacts(queue, &place, sites, skip, size)))
+            }
             // The list behind a text is to be there at once: keys act on it as soon as the text is left.
             text if text.is_text() => self.looked_at.rows.clone(),
             _ => None,
@@ -157,18 +160,21 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
             _ => text.push(word),
         }
     }
-    let called = || states.iter().filter(|(state, _)| *state != NOT_READY).cloned();
+    let called = || {
+        let states = states.iter().filter(|(state, _)| *state != NOT_READY).cloned();
+        states.chain([("long", tr!("long").to_owned())])
+    };
     window.words = text.iter().take(WORDS_MAX).map(|text| word(text, called())).collect();
     window.text = short(&text.join(" "));
     window
 }
 
 /// The same for contacts that wait in a queue.
-fn contacts(queue: &str, place: &Place, skip: u64, size: u32) -> ContactWindow {
+fn contacts(queue: &str, place: &Place, sites: &[SiteRow], skip: u64, size: u32) -> ContactWindow {
     let order = order_of(place.order, CONTACT_COLUMNS, &CONTACT_ORDERS).unwrap_or_default();
     let kinds = || {
         let all = client::labels::all::<Channel>().map(labels::channel);
-        all.map(|kind| (kind, fixed(kind).to_owned()))
+        all.map(|kind| (kind, fixed(kind).to_owned())).chain(view::reasons(sites))
     };
     let words = place.filter.split_whitespace().take(WORDS_MAX);
     ContactWindow {

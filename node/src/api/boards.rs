@@ -235,13 +235,19 @@ fn rows(
     scope: &Scope,
     window: &Window,
     known: Option<Arc<Exclusions>>,
-    ask: impl FnOnce(&[ContactId]) -> Exclusions,
+    mut ask: impl FnMut(&[ContactId]) -> Exclusions,
 ) -> (api::FollowResponse, Option<Arc<Exclusions>>) {
-    let Page { agents, contacts, total, skipped } = window.page(board, scope);
-    let asked = (known.is_none() && !contacts.is_empty()).then(|| {
-        let ids: Vec<_> = contacts.iter().map(|(_, contact)| contact.id.clone()).collect();
-        Arc::new(ask(&ids))
-    });
+    let mut explain = |contacts: &mut dyn Iterator<Item = &Contact>| {
+        Arc::new(ask(&Exclusions::examples(board, contacts, DEMANDS_MAX)))
+    };
+    let to_explain = window.to_explain(board).filter(|_| known.is_none());
+    let mut asked = to_explain.map(|mut contacts| explain(&mut contacts));
+    let so_far = asked.clone().or(known.clone());
+    let Page { agents, contacts, total, skipped } =
+        window.page(board, scope, &so_far.clone().unwrap_or_default());
+    if so_far.is_none() && !contacts.is_empty() {
+        asked = Some(explain(&mut contacts.iter().map(|(_, contact)| *contact)));
+    }
     let exclusions = asked.clone().or(known).unwrap_or_default();
     let answer = api::FollowResponse {
         agents: agents.into_iter().map(|agent| agents::status(board, scope, agent)).collect(),

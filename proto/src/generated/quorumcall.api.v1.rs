@@ -2748,6 +2748,9 @@ pub struct AgentStatus {
     /// The latest fields of the roster entry. Absent: as by default.
     #[prost(message, optional, tag = "18")]
     pub options: ::core::option::Option<super::super::stored::v1::AgentOptions>,
+    /// From when on what the agent does is long: near a limit of the queue, or far above its average. Absent: never.
+    #[prost(uint64, optional, tag = "19")]
+    pub long_from_ms: ::core::option::Option<u64>,
 }
 /// Nested message and enum types in `AgentStatus`.
 pub mod agent_status {
@@ -5838,8 +5841,8 @@ pub mod follow_request {
         /// At most so many: 1-1,000; 0: 100.
         #[prost(uint32, tag = "4")]
         pub size: u32,
-        /// Only those with all these words in their id, their kind or their site: at most 32. `text` is then left to nodes of
-        /// earlier releases.
+        /// Only those with all these words in their id, their kind, their site or why they wait: at most 32. `text` is then left to
+        /// nodes of earlier releases.
         #[prost(message, repeated, tag = "5")]
         pub words: ::prost::alloc::vec::Vec<Word>,
         /// In which order; equal ones by place.
@@ -5856,8 +5859,8 @@ pub mod follow_request {
         #[prost(string, tag = "1")]
         pub text: ::prost::alloc::string::String,
         /// States and kinds that the viewer's language calls so, any of which will do: `AgentStatus.doing`, the reasons why
-        /// agents are not ready (`logged-in`, `rona`, `phone-off`, `other-call`, `said`, `supervisor`), or kinds of contacts
-        /// (`voice`). At most 32.
+        /// agents are not ready (`logged-in`, `rona`, `phone-off`, `other-call`, `said`, `supervisor`), `long`, kinds of contacts
+        /// (`voice`), or why they wait: the rule of an exclusion, `stranded`, or `nobody` who is logged in serves the queue. At most 32.
         #[prost(string, repeated, tag = "2")]
         pub means: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     }

@@ -31,6 +31,9 @@ pub(crate) struct AgentRow {
     /// `presence`.
     pub doing: String,
     pub doing_since_ms: u64,
+    /// The time from which on that is long. None: it may take any time.
+    #[serde(skip)]
+    pub long_from_ms: Option<u64>,
     /// Queues that the agent serves now, with the grade of each.
     pub queues: BTreeMap<String, u32>,
     /// A temporary move to other queues.
@@ -96,6 +99,7 @@ impl AgentRow {
             outgoing,
             doing,
             doing_since_ms,
+            long_from_ms,
             set_by: _,
             teams: _,
             options: _,
@@ -142,6 +146,7 @@ impl AgentRow {
             since_ms: activity_since_ms,
             doing,
             doing_since_ms,
+            long_from_ms,
             queues: served.into_iter().map(|a| (a.queue, a.grade)).collect(),
             moved,
             work: work.collect(),

@@ -375,9 +375,24 @@ fn agents_are_filtered_by_what_their_columns_show() {
     assert_eq!(words("lviv supp"), (vec![word("lviv", ""), word("supp", "")], None));
     assert_eq!(words("talking"), (vec![word("talking", "talking")], None));
     assert_eq!(words("break"), (vec![word("break", "said")], None));
+    assert_eq!(words("long"), (vec![word("long", "long")], None));
     assert_eq!(words("not ready"), (vec![], Some("not-ready".into())));
     let talking = Language::Ukrainian.within(|| words("говор"));
     assert_eq!(talking, (vec![word("говор", "talking")], None));
+}
+
+#[test]
+fn contacts_are_filtered_by_why_they_wait() {
+    let means = |filter: &str| {
+        let mut session = Session::begun();
+        session.press(&format!("3<enter>/{filter}"));
+        let Some(Rows::Contacts(contacts)) = &session.model.looked_at.rows else { panic!() };
+        contacts.words.iter().map(|word| word.means.join(" ")).collect::<Vec<_>>()
+    };
+    assert_eq!(means("without english"), ["skill-missing", ""]);
+    assert_eq!(means("busy"), ["busy"]);
+    assert_eq!(means("lviv"), ["unreachable"], "its agents are");
+    assert_eq!(means("gone nobody"), ["stranded", "nobody"]);
 }
 
 #[test]

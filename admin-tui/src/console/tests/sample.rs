@@ -277,6 +277,13 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
         stage: stage.into(),
         queue: "billing".into(),
     });
+    let long_after = match doing {
+        "talking" => Some(600),
+        "ringing" => Some(15),
+        "wrap-up" => Some(90),
+        "not-ready" => Some(3_600),
+        _ => None,
+    };
     let lunch = stored::not_ready_reason::Reason::Said("lunch".into());
     let state = match doing {
         "not-ready" => State::NotReady(stored::NotReadyReason { reason: Some(lunch) }),
@@ -300,6 +307,7 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
         work: work.into_iter().collect(),
         doing: doing.into(),
         doing_since_ms: NOW_MS - seconds * 1_000,
+        long_from_ms: long_after.map(|after: u64| NOW_MS - seconds * 1_000 + after * 1_000),
         ..api::AgentStatus::default()
     }
 }

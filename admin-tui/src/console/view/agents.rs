@@ -5,7 +5,6 @@ use language::tr;
 use super::shape::{Columns, MORE, fitting, lasting};
 use crate::cli::AgentRow;
 use crate::console::board::Board;
-use crate::console::limits::long_after_ms;
 use crate::console::list::{Column, Listing, Place, cell, number, text, toned, wide};
 use crate::console::model::Model;
 use crate::console::subscription::AGENT_COLUMNS;
@@ -61,7 +60,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
             let site = agent.site.as_ref().unwrap_or(&agent.home_site);
             let until = agent.moved.as_ref().map(|moved| moved.until_ms.saturating_sub(now_ms));
             let lasts = holds_until_ms.saturating_sub(agent.doing_since_ms);
-            let is_long = long_after_ms(board, agent).is_some_and(|after| lasts >= after);
+            let is_long = agent.long_from_ms.is_some_and(|from| holds_until_ms >= from);
             let tone = tone(agent, is_long);
             // Without a symbol there is a gap, so that the words stand below each other.
             let symbol = match tone {

@@ -85,7 +85,7 @@ pub(super) fn why(
     reasons: usize,
 ) -> String {
     if stage == "stranded" {
-        return tr!("its front end is gone: it keeps its place until that is back").into();
+        return stranded();
     }
     if excluded.is_empty() {
         return tr!("Enter explains it").into();
@@ -112,9 +112,25 @@ pub(super) fn why(
     };
     let told: Vec<_> = told.take(reasons).enumerate().map(in_words).collect();
     match told.is_empty() {
-        true => tr!("nobody who is logged in serves this queue").into(),
+        true => nobody(),
         false => told.join(", "),
     }
+}
+
+/// All reasons that [`why`] may tell, each by its word for nodes. Those about a skill, an agent or a city lack it, unless this
+/// console adds it.
+pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
+    let rule = |rule| (rule, labels::rule_in_short(rule, city(rule, sites).unwrap_or_default()));
+    let others = [("stranded", stranded()), ("nobody", nobody())];
+    TELLING.map(rule).into_iter().chain(others).collect()
+}
+
+fn stranded() -> String {
+    tr!("its front end is gone: it keeps its place until that is back").into()
+}
+
+fn nobody() -> String {
+    tr!("nobody who is logged in serves this queue").into()
 }
 
 pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {

@@ -22,6 +22,7 @@ mod wallboard;
 
 use ratatui::layout::Rect;
 
+pub(super) use self::contacts::reasons;
 use crate::cli::typed;
 use crate::console::failover::Loss;
 use crate::console::finding::Finding;

@@ -6,6 +6,7 @@ use acd::agent::Agent;
 use acd::board::{Board, Doing};
 use acd::channel::Channel;
 use acd::contact::{Contact, Stage};
+use acd::explain::{Exclusions, Rule};
 use acd::ids::QueueId;
 use acd::scope::Scope;
 use acd::time::LogTime;
@@ -15,6 +16,7 @@ use proto::api::v1::{AgentOrder, ContactOrder};
 use tonic::Status;
 
 use crate::api::reads::agents::Filter;
+use crate::api::reads::explained::about;
 use crate::api::reads::shown::Words;
 use crate::api::reads::{malformed, page, page_rows, wanted_text};
 
@@ -99,8 +101,24 @@ impl Window {
         }
     }
 
+    /// The contacts of which a page must know why they wait, as the filter may ask for it. None: it does not.
+    pub(super) fn to_explain<'a>(
+        &'a self,
+        board: &'a Board,
+    ) -> Option<impl Iterator<Item = &'a Contact>> {
+        match self {
+            Self::Contacts { queue, words, .. } if !words.is_empty() => Some(waiting(board, queue)),
+            _ => None,
+        }
+    }
+
     /// The current rows within a limit. Costs a scan of all agents or contacts.
-    pub(super) fn page<'a>(&self, board: &'a Board, scope: &Scope) -> Page<'a> {
+    pub(super) fn page<'a>(
+        &'a self,
+        board: &'a Board,
+        scope: &Scope,
+        why: &Exclusions,
+    ) -> Page<'a> {
         match self {
             Self::Nothing => Page::default(),
             Self::Agents { filter, order, descending, part } => {
@@ -117,16 +135,9 @@ impl Window {
             }
             Self::Contacts { queue, .. } if !scope.has_queue(queue) => Page::default(),
             Self::Contacts { queue, words, text, order, descending, part } => {
-                let waits = |contact: &&Contact| {
-                    matches!(contact.stage, Stage::Queued | Stage::Stranded { .. })
-                        && board.queue(contact.queue).id() == queue
-                };
                 let has_text = |c: &&Contact| c.id.as_str().to_lowercase().contains(text);
-                let has_words = |c: &&Contact| {
-                    let texts = [c.id.as_str(), board.site(c.site).id().as_str()];
-                    words.is_empty() || words.are_in(&texts, &[c.channel.word()])
-                };
-                let all = || board.customers().filter(waits);
+                let has_words = |c: &&Contact| words.is_empty() || has_words(board, c, why, words);
+                let all = || waiting(board, queue);
                 let wanted = all().filter(has_text).filter(has_words);
                 let wanted = wanted
                     .map(|contact| {
@@ -150,6 +161,27 @@ impl Window {
             }
         }
     }
+}
+
+/// The customers who wait in a queue.
+fn waiting<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a Contact> {
+    board.customers().filter(move |contact| {
+        matches!(contact.stage, Stage::Queued | Stage::Stranded { .. })
+            && board.queue(contact.queue).id() == queue
+    })
+}
+
+/// Whether a waiting contact has the words in what a list shows.
+fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &Words) -> bool {
+    let excluded = why.of(board, contact).unwrap_or_default();
+    let rules = || excluded.keys();
+    let is_nobody = !excluded.is_empty()
+        && rules().all(|rule| matches!(rule, Rule::Offline | Rule::QueueNotServed));
+    let texts = [contact.id.as_str(), board.site(contact.site).id().as_str()];
+    let texts: Vec<_> = texts.into_iter().chain(rules().map(about)).collect();
+    let kinds = [contact.channel.word(), if is_nobody { "nobody" } else { contact.stage.word() }];
+    let kinds: Vec<_> = kinds.into_iter().chain(rules().map(Rule::code)).collect();
+    words.are_in(&texts, &kinds)
 }
 
 /// The order of this number.

@@ -87,7 +87,9 @@ fn has_words(board: &Board, agent: &Agent, words: &Words) -> bool {
     let queues = queues.iter().map(String::as_str);
     let said = why.into_iter().chain(&agent.pending).map(|why| reason(why).1);
     let texts: Vec<_> = ids.into_iter().chain(queues).chain(said).collect();
-    words.are_in(&texts, &[doing.word(), why.map_or(doing.word(), |why| reason(why).0)])
+    let long = board.long_from(agent).filter(|from| *from <= board.now()).map(|_| "long");
+    let kinds = [Some(doing.word()), why.map(|why| reason(why).0), long];
+    words.are_in(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
 }
 
 /// The kind of a reason, and what the agent or a supervisor said.
@@ -194,6 +196,7 @@ pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api
         outgoing: outgoing.as_ref().filter(|_| leads).map(outgoing_metrics_to_stored),
         doing: doing.word().to_owned(),
         doing_since_ms: doing_since.0,
+        long_from_ms: board.long_from(agent).map(|from| from.0),
         set_by: setter.map(|setter| setter.to_string()),
         teams: teams(agent),
         options: agent_options_to_stored(&agent.options),

@@ -78,7 +78,7 @@ pub(in crate::api) fn exclusions(excluded: BTreeMap<Rule, u32>) -> Vec<Exclusion
 }
 
 /// The skill, agent or site of a rule.
-fn about(rule: &Rule) -> &str {
+pub(in crate::api) fn about(rule: &Rule) -> &str {
     match rule {
         Rule::WaitsForAnother(agent) => agent.as_str(),
         Rule::SkillMissing(skill) => skill.as_str(),

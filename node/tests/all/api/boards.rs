@@ -267,6 +267,20 @@ async fn agents_come_in_windows_filtered_and_in_order() {
     let expected = [("zoya".to_owned(), 1), ("anna".to_owned(), 0)];
     board.until(|answer| answer.agents.iter().map(let_ring).eq(expected.clone())).await;
 
+    // Who takes long.
+    board.look_at(Rows::Agents(with("довго", &["long"])));
+    let config = QueueConfig::new(QueueId::new("billing").unwrap(), label("billing"));
+    let config = QueueConfig { wrap_up: Millis::hours(1), ..config };
+    centre.configure(ConfigCommand::PutQueue { config: config.clone(), expected: None }).await;
+    centre.hang_up("call-1").await;
+    board.until(|answer| answer.agents.is_empty()).await;
+    // The wrap-up that has begun keeps its time, which is far beyond the new one.
+    let config = QueueConfig { wrap_up: Millis::seconds(1), ..config };
+    centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
+    let long = board.until(|answer| answer.total == 1).await.agents.remove(0);
+    assert_eq!(long.config.unwrap().id, "bohdan");
+    assert_eq!(long.long_from_ms, Some(long.doing_since_ms + 750));
+
     // An invalid window ends the board.
     board.look_at(Rows::Agents(part(0, 1_001)));
     let refused = board.ended().await;
@@ -331,6 +345,20 @@ async fn contacts_come_by_place_with_what_keeps_each_waiting() {
     board.look_at(loans(ContactWindow { order, descending: true, size: 2, ..Default::default() }));
     let told = board.until(|answer| contact_ids(answer) == ["loan-5", "loan-4"]).await;
     assert_eq!(told.contacts.iter().map(|row| row.place).collect::<Vec<_>>(), [5, 4]);
+    // By why they wait.
+    let why = |queue: &str, means: &str| {
+        let words = vec![Word { text: "чому".into(), means: vec![means.into()] }];
+        Rows::Contacts(ContactWindow { words, ..waiting(queue) })
+    };
+    for (queue, means, total) in [
+        ("billing", "cooling-down", 1),
+        ("billing", "nobody", 0),
+        ("loans", "nobody", 5),
+        ("loans", "cooling-down", 0),
+    ] {
+        board.look_at(why(queue, means));
+        board.until(|answer| answer.total == total).await;
+    }
     // A missing or deleted queue has no contacts.
     board.look_at(Rows::Contacts(waiting("cards")));
     board.until(|answer| answer.contacts.is_empty() && answer.total == 0).await;
