@@ -154,6 +154,8 @@ struct ContactPlan {
 }
 
 impl ContactPlan {
+    /// The forecast tells what follows. The first three preconditions are facts that programs read in the plan, each by itself,
+    /// also from nodes that make no forecasts.
     fn to_queue(
         freshness: Freshness,
         live: ContactRow,
