@@ -6,7 +6,7 @@ use std::io::{self, Read};
 use std::net::IpAddr;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use acd::ids::PrincipalId;
 use pem::{EncodeConfig, LineEnding, Pem};
@@ -40,7 +40,7 @@ pub struct Identity {
     /// Set if the identity logs in by SSH at the node on this machine, without a certificate.
     pub(super) visit: Option<Visit>,
     /// Nodes that the cluster has named: to be asked when those of `endpoints` do not answer.
-    pub(super) known: Mutex<Vec<String>>,
+    pub(super) known: Arc<Mutex<Vec<String>>>,
     /// The file from which it was read. The nodes are remembered beside it.
     pub(super) path: Option<PathBuf>,
     /// The address of this machine from which its clients connect. None: the system chooses.
@@ -80,7 +80,7 @@ impl Identity {
     /// Reads an identity, as `quorumcall-node found` and `issue` write it.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
         let mut identity = Self::parse(&read_private(path)?)?;
-        identity.known = known_nodes::read(path, &identity.cluster).into();
+        identity.known = Arc::new(known_nodes::read(path, &identity.cluster).into());
         identity.path = Some(path.to_owned());
         Ok(identity)
     }
@@ -113,7 +113,7 @@ impl Identity {
             authority_der: authority.contents().to_vec(),
             key: encode(key),
             visit: None,
-            known: Mutex::default(),
+            known: Arc::default(),
             path: None,
             source: None,
             island: None,
@@ -131,8 +131,8 @@ impl Identity {
             authority: String::new(),
             authority_der: visit.authority.clone(),
             key: String::new(),
+            known: visit.known.clone(),
             visit: Some(visit),
-            known: Mutex::default(),
             path: None,
             source: None,
             island: None,
@@ -157,7 +157,7 @@ impl Identity {
             authority_der: self.authority_der.clone(),
             key: self.key.clone(),
             visit: self.visit.clone(),
-            known: Mutex::default(),
+            known: Arc::default(),
             path: None,
             source: self.source,
             island: Some(epoch),

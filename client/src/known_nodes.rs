@@ -15,7 +15,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
-use std::sync::PoisonError;
+use std::sync::{Arc, PoisonError};
 
 use super::Identity;
 
@@ -110,7 +110,7 @@ impl Identity {
     pub fn remembering_in(mut self, folder: &Path) -> Self {
         if let Some(name) = self.path.as_deref().and_then(Path::file_name) {
             let path = folder.join(name);
-            self.known = read(&path, &self.cluster).into();
+            self.known = Arc::new(read(&path, &self.cluster).into());
             self.path = Some(path);
         }
         self
@@ -150,7 +150,7 @@ mod tests {
             authority_der: Vec::new(),
             key: String::new(),
             visit: None,
-            known: Mutex::new(read(path, CLUSTER)),
+            known: Arc::new(Mutex::new(read(path, CLUSTER))),
             path: Some(path.to_owned()),
             source: None,
             island: None,

@@ -117,9 +117,13 @@ pub use question::Question;
 pub use replicas::Comparison;
 use rounds::{Reading, Sending};
 pub use silence::until_silent;
+use ssh_login::Visit;
+use ssh_login::elsewhere::Elsewhere;
 pub use timeline::Timeline;
 pub use token::{ADDRESSES_MAX as TOKEN_ADDRESSES_MAX, Secret};
 
+/// The endpoint of the node at which somebody has logged in by SSH.
+const THIS_MACHINE: &str = "this machine";
 /// Time limit for connecting to one node, before another one is asked.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time limit for the TLS handshake after that. The system takes connections for a process that hangs.
@@ -168,17 +172,12 @@ impl Client {
         endpoints: &[String],
         deadline: Duration,
     ) -> Result<Self, ClientError> {
+        let here = [THIS_MACHINE.to_owned()];
         let (endpoints, known) = match endpoints {
+            [] if identity.visit.is_some() => (&here[..], identity.known()),
             [] => (&*identity.endpoints, identity.known()),
             named => (named, Vec::new()),
         };
-        if let Some(visit) = &identity.visit {
-            // Only the node on this machine knows the session, whatever the endpoints.
-            let channel = ssh_login_channel(visit.clone(), identity.island)?;
-            let nodes = vec![("this machine".to_owned(), channel)];
-            let clock = ClusterClock::default();
-            return Ok(Self { nodes, named: 1, deadline, elevation: None, act: None, clock });
-        }
         if endpoints.is_empty() && known.is_empty() {
             return Err(ClientError::NoEndpoint);
         }
@@ -383,12 +382,24 @@ pub fn new_request() -> stored::Request {
     stored::Request { id, issued_at_ms: clock::wall_ms(), elevation: None }
 }
 
-fn ssh_login_channel(visit: ssh_login::Visit, island: Option<u64>) -> Result<Channel, ClientError> {
-    // A placeholder: the visit knows the address of the socket.
-    let socket = tonic::transport::Endpoint::from_static("http://ssh")
+/// The channel of a log-in by SSH to a node.
+fn visit_channel(
+    identity: &Identity,
+    visit: &Visit,
+    endpoint: &str,
+) -> Result<Channel, ClientError> {
+    // A placeholder: the connector knows the address, and makes TLS.
+    let node = tonic::transport::Endpoint::from_static("http://ssh")
         .http2_keep_alive_interval(PING_AFTER)
         .keep_alive_timeout(PONG_WITHIN);
-    Ok(addressed(socket, island)?.connect_with_connector_lazy(visit))
+    let node = addressed(node, identity.island)?;
+    if endpoint == THIS_MACHINE {
+        return Ok(node.connect_with_connector_lazy(visit.clone()));
+    }
+    let elsewhere = Elsewhere::new(visit, endpoint, identity.any_node())
+        .map_err(|why| ClientError::BadIdentity { why: why.to_string() })?;
+    let node = node.connect_timeout(CONNECT_TIMEOUT + HANDSHAKE_TIMEOUT);
+    Ok(node.connect_with_connector_lazy(elsewhere))
 }
 
 /// Has the node answer calls for an island that it has, if there is one, and not for itself.
@@ -410,6 +421,9 @@ fn is_endpoint(text: &str) -> bool {
 }
 
 fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> {
+    if let Some(visit) = &identity.visit {
+        return visit_channel(identity, visit, endpoint);
+    }
     let bad = || ClientError::BadEndpoint { endpoint: endpoint.to_owned() };
     if !is_endpoint(endpoint) {
         return Err(bad());

@@ -1,19 +1,21 @@
 //! The SSH log-in of the node on this machine, for people who come in by SSH: it knows them, so they need
-//! no certificate.
+//! no certificate. Its session is good at the [other nodes](elsewhere), too.
+
+pub(super) mod elsewhere;
 
 use std::future::Future;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::unix::net::UnixStream as BlockingStream;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
 use acd::ids::PrincipalId;
 use data_encoding::BASE64;
 use hyper_util::rt::TokioIo;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::UnixStream;
 use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
@@ -44,6 +46,8 @@ pub struct Visit {
     pub authority: Vec<u8>,
     /// Held open: when it closes, however this program ends, the node ends the session.
     held: Option<Arc<BlockingStream>>,
+    /// The nodes that the cluster has named. All identities of the visit share them, as it has no file for them.
+    pub(super) known: Arc<Mutex<Vec<String>>>,
 }
 
 impl std::fmt::Debug for Visit {
@@ -137,6 +141,7 @@ impl Visit {
             cluster: cluster.to_owned(),
             authority: BASE64.decode(authority.as_bytes()).map_err(|_| bad())?,
             held: Some(Arc::new(held)),
+            known: Arc::default(),
         })
     }
 
@@ -157,9 +162,13 @@ impl Visit {
         drop(left);
     }
 
-    async fn connect(self) -> Result<TokioIo<UnixStream>, BoxError> {
-        let mut stream = UnixStream::connect(&self.socket).await?;
+    /// Tells a node whose connection this is.
+    async fn greet<S>(&self, mut stream: S) -> Result<TokioIo<S>, BoxError>
+    where
+        S: AsyncRead + AsyncWrite + Unpin,
+    {
         stream.write_all(format!("session {}\n", self.secret).as_bytes()).await?;
+        stream.flush().await?;
         // Nothing after the line is read, as gRPC follows it.
         let mut answer = Vec::new();
         while answer.len() < ANSWER_BYTES_MAX {
@@ -189,7 +198,8 @@ impl Service<Uri> for Visit {
     }
 
     fn call(&mut self, _: Uri) -> Self::Future {
-        Box::pin(self.clone().connect())
+        let visit = self.clone();
+        Box::pin(async move { visit.greet(UnixStream::connect(&visit.socket).await?).await })
     }
 }
 
@@ -222,6 +232,7 @@ mod tests {
             cluster: String::new(),
             authority: Vec::new(),
             held: None,
+            known: Arc::default(),
         };
         let client = Client::new(&Identity::of_visit(visit), &[], Duration::from_secs(60));
         let ask =

@@ -20,8 +20,11 @@ use crate::node::Node;
 use crate::rpc::{Caller, Proof, not_done};
 use crate::seams::WallClock;
 
-/// The prefix of all secrets, so that people and secret scanners recognise one.
+/// The prefix of the secrets that come with calls, so that people and secret scanners recognise one.
 const PREFIX: &str = "qs_";
+/// The prefix of the secrets of log-ins by SSH. Only they open a connection without a certificate: they never leave the machines
+/// of nodes, while those of pages are in browsers.
+const VISIT_PREFIX: &str = "qv_";
 /// Random bytes of a secret: 160 bits cannot be guessed.
 const SECRET_BYTES: usize = 20;
 /// The time for a majority to say whether a session has just begun at another node.
@@ -29,8 +32,22 @@ const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
 
 /// Draws the secret of a new session.
 pub fn new_secret<RT: AsyncRuntime>() -> String {
+    draw::<RT>(PREFIX)
+}
+
+/// The same for a log-in by SSH.
+pub fn new_visit_secret<RT: AsyncRuntime>() -> String {
+    draw::<RT>(VISIT_PREFIX)
+}
+
+fn draw<RT: AsyncRuntime>(prefix: &str) -> String {
     let bytes: [u8; SECRET_BYTES] = RT::thread_rng().random();
-    format!("{PREFIX}{}", BASE32_NOPAD.encode(&bytes).to_ascii_lowercase())
+    format!("{prefix}{}", BASE32_NOPAD.encode(&bytes).to_ascii_lowercase())
+}
+
+/// Whether a secret is that of a log-in by SSH.
+pub fn is_visit_secret(secret: &str) -> bool {
+    secret.starts_with(VISIT_PREFIX)
 }
 
 /// Whether a secret is that of a session. Otherwise it is a program's.

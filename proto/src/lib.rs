@@ -71,6 +71,10 @@ pub const CONTACT_OVER: &str = "quorumcall-contact-over";
 /// Metadata of a call that a gateway makes for a program: the address from which that asks the gateway.
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";
 
+/// The protocol that a log-in by SSH names in TLS (ALPN) at the node of another machine. It has no certificate, and sends the line
+/// `session SECRET` instead. After the answer `ok`, gRPC follows.
+pub const VISIT_PROTOCOL: &[u8] = b"quorumcall-visit";
+
 /// The end of the HTTP/2 authority of calls to an island.
 const ISLANDS: &str = ".quorumcall.internal";
 

@@ -26,7 +26,7 @@ pub(super) struct Nodes {
     /// The island that is on the screen. None: the cluster is.
     island: watch::Sender<Option<OnIsland>>,
     identity: Identity,
-    /// Whether the operator came in by SSH. Only the node on that machine knows them, so no other one is asked.
+    /// Whether the operator came in by SSH.
     pub(super) is_by_ssh: bool,
     /// Whether boards name further nodes. Otherwise only those are asked that the operator has named.
     learns: bool,
@@ -41,7 +41,7 @@ impl Nodes {
             island: watch::Sender::new(None),
             identity,
             is_by_ssh: options.visit.is_some(),
-            learns: options.endpoints.is_empty() && options.visit.is_none(),
+            learns: options.endpoints.is_empty() || options.visit.is_some(),
         }
     }
 

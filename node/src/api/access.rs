@@ -24,7 +24,7 @@ use crate::identity::{KeyKept, Signed, node_of};
 use crate::peers::{AUTHORITY_KEPT, DISMISSED};
 use crate::replica::State;
 use crate::rpc::{Caller, Gate, Proof, not_done};
-use crate::sessions::{Sessions, is_secret, key_of, unconfirmed};
+use crate::sessions::{Sessions, is_secret, is_visit_secret, key_of, unconfirmed};
 
 pub struct Access<RT: AsyncRuntime> {
     /// For roles and members.
@@ -149,6 +149,15 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                 true => Ok(sessions.find(&key_of(&secret)).await?.0),
                 false => programs.owner(&secret, &path).await,
             }
+        })
+    }
+
+    fn visitor(&self, secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
+        let key = is_visit_secret(secret).then(|| key_of(secret.as_bytes()));
+        let sessions = self.sessions.clone();
+        Box::pin(async move {
+            let key = key.ok_or_else(|| Status::permission_denied("this is no log-in by SSH"))?;
+            Ok(sessions.find(&key).await?.0)
         })
     }
 

@@ -94,8 +94,8 @@ pub fn server_config(
     Ok(Arc::new(config))
 }
 
-/// TLS for a server whose clients come under [`join_name`](super::join_name). It shows `identity`
-/// and the authority's certificate, for them to compare, and accepts clients without a certificate.
+/// TLS for a server whose clients have no certificate: they come under [`join_name`](super::join_name), or name
+/// [`proto::VISIT_PROTOCOL`]. It shows `identity` and the authority's certificate, for them to compare.
 pub fn joining_config(
     identity: &Identity,
     clock: Arc<dyn WallClock>,
@@ -105,7 +105,7 @@ pub fn joining_config(
         .with_protocol_versions(&[&TLS13])?
         .with_no_client_auth()
         .with_single_cert(chain, PrivateKeyDer::Pkcs8(identity.key()))?;
-    config.alpn_protocols = vec![ALPN.to_vec()];
+    config.alpn_protocols = vec![ALPN.to_vec(), proto::VISIT_PROTOCOL.to_vec()];
     config.send_tls13_tickets = 0;
     config.session_storage = Arc::new(NoServerSessionStorage {});
     Ok(Arc::new(config))

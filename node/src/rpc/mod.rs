@@ -10,6 +10,7 @@ mod server;
 mod silence;
 mod tally;
 mod unauthenticated;
+pub(crate) mod visit;
 mod while_admitted;
 
 pub use channel::{Channel, ClientTls, Dial, RpcError};

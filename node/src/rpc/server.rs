@@ -2,6 +2,7 @@
 //! services.
 
 use std::convert::Infallible;
+use std::future::ready;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::pin::pin;
@@ -32,7 +33,10 @@ use super::door::{Door, Side};
 use super::http2::{Executor, Timer};
 use super::routes::Routes;
 use super::tally::{Refusal, RpcTally};
-use super::unauthenticated::{Arriving, UnauthenticatedCaller, UnauthenticatedCallers};
+use super::unauthenticated::{
+    AdmittedCaller, Arriving, UnauthenticatedCaller, UnauthenticatedCallers,
+};
+use super::visit::visitor;
 use super::while_admitted::WhileAdmitted;
 use crate::identity::{self, ClusterId, Credentials, Signed};
 use crate::seams::{Accepted, BoxByteStream, Listener};
@@ -103,6 +107,11 @@ pub trait Gate: Send + Sync + 'static {
         secret: &[u8],
         path: &str,
     ) -> BoxFuture<'static, Result<Caller, Status>>;
+
+    /// The person whose log-in by SSH has this secret.
+    fn visitor(&self, _secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
+        Box::pin(ready(Err(not_done("log-ins by SSH are not known here"))))
+    }
 
     /// Whether a carrier is a gateway, which is believed from where the programs come that call by it.
     fn is_gateway(&self, carrier: &Caller) -> bool;
@@ -232,7 +241,11 @@ impl<RT: AsyncRuntime> Server<RT> {
                 self.tally.refused(Refusal::Full);
                 return tracing::info!(%from, "caller without an identity refused: too many");
             };
+            let is_visit = stream.get_ref().1.alpn_protocol() == Some(proto::VISIT_PROTOCOL);
             let stream = Box::new(stream);
+            if is_visit {
+                return self.serve_visit(stream, admitted, from).await;
+            }
             let served = pin!(self.serve_briefly(stream, None, Some(admitted.caller()), from));
             if let Select2::First(why) = RT::select2(pin!(admitted.caller().leaves()), served).await
             {
@@ -261,6 +274,22 @@ impl<RT: AsyncRuntime> Server<RT> {
         self.serve_known(Box::new(stream), caller, window, from).await;
     }
 
+    /// Serves a log-in by SSH of another machine. Until its secret is known, it has the place of a caller without an identity.
+    async fn serve_visit(&self, mut stream: BoxByteStream, place: AdmittedCaller<RT>, from: &str) {
+        let caller = {
+            let found = pin!(visitor(&mut stream, &*self.gate));
+            match RT::select2(pin!(place.caller().leaves()), found).await {
+                Select2::Second(Ok(Some(caller))) => caller,
+                _ => {
+                    self.tally.refused(Refusal::Stranger);
+                    return tracing::info!(%from, "caller refused: it has no session");
+                }
+            }
+        };
+        drop(place);
+        self.serve_known(stream, caller, CLIENT_WINDOW_BYTES, from).await;
+    }
+
     /// Serves an identified caller for as long as it is admitted.
     async fn serve_known(&self, stream: BoxByteStream, caller: Caller, window: u32, from: &str) {
         if let Err(why) = self.gate.admits(&caller) {
@@ -278,13 +307,15 @@ impl<RT: AsyncRuntime> Server<RT> {
     }
 
     /// Does the TLS handshake. Returns whether the caller has no identity, which the requested name
-    /// tells.
+    /// or protocol tells.
     async fn shake_hands(
         &self,
         stream: BoxByteStream,
     ) -> io::Result<(TlsStream<BoxByteStream>, bool)> {
         let start = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
-        let is_nameless = start.client_hello().server_name().is_some_and(identity::is_join_name);
+        let hello = start.client_hello();
+        let is_visit = hello.alpn().is_some_and(|named| named.eq([proto::VISIT_PROTOCOL]));
+        let is_nameless = is_visit || hello.server_name().is_some_and(identity::is_join_name);
         let held = self.credentials.held();
         let config = if is_nameless { &held.joining } else { &held.server };
         Ok((start.into_stream(config.clone()).await?, is_nameless))

@@ -15,7 +15,7 @@
 //! Each request and answer is one line. A visitor has the person's roles and no others, and
 //! revoking the key ends the session. Without a majority, people can still log in to look: this node
 //! alone keeps their session, and writes it into the log as soon as there is a majority. Until then
-//! they change nothing.
+//! they change nothing. A session that is in the log is good at every node, which takes the line `session` by TLS.
 
 mod socket;
 mod visitors;
@@ -36,21 +36,20 @@ use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use rand::RngExt;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tonic::{Code, Status};
+use tonic::Status;
 
 pub use self::socket::{SOCKET, Socket, Threshold};
 use self::visitors::{Visitor, Visitors};
 use crate::api::is_admitted;
 use crate::identity::{Credentials, node_of};
 use crate::node::Node;
+use crate::rpc::visit::{answer_session, read_line};
 use crate::rpc::{Caller, Proof, Server};
 use crate::seams::{BoxByteStream, WallClock};
-use crate::sessions::{Sessions, key_of, new_secret};
+use crate::sessions::{Sessions, key_of, new_visit_secret};
 use crate::shutdown::Shutdown;
 use crate::submit::Answer;
 
-/// The longest line in bytes: a key and some words.
-const LINE_BYTES_MAX: usize = 4_096;
 /// The time for a connection to send its request.
 const LINE_WITHIN: Duration = Duration::from_secs(5);
 /// Simultaneous connections that have not sent their request.
@@ -158,21 +157,18 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 }
             }
             ["leave", secret] => self.leave(secret).await,
-            ["session", secret] => match self.session(uid, secret).await {
-                Ok((caller, left)) => {
-                    stream.write_all(b"ok\n").await?;
-                    drop(waits);
-                    let served = self.server.serve_ssh_login(stream, caller, "this machine");
-                    if RT::timeout(left, served).await.is_err() {
-                        tracing::info!(uid, "a session by SSH has lasted as long as it may");
-                    }
+            ["session", secret] => {
+                let found = self.session(uid, secret).await;
+                let Some((caller, left)) = answer_session(&mut stream, found).await? else {
                     return Ok(());
+                };
+                drop(waits);
+                let served = self.server.serve_ssh_login(stream, caller, "this machine");
+                if RT::timeout(left, served).await.is_err() {
+                    tracing::info!(uid, "a session by SSH has lasted as long as it may");
                 }
-                Err(status) if status.code() == Code::Unauthenticated => {
-                    Ok(format!("over {}", status.message()))
-                }
-                Err(status) => Err(status.message().to_owned()),
-            },
+                return Ok(());
+            }
             _ => Err(UNKNOWN_WORD.to_owned()),
         };
         let answer = answer.unwrap_or_else(|why| format!("refused {why}"));
@@ -253,7 +249,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             is_admitted(view.centre(), &visitor.caller, self.sessions.now(view.centre()))?;
         }
         let way = Label::new(from).map_err(|why| why.to_string())?;
-        let secret = new_secret::<RT>();
+        let secret = new_visit_secret::<RT>();
         let key = key_of(secret.as_bytes());
         let left = Millis(visitor.until.saturating_duration_since(now).as_millis() as u64);
         let expires = self.sessions.now(self.node.state().view().centre()).plus(left);
@@ -379,19 +375,4 @@ fn may_ask(asks: u32, uid: &str) -> Result<u32, String> {
 /// The number of a ticket.
 fn number(text: &str) -> Option<u128> {
     (text.len() == 32).then(|| u128::from_str_radix(text, 16).ok())?
-}
-
-/// Reads one line and nothing after it, as another protocol may follow.
-async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> {
-    let mut line = Vec::new();
-    loop {
-        match stream.read_u8().await? {
-            b'\n' => break,
-            _ if line.len() == LINE_BYTES_MAX => {
-                return Err(io::Error::new(io::ErrorKind::InvalidData, "a line is too long"));
-            }
-            byte => line.push(byte),
-        }
-    }
-    String::from_utf8(line).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }

@@ -1,15 +1,21 @@
 //! Sessions of people, whose secrets come with their calls.
 
+use std::sync::Arc;
+
 use crate::common::*;
 use acd::command::{DutyCommand, NewSession};
 use acd::roles::Role;
 use acd::time::{LogTime, Millis};
 use futures::{StreamExt, stream};
+use node::identity::{client_config, node_name};
 use node::seams::{SystemClock, WallClock};
 use node::sessions::key_of;
 use proto::api::v1 as api;
 use proto::api::v1::boards_client::BoardsClient;
 use proto::api::v1::reads_client::ReadsClient;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
 use tonic::{Code, Request, Status};
 
 const VERA: &str = "vera";
@@ -75,4 +81,42 @@ async fn a_session_is_good_at_every_node_and_after_a_restart_until_its_person_si
         look(&cluster, 1).await.err().filter(|status| status.code() == Code::Unauthenticated)
     })
     .await;
+}
+
+/// What a node answers to the first line of a log-in by SSH. It asks for no certificate there.
+async fn visit(cluster: &Cluster, node: u64, line: &str) -> String {
+    let tls = client_config(&cluster.founded.operator, Arc::new(SystemClock)).unwrap();
+    let mut tls = Arc::unwrap_or_clone(tls);
+    tls.alpn_protocols = vec![proto::VISIT_PROTOCOL.to_vec()];
+    let stream = TcpStream::connect(cluster.setup(node).config.address).await.unwrap();
+    let name = node_name(cluster.founded.founding.cluster, acd::ids::NodeId(node));
+    let stream = TlsConnector::from(Arc::new(tls)).connect(name, stream).await.unwrap();
+    let (mut stream, mut answer) = (BufReader::new(stream), String::new());
+    stream.write_all(format!("{line}\n").as_bytes()).await.unwrap();
+    stream.read_line(&mut answer).await.unwrap();
+    answer
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_the_secret_of_a_log_in_by_ssh_opens_a_connection_without_a_certificate() {
+    const BY_SSH: &str = "qv_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
+    let cluster = Cluster::found("").await;
+    cluster.grant(VERA, &[Role::Viewer], None).await;
+    for secret in [SECRET, BY_SSH] {
+        let key = key_of(secret.as_bytes());
+        let expires = LogTime(SystemClock.now_ms()).plus(Millis::hours(1));
+        let session = Some(NewSession { key, expires, ssh_key: None, vouched: false });
+        cluster.reply(1, VERA, DutyCommand::SignIn { way: label("a way"), session }).await;
+    }
+    let is_told = async |line: &str, expected: &str| {
+        let told = async || (visit(&cluster, 2, line).await == expected).then_some(());
+        answered(expected, told).await;
+    };
+    let by_ssh = format!("session {BY_SSH}");
+    is_told(&by_ssh, "ok\n").await;
+    for line in [&format!("session {SECRET}"), BY_SSH, "session ", ""] {
+        is_told(line, "refused this is no log-in by SSH\n").await;
+    }
+    cluster.reply(1, VERA, DutyCommand::SignOut { session: key_of(BY_SSH.as_bytes()) }).await;
+    is_told(&by_ssh, "over this session is over\n").await;
 }

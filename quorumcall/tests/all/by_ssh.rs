@@ -6,6 +6,7 @@ mod cost;
 mod hardware;
 mod lost_cities;
 mod people;
+mod silent_node;
 mod sshd;
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::command::{DrillCommand, SiteCommand};
 use acd::drill::{DrillPlan, Scenario};
-use acd::ids::{Revision, SiteId};
+use acd::ids::Revision;
 use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::Millis;
@@ -125,10 +125,9 @@ pub(super) fn site_loss(
     }
     let stale = stale(&tr!("site {site}", site), plan.revision, args.expected);
     let obstacle = stale.or_else(|| plan.obstacle());
-    let by_ssh = options.visit.is_some();
     let proposal = Proposal {
         text: plan.text(),
-        obstacle: obstacle.or_else(|| cuts_itself_off(by_ssh, &plan.freshness.site, site)),
+        obstacle,
         ask: Ask::Name {
             name: site.to_string(),
             deed: match args.island {
@@ -176,19 +175,6 @@ pub(super) fn site_loss(
             }
             (failure, _) => Ok(failure),
         }
-    })
-}
-
-/// Refuses to lose the city where somebody is logged in by SSH: they reach no node elsewhere, and would
-/// neither know whether the drill began nor see how it goes.
-fn cuts_itself_off(by_ssh: bool, here: &str, drilled: &SiteId) -> Option<Failure> {
-    (by_ssh && here == drilled.as_str()).then(|| {
-        Failure::new(
-            ErrorCode::Precondition,
-            tr!("the drill was not started"),
-            tr!("you are logged in by SSH at {site}, and would be cut off yourself", site = here),
-            tr!("log in at another city, and start it there"),
-        )
     })
 }
 
@@ -240,18 +226,4 @@ fn failure_of(drill: &DrillTold, number: u64) -> Option<Failure> {
         Failure::new(ErrorCode::DrillLost, what, why, remedy)
     });
     lost.or(aborted)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn nobody_drills_the_city_where_they_are_logged_in_by_ssh() {
-        let lviv = SiteId::new("lviv").expect("a slug");
-        let refused = cuts_itself_off(true, "lviv", &lviv).expect("refused");
-        assert_eq!(refused.code, ErrorCode::Precondition);
-        assert!(cuts_itself_off(true, "kyiv", &lviv).is_none());
-        assert!(cuts_itself_off(false, "lviv", &lviv).is_none());
-    }
 }

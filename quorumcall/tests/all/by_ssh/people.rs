@@ -28,7 +28,7 @@ roles = ["viewer"]
 const PEOPLE: [(&str, &str); 2] = [("olena", "post"), ("vera", "billing")];
 
 /// Whether the audit trail has this act of this person.
-fn did(trail: &Value, who: &str, what: &str, subject: &str) -> bool {
+pub fn did(trail: &Value, who: &str, what: &str, subject: &str) -> bool {
     let is_it = |act: &Value| {
         act["principal"] == who && act["command"] == what && act["subject"] == subject
     };

@@ -6,6 +6,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 pub use crate::cities::PATIENCE;
@@ -125,6 +126,11 @@ impl World {
         let mut command = self.command(args, data);
         let child = command.stdout(file("out")).stderr(file("err")).spawn().expect("it starts");
         self.nodes.push((data.to_owned(), child));
+    }
+
+    pub fn signal(&self, data: &str, signal: Signal) {
+        let (_, node) = self.nodes.iter().find(|(name, _)| name == data).expect("it runs");
+        kill_process(Pid::from_child(node), signal).expect("it runs");
     }
 
     /// SIGKILL.

@@ -1,0 +1,67 @@
+//! Connections of a log-in by SSH to the nodes of other machines: TLS proves the node, and then the secret of the session proves
+//! the person.
+
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use futures::future::BoxFuture;
+use hyper_util::rt::TokioIo;
+use rustls::version::TLS13;
+use rustls::{ClientConfig, RootCertStore};
+use rustls_pki_types::ServerName;
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+use tonic::codegen::Service;
+use tonic::codegen::http::Uri;
+
+use super::{BoxError, Visit};
+
+/// Opens connections for gRPC to one node.
+#[derive(Clone)]
+pub(crate) struct Elsewhere {
+    visit: Visit,
+    /// host:port.
+    address: String,
+    /// The name that every node of the cluster has.
+    name: ServerName<'static>,
+    tls: TlsConnector,
+}
+
+impl Elsewhere {
+    pub(crate) fn new(visit: &Visit, address: &str, name: String) -> Result<Self, BoxError> {
+        let mut roots = RootCertStore::empty();
+        roots.add(visit.authority.clone().into())?;
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let mut config = ClientConfig::builder_with_provider(provider)
+            .with_protocol_versions(&[&TLS13])?
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        config.alpn_protocols = vec![proto::VISIT_PROTOCOL.to_vec()];
+        Ok(Self {
+            visit: visit.clone(),
+            address: address.to_owned(),
+            name: name.try_into()?,
+            tls: Arc::new(config).into(),
+        })
+    }
+}
+
+impl Service<Uri> for Elsewhere {
+    type Response = TokioIo<TlsStream<TcpStream>>;
+    type Error = BoxError;
+    type Future = BoxFuture<'static, Result<Self::Response, BoxError>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), BoxError>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, _: Uri) -> Self::Future {
+        let Self { visit, address, name, tls } = self.clone();
+        Box::pin(async move {
+            let stream = TcpStream::connect(address).await?;
+            stream.set_nodelay(true)?;
+            visit.greet(tls.connect(name, stream).await?).await
+        })
+    }
+}

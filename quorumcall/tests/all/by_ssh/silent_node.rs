@@ -1,0 +1,65 @@
+//! Sessions whose own machine's node does not answer.
+
+use rustix::process::Signal;
+use test_support::Turn;
+
+use super::people::did;
+use super::sshd::{Sshd, obstacle};
+use crate::cities::Operator;
+use crate::world::{World, voters};
+
+const CENTRE: &str = r#"
+[[site]]
+id = "kyiv"
+name = "Kyiv"
+return_after = "1s"
+[[queue]]
+id = "billing"
+name = "Billing"
+"#;
+
+#[test]
+fn a_session_goes_on_at_the_nodes_of_other_machines() {
+    if let Some(why) = obstacle() {
+        return test_support::skip(why);
+    }
+    let _turn = Turn::quiet();
+    let mut world = World::found("ssh-silent");
+    let sshd = Sshd::start(&world);
+    sshd.admit(&world, "operator", "olena");
+    let centre = world.data("centre.toml");
+    std::fs::write(&centre, CENTRE).expect("writable");
+    world.must(&["apply", "-f", &centre.display().to_string(), "--yes", "--reason", "a queue"]);
+    world.join("lviv", "lviv");
+    world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
+    world.join("dnipro", "dnipro");
+    world.until("three vote", |status| voters(status) == [1, 2, 3]);
+
+    let mut olena = sshd.console("olena");
+    olena.until(&["Three cities", "dnipro"]);
+    world.signal("kyiv", Signal::STOP);
+    olena.until(&["this machine was silent, so"]);
+    olena.until_so("a lost city", |text| text.contains("X lost") || text.contains("✖ lost"));
+    olena.press("Enight shift\r");
+    olena.until(&["MAY CHANGE"]);
+    olena.press(":queue close billing --for 1h\r");
+    olena.consent();
+    olena.answer("Why?", "nobody is there\r");
+    olena.until(&["v in full"]);
+    world.signal("kyiv", Signal::CONT);
+    let operator = Operator::at(world.identity.clone());
+    operator.until(&["audit", "list"], |trail| did(trail, "operator", "queue close", "billing"));
+    assert!(olena.quit());
+
+    // A drill of the own city is followed from elsewhere.
+    let drill =
+        ["drill", "run", "site-loss", "--site", "kyiv", "--duration", "5m", "--reason", "x"];
+    let plan = [&drill[..], &["--dry-run"]].concat();
+    operator.until_answered(&plan, |output| output.status.success());
+    let mut olena = sshd.terminal("olena", &[], &[&drill[..], &["--yes"]].concat());
+    olena.until(&["drill 1: kyiv counts as lost"]);
+    world.must(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]);
+    olena.until(&["is in service again"]);
+    olena.press("\u{3}");
+    assert!(!olena.ended());
+}
