@@ -84,13 +84,6 @@ impl Island {
 }
 
 impl OwnIsland {
-    /// Whether its city has done without it: no front end has come to it, and the cluster has all of a later island of the city. So
-    /// what it knows of calls is out of date.
-    pub fn is_passed_over(&self, cluster: &Centre) -> bool {
-        self.front_ends.is_empty()
-            && cluster.has_island_since(self.island.site.as_str(), self.island.began)
-    }
-
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         let Self { island, over, ended_by, closed, front_ends } = self;
         out.start(28);
@@ -212,6 +205,15 @@ impl Centre {
         self.given_back.get(&epoch)
     }
 
+    /// Whether this is an island that its city has done without: no front end works here, and the cluster has all of a later island
+    /// of the city. So what it knows of calls is out of date.
+    pub fn is_passed_over(&self, cluster: &Centre) -> bool {
+        self.island().is_some_and(|own| {
+            own.front_ends.iter().all(|front_end| self.streams_of(front_end).is_empty())
+                && cluster.has_island_since(own.island.site.as_str(), own.island.began)
+        })
+    }
+
     /// Whether the cluster has all of an island of a city that began after this time.
     pub fn has_island_since(&self, site: &str, time: LogTime) -> bool {
         let is_later = |island: &Island| island.site.as_str() == site && island.began > time;
@@ -222,28 +224,6 @@ impl Centre {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn an_island_to_which_nobody_came_is_passed_over_when_its_city_is_back_from_a_later_one() {
-        let island = |epoch, began| {
-            let site = SiteId::new("kyiv").unwrap();
-            Island { epoch, site, began: LogTime(began), index: 9, after: Seq(9) }
-        };
-        let is_passed_over = |front_ends: &[PrincipalId], began, whole| {
-            let (over, ended_by, front_ends) = (None, None, front_ends.to_vec());
-            let own = OwnIsland { island: island(1, 51), over, ended_by, closed: 0, front_ends };
-            let (mut cluster, at) = (Centre::new(), LogTime(62));
-            let other = island(2, began);
-            let given = GivenBack { island: other, next: 1, whole, at, closed: 0, live: 0 };
-            cluster.given_back.insert(2, given);
-            own.is_passed_over(&cluster)
-        };
-        assert!(is_passed_over(&[], 52, true));
-        assert!(!is_passed_over(&[], 52, false), "the city may still be there");
-        assert!(!is_passed_over(&[], 50, true), "it was back before");
-        let edge = PrincipalId::new("edge-kyiv").unwrap();
-        assert!(!is_passed_over(&[edge], 52, true), "it has calls to hand back");
-    }
 
     #[test]
     fn no_two_sides_draw_the_same_numbers() {

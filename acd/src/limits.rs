@@ -271,7 +271,7 @@ pub const DRILL_JUDGED_MIN: u32 = 20;
 // -- Islands ------------------------------------------------------------------------------------
 
 /// Bytes of the items in a part that an island hands back, unless one item is longer. Other commands wait while a part is
-/// applied: some 0.2 ms.
+/// applied: some 0.2 ms. Another size needs new rules: the state counts parts, and a node that starts again cuts them anew.
 pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
 /// Time for which the cluster keeps the places of callers whose city is lost, and may serve them: longer than it takes to mend a
 /// line.

@@ -449,6 +449,39 @@ fn the_time_of_agents_counts_once_when_all_cities_were_apart() {
 }
 
 #[test]
+fn the_time_of_agents_counts_once_when_leaders_change_while_their_city_is_suspect() {
+    let mut s = centre();
+    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.pass(seconds(60));
+    s.must("node-2", SiteCommand::Suspect { site: site("kyiv") });
+    // Each gap is too short for an island, but not all of them.
+    for _ in 0..3 {
+        s.now += 8_000;
+        s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: seconds(8) });
+    }
+    s.lose_session("anna");
+    let times = s.centre.tally().times.values().map(|time| time.available.0);
+    assert_eq!(times.sum::<u64>(), 60_000, "the rest is left to the island");
+}
+
+#[test]
+fn an_island_where_nobody_works_is_passed_over_when_its_city_is_back_from_a_later_one() {
+    let mut s = centre();
+    let mut later = apart(&s);
+    let mut earlier = cut(&mut s);
+    later.now = earlier.now + 30_000;
+    later.must("node-1", isolated(8));
+    assert!(!earlier.centre.is_passed_over(&s.centre), "the city may still be there");
+    give_back(&mut s, &mut later);
+    assert!(earlier.centre.is_passed_over(&s.centre));
+    assert!(!later.centre.is_passed_over(&s.centre) && !s.centre.is_passed_over(&s.centre));
+    come(&mut earlier, &[], &[]);
+    assert!(!earlier.centre.is_passed_over(&s.centre), "another connector works there");
+    earlier.detach("edge-kyiv", "kyiv");
+    assert!(earlier.centre.is_passed_over(&s.centre));
+}
+
+#[test]
 fn an_island_counts_no_time_of_agents_before_their_front_end_comes() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);

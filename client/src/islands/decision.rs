@@ -255,7 +255,7 @@ impl Seen {
     }
 
     /// Has the first node of the city that would do it begin an island, if it is time. Those that have missed the return of the last
-    /// island come last: they do not know its conversations.
+    /// island come last, as they do not know its conversations, and before them those that have to end an older one first.
     fn begin(&self) -> Decision {
         let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > HEARD_MS) else {
             return Decision::Stay;
@@ -263,7 +263,9 @@ impl Seen {
         let is_time = |node: &&SeenNode| {
             node.begins_after_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
         };
-        let order = |node: &&SeenNode| (Reverse(node.last_whole_ms(&self.site)), node.says.node);
+        let order = |node: &&SeenNode| {
+            (Reverse(node.last_whole_ms(&self.site)), self.is_outrun(node), node.says.node)
+        };
         let first = self.here().filter(is_time).min_by_key(order);
         match first.filter(|_| self.has_callers) {
             Some(node) => Decision::Begin(node.address.clone()),
@@ -464,7 +466,9 @@ mod tests {
         knows.says.given_back = vec![back];
         let missed = node(1, "kyiv", AFTER_MS);
         let has_an_older_one = with_island(missed.clone(), 7, State::Serves);
-        for other in [missed, has_an_older_one] {
+        let mut knows_and_has_one = has_an_older_one.clone();
+        knows_and_has_one.says.given_back = knows.says.given_back.clone();
+        for other in [missed, has_an_older_one, knows_and_has_one] {
             assert_eq!(decide(&seen(vec![other, knows.clone()]), &Side::Cluster), begin(4));
         }
         let is_back = with_island(node(1, "kyiv", 0), 7, State::Serves);

@@ -277,6 +277,9 @@ lose-it-for-the-drill = отключить его на время учений
 whether-the-drill-of-site-has-begun = начались ли учения в городе { $site }
 a-drill-of-site-could-become-an-outage-nothing-was-changed = учения в городе { $site } могут стать настоящей аварией; ничего не изменено
 docs-drills-md-says-what-a-drill-needs = что нужно для учений, написано в docs/drills.md
+the-drill-was-not-started = учения не начаты
+you-are-logged-in-by-SSH-at-site-and-would-be-cut-off-yourself = вы зашли по SSH в городе { $site } и сами потеряли бы связь
+log-in-at-another-city-and-start-it-there = зайдите в другом городе и начните учения там
 plan-drill-lose-site-for-time = план учений: отключить { $site } на { $time }
 
 # Before a drill: what has to be, and what will come.

@@ -277,6 +277,9 @@ lose-it-for-the-drill = вимкнути його на час навчань
 whether-the-drill-of-site-has-begun = чи почалися навчання в місті { $site }
 a-drill-of-site-could-become-an-outage-nothing-was-changed = навчання в місті { $site } можуть стати справжньою аварією; нічого не змінено
 docs-drills-md-says-what-a-drill-needs = що потрібно для навчань, написано в docs/drills.md
+the-drill-was-not-started = навчання не розпочато
+you-are-logged-in-by-SSH-at-site-and-would-be-cut-off-yourself = ви зайшли через SSH у місті { $site } і втратили б зв’язок самі
+log-in-at-another-city-and-start-it-there = зайдіть в іншому місті й почніть навчання там
 plan-drill-lose-site-for-time = план навчань: вимкнути { $site } на { $time }
 
 # Before a drill: what has to be, and what will come.

@@ -79,12 +79,12 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// Hands back the islands of this node for as long as it is polled.
     pub(super) async fn hand_back(&self, node: &Node<RT>) {
         loop {
-            let oldest = self.kept().first().cloned();
-            let pause = match oldest {
-                Some(kept) => {
-                    self.end_left(node, &kept).await;
-                    self.give(node, &kept).await
-                }
+            let all = self.all();
+            if let Some(last) = all.last() {
+                self.end_left(node, last).await;
+            }
+            let pause = match all.into_iter().next() {
+                Some(oldest) => self.give(node, &oldest).await,
                 None => LOOK_EVERY,
             };
             let due = pin!(self.shared.due.notified());

@@ -115,8 +115,7 @@ impl<RT: AsyncRuntime> Kept<RT> {
 
     /// Whether its city has done without it, as far as the node beside it knows.
     fn is_passed_over(&self, node: &Node<RT>) -> bool {
-        let own = self.node.state().view().centre().island().cloned();
-        own.is_some_and(|own| own.is_passed_over(node.state().view().centre()))
+        self.node.state().view().centre().is_passed_over(node.state().view().centre())
     }
 }
 
@@ -362,6 +361,10 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
         let last = self.kept().last().cloned();
         if let Some(serves) = last.as_ref().filter(|last| last.over().is_none()) {
+            if serves.is_passed_over(node) {
+                self.shared.due.notify_one();
+                return Err(unavailable("an island that is out of date ends first"));
+            }
             return Ok(serves.epoch);
         }
         // What is known may be a second old, or nobody has asked yet.

@@ -101,7 +101,7 @@ impl Island {
 
     /// Whether its city has done without it.
     pub(super) fn is_passed_over(&self, cluster: &Centre) -> bool {
-        self.now.centre.island().is_some_and(|own| own.is_passed_over(cluster))
+        self.now.centre.is_passed_over(cluster)
     }
 
     /// All that it can hand back by now.

@@ -82,11 +82,11 @@ async fn refusal(cluster: &Cluster, node: u64) -> String {
     refused.message().to_owned()
 }
 
-/// Has node 1 end its island as soon as it may, and waits until the cluster has all of it.
-async fn given_back(cluster: &Cluster, epoch: u64) {
+/// Has a node end its island as soon as it may, and waits until the cluster has all of it.
+async fn given_back(cluster: &Cluster, node: u64, epoch: u64) {
     let end = async || {
         let ask = api::EndIslandRequest { epoch, ..Default::default() };
-        is_due(islands(cluster, 1, EDGE).end(ask).await)
+        is_due(islands(cluster, node, EDGE).end(ask).await)
     };
     assert_eq!(answered("the island ends", end).await.state(), State::GivenBack);
 }
@@ -97,12 +97,21 @@ async fn edge_comes(
     side: Uri,
     held: &[(&str, Option<u64>)],
 ) -> (FrontEnd, Vec<Verdict>) {
+    edge_comes_to(cluster, 1, side, held).await
+}
+
+async fn edge_comes_to(
+    cluster: &Cluster,
+    node: u64,
+    side: Uri,
+    held: &[(&str, Option<u64>)],
+) -> (FrontEnd, Vec<Verdict>) {
     let held = held.iter().map(|&(contact, token)| {
         let contact = contact.to_owned();
         stored::HeldContact { contact, token }
     });
     let first = Report::Attach(Attach { ingress: EDGE.to_owned(), held: held.collect() });
-    let channel = cluster.channel(1, &cluster.identity(EDGE));
+    let channel = cluster.channel(node, &cluster.identity(EDGE));
     let mut edge = report_to(side, channel, first).await.unwrap();
     let verdicts = edge.attached().await;
     (edge, verdicts)
@@ -209,7 +218,7 @@ async fn a_city_that_is_cut_off_serves_its_callers_and_gives_them_back() {
 
     let (drill, why) = (DrillId(1), label("enough seen"));
     cluster.reply(2, ADMIN, DrillCommand::Abort { drill, why }).await;
-    given_back(&cluster, island).await;
+    given_back(&cluster, 1, island).await;
     edge.end().await;
     let (mut edge, verdicts) = edge_comes(&cluster, origin(), &[("c-2", Some(second))]).await;
     assert_eq!(verdicts, [Verdict::WithAgent(OfferToken(second))]);
@@ -281,7 +290,7 @@ async fn an_island_outlives_its_process_and_nothing_is_lost_between_two() {
 
     cluster.start(2).await;
     cluster.start(3).await;
-    given_back(&cluster, second).await;
+    given_back(&cluster, 1, second).await;
     let given = told(&cluster, 1).await.given_back;
     assert!(given.len() == 2 && given.iter().all(|island| island.whole), "{given:?}");
     let held = [("c-1", None), ("c-2", None)];
@@ -289,7 +298,7 @@ async fn an_island_outlives_its_process_and_nothing_is_lost_between_two() {
     assert_eq!(verdicts, [Verdict::Waiting, Verdict::Waiting]);
     until("their folders are gone", || fs::read_dir(&folder).unwrap().count() == 0).await;
     // Whoever asks again gets the same answer.
-    given_back(&cluster, first).await;
+    given_back(&cluster, 1, first).await;
     cluster.agree().await;
 }
 
@@ -307,4 +316,39 @@ async fn a_city_with_two_nodes_has_one_island() {
     let why = answered("it does not hear one any more, either", why).await;
     assert_eq!(why, "node 1 has an island already");
     assert_eq!(told(&cluster, 2).await.island, None);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_island_whose_front_end_has_gone_on_at_the_other_node_ends_by_itself() {
+    /// So many take more parts than are under way at a time.
+    const CALLS: u32 = 800;
+    let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
+    let mut cluster = Cluster::found_as(How { sites: &sites, ..How::default() }).await;
+    let config = QueueConfig::new(QueueId::new(QUEUE).unwrap(), label("Sales"));
+    cluster.reply(1, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
+    may_serve_alone(&cluster).await;
+    for gone in 3..=5 {
+        cluster.stop(gone).await;
+    }
+    let first = begun(&cluster, 1).await;
+    let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
+    edge.call("c-0").await;
+    cluster.stop(1).await;
+    let second = begun(&cluster, 2).await;
+    let (mut edge, _) = edge_comes_to(&cluster, 2, on(second), &[]).await;
+    for number in 0..CALLS {
+        edge.call(&format!("c-{number}")).await;
+    }
+    for back in 3..=5 {
+        cluster.start(back).await;
+    }
+    given_back(&cluster, 2, second).await;
+    let given = read(&cluster, 2, |centre| centre.given_back_by(second).cloned()).unwrap();
+    assert!(given.live == CALLS && given.next > 8, "{given:?}");
+
+    // Nobody ends the first one. Otherwise the city would go back to it when the line is cut again.
+    cluster.start(1).await;
+    let is_whole = |centre: &acd::Centre| centre.given_back_by(first).is_some_and(|it| it.whole);
+    until("it has ended", || read(&cluster, 1, is_whole)).await;
+    assert_eq!(read(&cluster, 1, |centre| centre.counts().0), CALLS as usize, "each is there once");
 }
