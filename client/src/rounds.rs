@@ -1,7 +1,6 @@
 //! Asks one node after the other, round after round, until the deadline.
 //!
-//! Which node is next, and what an answer means, depends on no method. So it stands here, in code that exists once, and the
-//! calls themselves in [`Client::read`] and [`Client::command`], which are compiled for each method.
+//! Which node is next, and what an answer means, is the same for all methods of [`Client::read`] and [`Client::command`].
 
 use std::mem::take;
 use std::time::Duration;

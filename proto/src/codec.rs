@@ -1,8 +1,4 @@
-//! Decoders of messages, each of which stands once in a program.
-//!
-//! Those of [`prost`] are generic: the compiler makes them again in each crate that decodes a message, and for each kind of
-//! buffer, together with the decoders of all messages within. [`FromBytes`] is not, and its messages are most of what there
-//! is to decode.
+//! The codec of the gRPC services.
 
 use std::marker::PhantomData;
 
@@ -12,9 +8,7 @@ use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder};
 use tonic_prost::ProstEncoder;
 
-use crate::{api, stored};
-
-/// A message of a service, or a stored one with many others within.
+/// Any message. The same as [`Message::decode`], under the name by which programs know it.
 pub trait FromBytes: Message + Default {
     /// Decodes the message. Its fields with bytes share the memory of `bytes`.
     ///
@@ -24,26 +18,10 @@ pub trait FromBytes: Message + Default {
     fn from_bytes(bytes: Bytes) -> Result<Self, DecodeError>;
 }
 
-macro_rules! from_bytes {
-    ($($message:ty),+ $(,)?) => {$(
-        impl FromBytes for $message {
-            // Otherwise the compiler may make it again where it is called.
-            #[inline(never)]
-            fn from_bytes(bytes: Bytes) -> Result<Self, DecodeError> {
-                Self::decode(bytes)
-            }
-        }
-    )+};
-}
-
-include!("generated/messages.rs");
-
-from_bytes! {
-    api::v1::Screen,
-    stored::v1::KeptEntry,
-    stored::v1::Record,
-    stored::v1::SnapshotItem,
-    stored::v1::Submission,
+impl<M: Message + Default> FromBytes for M {
+    fn from_bytes(bytes: Bytes) -> Result<Self, DecodeError> {
+        Self::decode(bytes)
+    }
 }
 
 /// The codec of all services: sends `T`, receives `U`. It differs from [`tonic_prost::ProstCodec`] in its

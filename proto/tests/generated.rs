@@ -33,7 +33,6 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     files.sort();
     let descriptors = protox::compile(files, ["."])?;
     fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
-    fs::write(out.join("messages.rs"), messages(&descriptors))?;
     fs::write(out.join("methods.rs"), methods(&descriptors))?;
     tonic_prost_build::configure()
         .bytes(".")
@@ -62,17 +61,6 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// The list of messages for `src/codec.rs`.
-fn messages(files: &FileDescriptorSet) -> String {
-    let services = files.file.iter().flat_map(|file| &file.service);
-    let methods = services.flat_map(|service| &service.method);
-    let messages = methods.flat_map(|method| [method.input_type(), method.output_type()]);
-    let mut paths: Vec<_> = messages.map(rust_path).collect();
-    paths.sort();
-    paths.dedup();
-    format!("// The messages of all methods.\nfrom_bytes! {{\n    {},\n}}\n", paths.join(",\n    "))
-}
-
 /// The list of methods for `src/lib.rs`.
 fn methods(files: &FileDescriptorSet) -> String {
     let mut paths = Vec::new();
@@ -84,23 +72,6 @@ fn methods(files: &FileDescriptorSet) -> String {
     }
     paths.sort();
     format!("// The methods of all services.\n&[\n    \"{}\",\n]\n", paths.join("\",\n    \""))
-}
-
-/// The path of a message in this crate: `crate::stored::v1::work_command::Hold` for
-/// `.quorumcall.stored.v1.WorkCommand.Hold`.
-fn rust_path(message: &str) -> String {
-    let within = message.strip_prefix(".quorumcall").unwrap_or(message);
-    let mut path = "crate".to_owned();
-    let (modules, name) = within.rsplit_once('.').expect("a full name");
-    for character in modules.chars() {
-        match character {
-            '.' => path.push_str("::"),
-            'A'..='Z' if path.ends_with(':') => path.push(character.to_ascii_lowercase()),
-            'A'..='Z' => path.extend(['_', character.to_ascii_lowercase()]),
-            _ => path.push(character),
-        }
-    }
-    format!("{path}::{name}")
 }
 
 #[test]

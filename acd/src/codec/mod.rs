@@ -40,7 +40,6 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 use prost::Message;
-use proto::codec::FromBytes;
 use proto::older;
 use proto::stored::v1;
 
@@ -102,7 +101,7 @@ pub fn decode_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
 
 /// The general reader: knows all fields and commands, in any order.
 pub(crate) fn decode_any_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
-    let stored = v1::Submission::from_bytes(Bytes::copy_from_slice(bytes));
+    let stored = v1::Submission::decode(Bytes::copy_from_slice(bytes));
     submission_from_stored(stored.map_err(|_| not_a_submission())?)
 }
 

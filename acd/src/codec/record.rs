@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 use prost::Message;
-use proto::codec::FromBytes;
 use proto::stored::v1;
 
 use super::stored::{Stored, malformed, missing, no_choice, stored_messages, stored_words};
@@ -94,7 +93,7 @@ fn not_a_record() -> Rejection {
 
 fn decode_record_1(bytes: Bytes) -> Result<Record, Rejection> {
     use v1::record as wire;
-    let stored = v1::Record::from_bytes(bytes).map_err(|_| not_a_record())?;
+    let stored = v1::Record::decode(bytes).map_err(|_| not_a_record())?;
     Ok(match stored.record.ok_or_else(|| no_choice("Record.record"))? {
         wire::Record::Contact(contact) => {
             Record::Contact(Stored::from_stored(contact, "Record.contact")?)

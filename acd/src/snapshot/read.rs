@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 use prost::Message;
-use proto::codec::FromBytes;
 use proto::stored::v1;
 use v1::snapshot_item::Item;
 use xxhash_rust::xxh3::Xxh3;
@@ -233,7 +232,7 @@ impl Partial {
 
     fn admit(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
         let bytes = &framed[prefix..];
-        let item = v1::SnapshotItem::from_bytes(Bytes::copy_from_slice(bytes))
+        let item = v1::SnapshotItem::decode(Bytes::copy_from_slice(bytes))
             .map_err(|_| bad("not a SnapshotItem message"))?;
         let item = item.item.ok_or_else(|| no_choice("SnapshotItem.item"))?;
         if let Item::Trailer(trailer) = item {

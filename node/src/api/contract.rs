@@ -28,7 +28,7 @@ struct Files {
 pub fn contract() -> &'static Contract {
     static CONTRACT: LazyLock<Contract> = LazyLock::new(|| {
         // The bytes come from the compiler that is part of the build.
-        Contract::read(Bytes::from(proto::descriptors())).expect("descriptors of .proto files")
+        Contract::read(Bytes::from_static(proto::DESCRIPTORS)).expect("descriptors of .proto files")
     });
     &CONTRACT
 }

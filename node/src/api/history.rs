@@ -17,7 +17,6 @@ use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::api::v1::history_server::History;
-use proto::codec::FromBytes;
 use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 
@@ -164,7 +163,7 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
 
 /// A screen without what is beyond a limit. None: a newer release wrote it.
 fn screen(kept: &KeptScreen, scope: &Scope) -> Option<api::Screen> {
-    let mut screen = api::Screen::from_bytes(kept.screen.clone()).ok()?;
+    let mut screen = api::Screen::decode(kept.screen.clone()).ok()?;
     if scope.is_everything() {
         return Some(screen);
     }

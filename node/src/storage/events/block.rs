@@ -8,7 +8,6 @@ use acd::codec::{encode_events, event_from_stored};
 use acd::time::LogTime;
 use bytes::{Buf, BufMut, Bytes};
 use prost::Message;
-use proto::codec::FromBytes;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -124,7 +123,7 @@ impl Block {
                 return Err(CHANGED.into());
             }
             let message = rest.split_to(length);
-            let kept = v1::KeptEntry::from_bytes(message.clone()).map_err(|_| CHANGED)?;
+            let kept = v1::KeptEntry::decode(message.clone()).map_err(|_| CHANGED)?;
             all.push((kept, message));
         }
         Ok(all)
