@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use language::tr;
 use serde_json::json;
-use tracing::level_filters::{LevelFilter, STATIC_MAX_LEVEL};
 use tracing_appender::non_blocking::{ErrorCounter, NonBlocking, NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::{FormatTime, SystemTime};
@@ -53,8 +52,6 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
              them",
         )
     })?;
-    let levels = filter.iter().map(|(_, level)| level).chain(filter.default_level());
-    let most = levels.max().unwrap_or(LevelFilter::OFF);
     let (writer, thread) = write_elsewhere(io::stderr(), options.log_format, WAITING_MAX);
     *THREAD.lock().unwrap_or_else(PoisonError::into_inner) = Some(thread);
     let log = tracing_subscriber::registry().with(filter);
@@ -68,9 +65,6 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
     }
     if options.log.contains('[') {
         tracing::warn!("filters by spans, in brackets, have no effect");
-    }
-    if most > STATIC_MAX_LEVEL {
-        tracing::warn!("this program was built to log {STATIC_MAX_LEVEL} at most, not {most}");
     }
     Ok(())
 }
