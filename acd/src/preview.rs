@@ -10,19 +10,20 @@
 //!
 //! Cost: that of the clone, 5 ms for 100,000 contacts (`benches/snapshots.rs`), and that of the commands.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::board::{AgentTally, Board};
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::Submission;
-use crate::contact::Contact;
+use crate::contact::{Contact, Stage};
 use crate::event::{ContactEvent, Event, ObjectKind};
 use crate::ids::{AgentId, ContactId, QueueId};
 use crate::record::Outcome;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 
 /// What commands would do.
@@ -144,32 +145,32 @@ impl Preview {
         queues.filter(|queue| queue.before.total() != queue.after.total()).collect()
     }
 
+    /// The number of offers that would come to nothing.
+    pub fn offers_ended(&self) -> usize {
+        let ends = |event: &&Event| {
+            matches!(event, Event::Contact { what: ContactEvent::OfferEnded { .. }, .. })
+        };
+        self.events.iter().filter(ends).count()
+    }
+
     /// The agents of whom the events tell, by id.
     pub fn agents(&self) -> Vec<AgentFate> {
-        let mut conversations: BTreeMap<&AgentId, u32> = BTreeMap::new();
-        for event in &self.events {
-            match event {
-                Event::Agent { agent, .. } => {
-                    conversations.entry(agent).or_default();
-                }
-                Event::Contact { contact, what: ContactEvent::Orphaned { .. } } => {
-                    let with = self.centre.contact(contact).and_then(|it| it.stage.engagement());
-                    if let Some(with) = with {
-                        let agent = self.centre.agents.get(with.agent).id();
-                        *conversations.entry(agent).or_default() += 1;
-                    }
-                }
-                _ => {}
-            }
-        }
-        let fates = conversations.into_iter().filter_map(|(id, orphaned)| {
+        let told = self.events.iter().filter_map(|event| match event {
+            Event::Agent { agent, .. } => Some(agent),
+            _ => None,
+        });
+        let is_conversation = |slot: &&Slot<Contact>| {
+            let stage = self.centre.contacts.get(**slot).stage;
+            matches!(stage, Stage::Connected { .. } | Stage::Held { .. })
+        };
+        let fates = told.collect::<BTreeSet<_>>().into_iter().filter_map(|id| {
             let agent = self.centre.agent(id)?;
+            let conversations = agent.work.iter().filter(is_conversation).count() as u32;
             Some(AgentFate {
                 agent: id.clone(),
                 presence: agent.presence.word(),
                 once_free: agent.pending.is_some(),
-                // Others have lost their front end.
-                left: if agent.live_session().is_none() { orphaned } else { 0 },
+                left: if agent.live_session().is_none() { conversations } else { 0 },
             })
         });
         fates.collect()

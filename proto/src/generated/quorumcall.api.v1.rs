@@ -2915,6 +2915,9 @@ pub struct PreviewResponse {
     /// What would become of the agents of whom all these events tell, by id.
     #[prost(message, repeated, tag = "7")]
     pub agents: ::prost::alloc::vec::Vec<preview_response::AgentFate>,
+    /// Offers that would end, and go back to their places.
+    #[prost(uint64, tag = "8")]
+    pub offers_ended: u64,
 }
 /// Nested message and enum types in `PreviewResponse`.
 pub mod preview_response {
@@ -5841,8 +5844,8 @@ pub mod follow_request {
         /// At most so many: 1-1,000; 0: 100.
         #[prost(uint32, tag = "4")]
         pub size: u32,
-        /// Only those with all these words in their id, their kind, their site or why they wait: at most 32. `text` is then left to
-        /// nodes of earlier releases.
+        /// Only those with all these words in their id, their kind, their site or why they wait: at most 32. The reasons are looked at
+        /// for 64 different demands. `text` is then left to nodes of earlier releases.
         #[prost(message, repeated, tag = "5")]
         pub words: ::prost::alloc::vec::Vec<Word>,
         /// In which order; equal ones by place.
