@@ -5,8 +5,8 @@
 //! - 32a586f, by version 2 of the rules: the answers to `lines`. `make` in that folder made it. `tables` has the columns
 //!   that the same programs write into a pipe. `keys` has, by the source of that commit, the keys of JSON that is not among
 //!   these answers.
-//! - 5d74c742, by version 3: the answers to `lines-5d74c742`, without what ends some day, such as an agent's move. The
-//!   cluster has what is new in these rules: whole ways of contacts, phones, teams, limits, breaks, dispositions, a provider,
+//! - 5d74c742, by version 3: the answers to `lines-5d74c742`, without what ends some day, such as an agent's move; `ask-again`
+//!   adds more. The cluster has what is new in these rules: whole ways of contacts, phones, teams, limits, breaks, dispositions, a provider,
 //!   keys, an invitation, a webhook, a drill that is over, and an erased customer.
 
 mod backup;
@@ -71,6 +71,16 @@ const MOMENTARY: [&str; 45] = [
     "/until_ms",
     "/upgrade/next",
     "/waited_ms",
+];
+/// Commands whose values are drawn anew, or depend on when the cluster notices that its agents are gone, and that days have passed.
+const LOOSE: [&str; 7] = [
+    "identity key add",
+    "identity invite",
+    "agent history",
+    "contact show call-1 ",
+    "report agents",
+    "report queues --repeats",
+    "report sites",
 ];
 /// Lists that differ with time, or with who leads.
 const PASSING: [&str; 8] = [
@@ -254,10 +264,6 @@ fn check_reports(operator: &Operator, folder: &Path) {
     let told = told["rows"].as_array().expect("rows").iter();
     let told = told.map(|row| (&row["id"], counted(&row["contacts"])));
     assert_eq!(told.collect::<Vec<_>>(), boards);
-    // Agents who were ready when the release stopped count as such until their node has reported them lost.
-    operator.until(&["agent", "list", "--presence", "ready", "--linearizable"], |json| {
-        json["agents"].as_array().is_some_and(Vec::is_empty)
-    });
     for what in ["queues", "agents", "sites", "contacts"] {
         let [one, two, three] = [1, 2, 3].map(|node| {
             let node = format!("127.66.91.{node}:7800");
@@ -315,6 +321,13 @@ impl Opened {
         Self { folder, index, operator, _nodes: nodes }
     }
 
+    /// Agents who were ready when the release stopped count as such until their node has reported them lost.
+    fn until_agents_are_lost(&self) {
+        self.operator.until(&["agent", "list", "--presence", "ready", "--linearizable"], |json| {
+            json["agents"].as_array().is_some_and(Vec::is_empty)
+        });
+    }
+
     /// Lines name files of the folder with the released things.
     fn ask(&self, line: &str) -> Output {
         let mut asked = self.operator.command(&line.split(' ').collect::<Vec<_>>());
@@ -331,11 +344,24 @@ impl Opened {
             let Output { status, stdout, stderr } = self.ask(&asked);
             let said = |kind: &str| said(&self.folder, &format!("{number}.{kind}"));
             let code = said("code").trim().parse().ok();
-            assert_eq!(status.code(), code, "{line}: {}", text(&stderr));
-            assert_eq!(first_words(text(&stderr)), first_words(&said("err")), "{line}");
+            if (status.code(), first_words(text(&stderr))) != (code, first_words(&said("err"))) {
+                found.push(format!("{line}: {code:?} is now {status}: {}", text(&stderr)));
+                continue;
+            }
+            let is_loose = LOOSE.iter().any(|command| line.starts_with(command));
             if let Ok(old) = serde_json::from_str::<Value>(&said("out")) {
                 let new = serde_json::from_slice(&stdout).expect("still JSON");
-                differences(&old, &new, line, &|place, _| is_momentary(place), &mut found);
+                let is_open = |place: &str, _: &Value| is_loose || is_momentary(place);
+                differences(&old, &new, line, &is_open, &mut found);
+            } else if line.ends_with("--file -") {
+                // Later columns come behind the others.
+                let (old, new) = (said("out"), text(&stdout));
+                let is_kept = |(old, new): (&str, &str)| new.starts_with(old);
+                let are_as_many = old.lines().count() == new.lines().count();
+                let compared = if is_loose { 1 } else { usize::MAX };
+                if !are_as_many || !old.lines().zip(new.lines()).take(compared).all(is_kept) {
+                    found.push(format!("{line}:\n{old}is now\n{new}"));
+                }
             }
         }
         found
@@ -355,10 +381,14 @@ fn what_releases_stored_opens_whole_and_their_command_lines_give_the_same() {
     // The nodes find each other at the addresses that their logs and snapshots have: 127.66.90.1 to 3, and 127.66.91.1 to 3.
     let _addresses = test_support::claim("released");
     let _turn = Turn::quiet();
-    let found = Opened::new("5d74c742.tar.xz").compare("lines-5d74c742", "");
+    let opened = Opened::new("5d74c742.tar.xz");
+    opened.until_agents_are_lost();
+    let found = opened.compare("lines-5d74c742", "");
+    drop(opened);
     assert!(found.is_empty(), "{}", found.join("\n"));
 
     let opened = Opened::new("32a586f.tar.gz");
+    opened.until_agents_are_lost();
     check_reports(&opened.operator, &opened.folder);
     let contact = said(&opened.folder, "contact");
     let mut found = opened.compare("lines", contact.trim());
