@@ -247,13 +247,13 @@ fn cool_down(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
 /// lists.
 ///
 /// It may be kept for a moment: a contact that came since is told what was found for others like it.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Exclusions {
     found: Vec<(Wish, Found)>,
 }
 
 /// The demand that contacts share which are kept waiting by the same rules, cool-downs aside.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 struct Wish {
     demand: DemandKey,
     /// The one agent they wait for.
@@ -268,7 +268,7 @@ impl Wish {
 }
 
 /// The rules that were found for a wish.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Found {
     /// The first rule that excludes agents, with how many.
     excluded: BTreeMap<Rule, u32>,
@@ -293,9 +293,10 @@ impl Found {
 }
 
 impl Exclusions {
-    /// One contact for each of the first `demands_max` different demands among these. [`Centre::exclusions`] finds the same for
-    /// them as for all, and holds the state for less time.
-    pub fn examples<'a>(
+    /// One contact for each of the first `demands_max` demands among these that were not looked at. [`Centre::exclusions`] finds
+    /// the same for them as for all, and holds the state for less time.
+    pub fn lacking<'a>(
+        &self,
         board: &Board,
         contacts: impl IntoIterator<Item = &'a Contact>,
         demands_max: usize,
@@ -303,12 +304,23 @@ impl Exclusions {
         let mut wishes = Vec::new();
         let is_new = |contact: &&Contact| {
             let wish = Wish::of(contact, board.queue(contact.queue), board.site(contact.site));
-            let is_new = !wishes.contains(&wish);
+            let is_new =
+                !wishes.contains(&wish) && self.found.iter().all(|(known, _)| *known != wish);
             wishes.extend(is_new.then_some(wish));
             is_new
         };
         let waiting = contacts.into_iter().filter(|contact| contact.stage == Stage::Queued);
         waiting.filter(is_new).take(demands_max).map(|contact| contact.id.clone()).collect()
+    }
+
+    /// Adds what was found for other demands.
+    pub fn extend(&mut self, other: Self) {
+        self.found.extend(other.found);
+    }
+
+    /// Whether nothing was looked at.
+    pub fn is_empty(&self) -> bool {
+        self.found.is_empty()
     }
 
     /// The first rule that excludes each agent from a contact of a board, with how many, as

@@ -61,8 +61,10 @@ const AGED_EVERY: Duration = Duration::from_secs(1);
 const REQUESTS_MAX: usize = 64;
 /// The age up to which an explanation of waiting contacts is reused.
 const EXPLAINED_EVERY: Duration = Duration::from_secs(1);
-/// Different demands that are explained.
+/// Different demands that are explained while the state is held, and of those in the window.
 const DEMANDS_MAX: usize = 8;
+/// Different demands in a queue whose reasons a filter finds. Each takes the state 0.1 ms with 10,000 agents.
+const FILTERED_DEMANDS_MAX: usize = 64;
 
 pub(super) struct BoardsService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
@@ -237,18 +239,21 @@ fn rows(
     known: Option<Arc<Exclusions>>,
     mut ask: impl FnMut(&[ContactId]) -> Exclusions,
 ) -> (api::FollowResponse, Option<Arc<Exclusions>>) {
-    let mut explain = |contacts: &mut dyn Iterator<Item = &Contact>| {
-        Arc::new(ask(&Exclusions::examples(board, contacts, DEMANDS_MAX)))
-    };
-    let to_explain = window.to_explain(board).filter(|_| known.is_none());
-    let mut asked = to_explain.map(|mut contacts| explain(&mut contacts));
-    let so_far = asked.clone().or(known.clone());
-    let Page { agents, contacts, total, skipped } =
-        window.page(board, scope, &so_far.clone().unwrap_or_default());
-    if so_far.is_none() && !contacts.is_empty() {
-        asked = Some(explain(&mut contacts.iter().map(|(_, contact)| *contact)));
+    let is_due = known.is_none();
+    let mut exclusions = known.unwrap_or_default();
+    if let Some(waiting) = window.to_explain(board).filter(|_| is_due) {
+        let examples = exclusions.lacking(board, waiting, FILTERED_DEMANDS_MAX);
+        for some in examples.chunks(DEMANDS_MAX) {
+            Arc::make_mut(&mut exclusions).extend(ask(some));
+        }
     }
-    let exclusions = asked.clone().or(known).unwrap_or_default();
+    let Page { agents, contacts, total, skipped } = window.page(board, scope, &exclusions);
+    if is_due && !contacts.is_empty() {
+        let shown = contacts.iter().map(|(_, contact)| *contact);
+        let found = ask(&exclusions.lacking(board, shown, DEMANDS_MAX));
+        Arc::make_mut(&mut exclusions).extend(found);
+    }
+    let asked = (is_due && !exclusions.is_empty()).then(|| exclusions.clone());
     let answer = api::FollowResponse {
         agents: agents.into_iter().map(|agent| agents::status(board, scope, agent)).collect(),
         contacts: contacts.into_iter().map(|row| waiting(board, row, &exclusions)).collect(),

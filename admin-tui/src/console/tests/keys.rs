@@ -390,6 +390,7 @@ fn contacts_are_filtered_by_why_they_wait() {
         contacts.words.iter().map(|word| word.means.join(" ")).collect::<Vec<_>>()
     };
     assert_eq!(means("without english"), ["skill-missing", ""]);
+    assert!(means("agents busy").iter().all(|means| means.contains("busy")));
     assert_eq!(means("busy"), ["busy"]);
     assert_eq!(means("lviv"), ["unreachable"], "its agents are");
     assert_eq!(means("gone nobody"), ["stranded", "nobody"]);

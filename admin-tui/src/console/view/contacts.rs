@@ -106,7 +106,7 @@ pub(super) fn why(
             0 if of_free.is_some() => {
                 tr!("{agents} free {why}", agents = free.min(*agents), why)
             }
-            0 => tr!("{agents} agent {why}" | "{agents} agents {why}", agents = *agents, why),
+            0 => so_many(*agents, &why),
             _ => tr!("{agents} {why}", agents, why),
         }
     };
@@ -120,9 +120,18 @@ pub(super) fn why(
 /// All reasons that [`why`] may tell, each by its word for nodes. Those about a skill, an agent or a city lack it, unless this
 /// console adds it.
 pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
-    let rule = |rule| (rule, labels::rule_in_short(rule, city(rule, sites).unwrap_or_default()));
+    let rule = |rule| {
+        let why = labels::rule_in_short(rule, city(rule, sites).unwrap_or_default());
+        // In all forms that the word for agents has, and without the number.
+        let form = |agents: u32| so_many(agents, &why).replacen(&agents.to_string(), "", 1);
+        (rule, [1, 2, 5].map(form).join(" "))
+    };
     let others = [("stranded", stranded()), ("nobody", nobody())];
     TELLING.map(rule).into_iter().chain(others).collect()
+}
+
+fn so_many(agents: u32, why: &str) -> String {
+    tr!("{agents} agent {why}" | "{agents} agents {why}", agents, why)
 }
 
 fn stranded() -> String {
