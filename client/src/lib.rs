@@ -117,13 +117,11 @@ pub use question::Question;
 pub use replicas::Comparison;
 use rounds::{Reading, Sending};
 pub use silence::until_silent;
-use ssh_login::Visit;
 use ssh_login::elsewhere::Elsewhere;
+use ssh_login::{THIS_MACHINE, Visit};
 pub use timeline::Timeline;
 pub use token::{ADDRESSES_MAX as TOKEN_ADDRESSES_MAX, Secret};
 
-/// The endpoint of the node at which somebody has logged in by SSH.
-const THIS_MACHINE: &str = "this machine";
 /// Time limit for connecting to one node, before another one is asked.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time limit for the TLS handshake after that. The system takes connections for a process that hangs.

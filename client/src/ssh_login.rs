@@ -20,6 +20,8 @@ use tokio::net::UnixStream;
 use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
+/// The endpoint of the node at which somebody has logged in.
+pub const THIS_MACHINE: &str = "this machine";
 /// Time limit for an answer: the node asks a majority whether a key is still valid.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 /// The longest answer to a session, in bytes.
@@ -145,8 +147,9 @@ impl Visit {
         })
     }
 
-    /// Ends the session, without waiting for it. One that is not ended ends by its time.
+    /// Ends the session. That takes a moment if the node of this machine is silent. One that is not ended ends by its time.
     pub fn leave(&self) {
+        self.leave_elsewhere();
         // The node ends it when this connection closes, as it does now. A second sign-out would be refused, and stand in the
         // audit trail. A node that was restarted has closed the connection.
         let is_held = self.held.as_ref().is_some_and(|held| {

@@ -11,6 +11,7 @@
 
 use std::time::Duration;
 
+use client::ssh_login::THIS_MACHINE;
 use client::{Boards, ClientError, is_current, until_silent};
 use language::{received, tr};
 use proto::api::v1 as api;
@@ -95,7 +96,7 @@ pub(super) async fn follow(
             Left::Silent { told_anything, steps } => {
                 failed = if told_anything { 1 } else { failed + 1 };
                 at += steps;
-                let (silent, asked) = (&node.0, &all[at % all.len()].0);
+                let (silent, asked) = (named(&node.0), named(&all[at % all.len()].0));
                 let words = tr!("{silent} was silent, so {asked} was asked", silent, asked);
                 if told.send(Message::Noted(words)).await.is_err() {
                     return None;
@@ -111,7 +112,7 @@ pub(super) async fn follow(
                 );
                 let why = match nodes.is_by_ssh && !bars {
                     true => tr!("log in at another machine ({why})", why),
-                    false => format!("{}: {why}", node.0),
+                    false => format!("{}: {why}", named(&node.0)),
                 };
                 (why, bars)
             }
@@ -124,6 +125,11 @@ pub(super) async fn follow(
             sleep(if bars { BARRED_PAUSE } else { PAUSE }).await;
         }
     }
+}
+
+/// An endpoint, for people.
+fn named(endpoint: &str) -> &str {
+    if endpoint == THIS_MACHINE { tr!("the node of this machine") } else { endpoint }
 }
 
 /// The node that is followed, and those that could be instead.

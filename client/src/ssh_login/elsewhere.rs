@@ -3,19 +3,52 @@
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::thread;
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
+use proto::api::v1 as api;
+use proto::api::v1::sign_in_client::SignInClient;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::ServerName;
 use tokio::net::TcpStream;
+use tokio::runtime::Builder;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
-use super::{BoxError, Visit};
+use super::{BoxError, THIS_MACHINE, Visit};
+use crate::{Client, Identity};
+
+/// The time for the node of this machine to answer when somebody leaves, and then for the others.
+const LEFT_WITHIN: Duration = Duration::from_secs(1);
+
+impl Visit {
+    /// Ends the session at another node, if the cluster has named any, and that of this machine does not answer.
+    pub(super) fn leave_elsewhere(&self) {
+        let identity = Identity::of_visit(self.clone());
+        let others = identity.known();
+        if others.is_empty() {
+            return;
+        }
+        let leave = async {
+            let here = Client::new(&identity, &[THIS_MACHINE.to_owned()], LEFT_WITHIN)?;
+            if here.ask(api::GetClusterRequest::default()).await.is_err() {
+                let sign_out = |channel| async {
+                    SignInClient::new(channel).sign_out(api::SignOutRequest {}).await
+                };
+                Client::new(&identity, &others, 3 * LEFT_WITHIN)?.command(sign_out).await?;
+            }
+            Ok::<_, BoxError>(())
+        };
+        // On a thread of its own, as the caller's may be in a runtime. Without an answer, the session ends by its time.
+        let left = || Builder::new_current_thread().enable_all().build()?.block_on(leave);
+        thread::scope(|scope| drop(scope.spawn(left).join()));
+    }
+}
 
 /// Opens connections for gRPC to one node.
 #[derive(Clone)]

@@ -12,6 +12,7 @@ the-terminal-does-not-work-error = терминал не работает: { $er
 start-it-again-what-you-started-continues-in-the-cluster = запустите её снова; начатое продолжается в кластере
 the-console-is-closed = консоль закрыта
 you-left-the-question = вы вышли из вопроса
+the-node-of-this-machine = узел этой машины
 silent-was-silent-so-asked-was-asked = { $silent } молчал, поэтому опрошен { $asked }
 log-in-at-another-machine-why = войдите на другой машине ({ $why })
 nobody-is-asked = спросить некого

@@ -12,6 +12,7 @@ the-terminal-does-not-work-error = термінал не працює: { $error 
 start-it-again-what-you-started-continues-in-the-cluster = запустіть її знову; розпочате триває в кластері
 the-console-is-closed = консоль закрито
 you-left-the-question = ви вийшли з питання
+the-node-of-this-machine = вузол цієї машини
 silent-was-silent-so-asked-was-asked = { $silent } мовчав, тому запитано { $asked }
 log-in-at-another-machine-why = увійдіть на іншій машині ({ $why })
 nobody-is-asked = запитати нікого

@@ -14,8 +14,8 @@
 //!   signature in it is no obstacle: BoringSSL checks Ed25519 in certificates, but does not offer
 //!   it.
 //! - All connections are TLS 1.3 with certificates on both sides, without resumption: a resumed
-//!   session would outlive the check of the certificate. The only exception are joiners without an
-//!   identity ([`join_name`]): they show no certificate, and can only ask for one.
+//!   session would outlive the check of the certificate. Two kinds of clients show none: joiners
+//!   ([`join_name`]), who can only ask for one, and log-ins by SSH, which show the secret of their session.
 //! - A node's certificate is renewed while it is valid ([`Renewal`](crate::joining::Renewal)); open
 //!   connections keep the old one.
 //! - This module reads no clock. The caller sets validities, and verification asks the node's

@@ -173,9 +173,9 @@ impl<RT: AsyncRuntime> Server<RT> {
     /// Serves a caller on this machine whom the SSH log-in has identified.
     pub async fn serve_ssh_login(&self, stream: BoxByteStream, caller: Caller, from: &str) {
         let _open = OpenConnection::count(&self.tally);
-        let shutdown = self.shutdown.clone();
+        let (shutdown, cut) = (self.shutdown.clone(), self.gate.cut());
         let served = pin!(self.serve_known(stream, caller, CLIENT_WINDOW_BYTES, from));
-        RT::select2(pin!(shutdown.wait()), served).await;
+        RT::select3(pin!(shutdown.wait()), pin!(cut), served).await;
     }
 
     /// Answers calls until the shutdown.
@@ -256,10 +256,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let certificates = stream.get_ref().1.peer_certificates();
         let caller = match identity::peer_principal(certificates, self.cluster) {
             Ok((principal, signed)) => {
-                // The port says nothing to anybody.
-                let address = from.parse::<SocketAddr>().map(|from| from.ip().to_canonical());
-                let from = address.map_or_else(|_| from.to_owned(), |address| address.to_string());
-                let from = format!("from {from}").into();
+                let from = format!("from {}", host_of(from)).into();
                 Caller { from, ..Caller::new(principal, Proof::Certificate(signed)) }
             }
             Err(error) => {
@@ -287,6 +284,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             }
         };
         drop(place);
+        let caller = Caller { from: format!("by {}", host_of(from)).into(), ..caller };
         self.serve_known(stream, caller, CLIENT_WINDOW_BYTES, from).await;
     }
 
@@ -418,6 +416,12 @@ impl<RT: AsyncRuntime> Server<RT> {
             tracing::debug!(%from, %error, "connection lost");
         }
     }
+}
+
+/// An address without its port, which says nothing to anybody.
+fn host_of(from: &str) -> String {
+    let address = from.parse::<SocketAddr>().map(|from| from.ip().to_canonical());
+    address.map_or_else(|_| from.to_owned(), |address| address.to_string())
 }
 
 /// Completes with the reason when a caller is no longer admitted.

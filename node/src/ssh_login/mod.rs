@@ -351,6 +351,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     async fn leave(&self, secret: &str) -> Result<String, String> {
         let key = key_of(secret.as_bytes());
         self.visitors().leave(&key);
+        // They may have signed out at another node, while this one was silent.
+        drop(RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await);
         let found = self.sessions.find(&key).await;
         let (caller, _) = found.map_err(|status| status.message().to_owned())?;
         self.sign_out(caller.principal, key).await;

@@ -4,17 +4,19 @@ use std::io::Write;
 
 use acd::command::{DrillCommand, SiteCommand};
 use acd::drill::{DrillPlan, Scenario};
-use acd::ids::Revision;
+use acd::ids::{Revision, SiteId};
 use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::Millis;
 use client::ClientError;
 use language::{received, tr};
+use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::plan::{SiteLossPlan, serves_itself};
 use super::report::{DrillTold, Report};
 use super::{SiteLossArgs, follow, markdown, parse_drill_span, stop_rule};
+use crate::access::addresses;
 use crate::cli::consent::{Ask, unasked};
 use crate::cli::flow::{Flow, Proposal, Sent};
 use crate::cli::forecast::Forecast;
@@ -124,7 +126,9 @@ pub(super) fn site_loss(
         plan.preconditions.extend(serves_itself(site.as_str(), aim.duration, told));
     }
     let stale = stale(&tr!("site {site}", site), plan.revision, args.expected);
-    let obstacle = stale.or_else(|| plan.obstacle());
+    let is_here = options.visit.is_some() && plan.freshness.site == site.as_str();
+    let cuts_off = || is_here.then(|| cuts_itself_off(&conversation, &cluster, site))?;
+    let obstacle = stale.or_else(|| plan.obstacle()).or_else(cuts_off);
     let proposal = Proposal {
         text: plan.text(),
         obstacle,
@@ -175,6 +179,29 @@ pub(super) fn site_loss(
             }
             (failure, _) => Ok(failure),
         }
+    })
+}
+
+/// Refuses to lose the city where somebody is logged in by SSH, unless a node elsewhere takes their session. They would neither
+/// know whether the drill began nor see how it goes.
+fn cuts_itself_off(
+    conversation: &Conversation,
+    cluster: &api::ClusterStatus,
+    site: &SiteId,
+) -> Option<Failure> {
+    // They may leave while the city is cut off.
+    conversation.identity().remember(&addresses(cluster));
+    let answer = conversation.ask(|_| async {
+        let others = follow::others(conversation, cluster, site.as_str())?;
+        Ok::<_, Failure>(others.ask(api::GetClusterRequest::default()).await?)
+    });
+    answer.is_err().then(|| {
+        Failure::new(
+            ErrorCode::Precondition,
+            tr!("the drill was not started"),
+            tr!("you are logged in by SSH at {site}, and would be cut off yourself", site),
+            tr!("log in at another city, and start it there"),
+        )
     })
 }
 

@@ -1,6 +1,7 @@
 //! Sessions whose own machine's node does not answer.
 
 use rustix::process::Signal;
+use serde_json::{Value, json};
 use test_support::Turn;
 
 use super::people::did;
@@ -46,18 +47,27 @@ fn a_session_goes_on_at_the_nodes_of_other_machines() {
     olena.consent();
     olena.answer("Why?", "nobody is there\r");
     olena.until(&["v in full"]);
+    assert!(olena.quit());
     world.signal("kyiv", Signal::CONT);
     let operator = Operator::at(world.identity.clone());
-    operator.until(&["audit", "list"], |trail| did(trail, "operator", "queue close", "billing"));
-    assert!(olena.quit());
+    let trail = operator.until(&["audit", "list", "--linearizable"], |_| true);
+    assert!(did(&trail, "operator", "queue close", "billing"), "{trail}");
+    assert!(trail.to_string().contains("ssh from 127.0.0.1 by 127."), "its machine: {trail}");
+    let is_out = |all: &Value| all["identities"][0]["sessions"] == json!([]);
+    assert!(is_out(&operator.until(&["identity", "list", "--linearizable"], |_| true)));
 
     // A drill of the own city is followed from elsewhere.
     let drill =
         ["drill", "run", "site-loss", "--site", "kyiv", "--duration", "5m", "--reason", "x"];
     let plan = [&drill[..], &["--dry-run"]].concat();
     operator.until_answered(&plan, |output| output.status.success());
+    let console = sshd.console("olena");
+    console.until(&["node 1 kyiv"]);
     let mut olena = sshd.terminal("olena", &[], &[&drill[..], &["--yes"]].concat());
     olena.until(&["drill 1: kyiv counts as lost"]);
+    console
+        .until_so("another node", |text| ["node 2 ", "node 3 "].iter().any(|n| text.contains(n)));
+    assert!(console.quit());
     world.must(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]);
     olena.until(&["is in service again"]);
     olena.press("\u{3}");
