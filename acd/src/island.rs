@@ -208,10 +208,15 @@ impl Centre {
     /// Whether this is an island that its city has done without: no front end works here, and the cluster has all of a later island
     /// of the city. So what it knows of calls is out of date.
     pub fn is_passed_over(&self, cluster: &Centre) -> bool {
-        self.island().is_some_and(|own| {
-            own.front_ends.iter().all(|front_end| self.streams_of(front_end).is_empty())
-                && cluster.has_island_since(own.island.site.as_str(), own.island.began)
-        })
+        let is_earlier =
+            |own: &OwnIsland| cluster.has_island_since(own.island.site.as_str(), own.island.began);
+        !self.has_front_ends_at_work() && self.island().is_some_and(is_earlier)
+    }
+
+    /// Whether this is an island to which a front end has a stream now.
+    pub fn has_front_ends_at_work(&self) -> bool {
+        let mut front_ends = self.island().into_iter().flat_map(|own| &own.front_ends);
+        front_ends.any(|front_end| !self.streams_of(front_end).is_empty())
     }
 
     /// Whether the cluster has all of an island of a city that began after this time.

@@ -145,14 +145,6 @@ impl Preview {
         queues.filter(|queue| queue.before.total() != queue.after.total()).collect()
     }
 
-    /// The number of offers that would come to nothing.
-    pub fn offers_ended(&self) -> usize {
-        let ends = |event: &&Event| {
-            matches!(event, Event::Contact { what: ContactEvent::OfferEnded { .. }, .. })
-        };
-        self.events.iter().filter(ends).count()
-    }
-
     /// The agents of whom the events tell, by id.
     pub fn agents(&self) -> Vec<AgentFate> {
         let told = self.events.iter().filter_map(|event| match event {

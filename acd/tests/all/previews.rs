@@ -191,13 +191,6 @@ fn a_preview_tells_what_becomes_of_agents_and_of_those_whom_they_talk_with() {
     assert_eq!(agents(&s, rest("anna")), fate("anna", "ready", true, 0));
     assert_eq!(agents(&s, rest("borys")), fate("borys", "not-ready", false, 0));
     assert_eq!(agents(&s, AgentCommand::SetReady { agent: agent("borys") }), []);
-
-    s.staff("vira", "lviv", &[("billing", 1)]);
-    s.call("c2", "billing", "kyiv");
-    let told =
-        preview(&s, "olena", SiteCommand::DeclareLost { site: site("lviv"), expected: None });
-    let left: Vec<_> = told.agents().iter().map(|fate| fate.left).collect();
-    assert_eq!((told.offers_ended(), left), (1, vec![1, 0, 0]));
     s.lose_session("anna");
     assert_eq!(agents(&s, log_out("anna")), fate("anna", "offline", false, 1), "as it does now");
 }

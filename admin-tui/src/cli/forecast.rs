@@ -22,7 +22,6 @@ pub(crate) struct Forecast {
     fates: Vec<Fate>,
     staffing: Vec<Staffing>,
     agents: Vec<AgentFate>,
-    offers_ended: u64,
 }
 
 impl Forecast {
@@ -47,13 +46,13 @@ impl Forecast {
             reason: None,
             after_ms: span.0,
         };
-        let api::PreviewResponse { answers, fates, staffing, agents, offers_ended, .. } =
+        let api::PreviewResponse { answers, fates, staffing, agents, .. } =
             conversation.read(request).ok()?;
         let refusals = answers.into_iter().map(|answer| match answer.answer {
             Some(Answer::Refused(refused)) => Some(refused),
             _ => None,
         });
-        Some(Self { refusals: refusals.collect(), fates, staffing, agents, offers_ended })
+        Some(Self { refusals: refusals.collect(), fates, staffing, agents })
     }
 
     /// The code with which a command would be refused. None: all would be carried out.
@@ -108,13 +107,6 @@ impl Forecast {
     pub(super) fn called_back(&self) -> u64 {
         let stays = |fate: &&Fate| fate.callback && matches!(fate.state, Some(State::Stage(_)));
         self.fates.iter().filter(stays).map(|fate| fate.contacts).sum()
-    }
-
-    /// What the loss of a city would do to the work there: the offers that would go back, and the conversations that would go on
-    /// without their agent. None: it would be refused.
-    pub(super) fn work_lost(&self) -> Option<(u64, u64)> {
-        let orphans = self.agents.iter().map(|agent| u64::from(agent.left)).sum();
-        self.refusal().is_none().then_some((self.offers_ended, orphans))
     }
 
     /// Queues that more or fewer agents would serve, by id.

@@ -21,10 +21,12 @@ use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
 use super::{BoxError, THIS_MACHINE, Visit};
-use crate::{Client, Identity};
+use crate::{Client, ClientError, Identity};
 
-/// The time for the node of this machine to answer when somebody leaves, and then for the others.
-const LEFT_WITHIN: Duration = Duration::from_secs(1);
+/// The time for the node of this machine to answer when somebody leaves.
+const HERE_WITHIN: Duration = Duration::from_secs(1);
+/// The same for all others. It is among them, and so may be those of its city.
+const OTHERS_WITHIN: Duration = Duration::from_secs(8);
 
 impl Visit {
     /// Ends the session at another node, if the cluster has named any, and that of this machine does not answer.
@@ -35,12 +37,13 @@ impl Visit {
             return;
         }
         let leave = async {
-            let here = Client::new(&identity, &[THIS_MACHINE.to_owned()], LEFT_WITHIN)?;
-            if here.ask(api::GetClusterRequest::default()).await.is_err() {
+            let here = Client::new(&identity, &[THIS_MACHINE.to_owned()], HERE_WITHIN)?;
+            let answer = here.ask(api::GetClusterRequest::default()).await;
+            if let Err(ClientError::Unavailable { .. }) = answer {
                 let sign_out = |channel| async {
                     SignInClient::new(channel).sign_out(api::SignOutRequest {}).await
                 };
-                Client::new(&identity, &others, 3 * LEFT_WITHIN)?.command(sign_out).await?;
+                Client::new(&identity, &others, OTHERS_WITHIN)?.command(sign_out).await?;
             }
             Ok::<_, BoxError>(())
         };

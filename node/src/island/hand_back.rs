@@ -57,12 +57,6 @@ impl Places {
 }
 
 impl<RT: AsyncRuntime> Kept<RT> {
-    /// Whether any front end has come to it.
-    fn has_front_ends(&self) -> bool {
-        let view = self.node.state().view();
-        view.centre().island().is_some_and(|own| !own.front_ends.is_empty())
-    }
-
     /// Whether the cluster still knows streams of its front ends, from before the line was cut. It goes on by itself with the calls
     /// of front ends that it hears.
     fn are_front_ends_expected(&self, node: &Node<RT>) -> bool {
@@ -129,7 +123,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
                 _ if comes_closer => Duration::ZERO,
                 Some(_) => LOOK_EVERY,
                 // Its city may do without it, and must not find it then.
-                None if !kept.has_front_ends() => LOOK_EVERY,
+                None if !kept.node.state().view().centre().has_front_ends_at_work() => LOOK_EVERY,
                 None => GATHERS_FOR,
             };
         };

@@ -2915,9 +2915,6 @@ pub struct PreviewResponse {
     /// What would become of the agents of whom all these events tell, by id.
     #[prost(message, repeated, tag = "7")]
     pub agents: ::prost::alloc::vec::Vec<preview_response::AgentFate>,
-    /// Offers that would end, and go back to their places.
-    #[prost(uint64, tag = "8")]
-    pub offers_ended: u64,
 }
 /// Nested message and enum types in `PreviewResponse`.
 pub mod preview_response {

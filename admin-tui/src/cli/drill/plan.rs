@@ -218,15 +218,14 @@ fn consequences(
         all.push(leader.into());
     }
     all.push(impact.unreachable_words());
-    let (offered, talking) = impact.work_lost(loss);
     let offers = tr!(
         "{offered} offer goes back to its place" | "{offered} offers go back to their places",
-        offered
+        offered = impact.offered
     );
     let conversations = tr!(
         "{talking} conversation goes on if its talk path is up"
             | "{talking} conversations go on if their talk path is up",
-        talking
+        talking = impact.talking
     );
     all.push(format!("{offers}; {conversations}"));
     all.extend(loss.and_then(Forecast::stranded_words));

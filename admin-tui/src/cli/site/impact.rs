@@ -8,7 +8,6 @@ use proto::api::v1::site_impact as wire;
 use proto::stored::v1::site_state::State;
 use serde::Serialize;
 
-use crate::cli::forecast::Forecast;
 use crate::cli::status::{Drain, node_at};
 use crate::conversation::Conversation;
 use crate::failure::Failure;
@@ -229,11 +228,6 @@ impl Impact {
             .fact("load", format!("{} → {}", load(self.load_now), load(then)))
             .fact("quorum", self.quorum.words())
             .fact("leader", self.progress().leader_words());
-    }
-
-    /// The offers that go back if the site is lost, and the conversations that go on. If no node foretells that: all that are there.
-    pub(in crate::cli) fn work_lost(&self, forecast: Option<&Forecast>) -> (u64, u64) {
-        forecast.and_then(Forecast::work_lost).unwrap_or((self.offered.into(), self.talking.into()))
     }
 
     /// The consequence for the agents there.

@@ -309,17 +309,16 @@ fn consequences(
         }
         Action::CancelDrain => all.push(tr!("it gets work again").into()),
         Action::DeclareLost => {
-            let (offered, talking) = impact.work_lost(forecast);
             all.push(impact.unreachable_words());
             all.push(tr!(
                 "{offered} offer goes back to its place at once"
                     | "{offered} offers go back to their places at once",
-                offered
+                offered = impact.offered
             ));
             all.push(tr!(
                 "{talking} conversation goes on if its talk path is up, and counts as an orphan"
                     | "{talking} conversations go on if their talk path is up, and count as orphans",
-                talking
+                talking = impact.talking
             ));
             all.extend(forecast.and_then(Forecast::stranded_words));
             if leaves_callbacks {

@@ -193,7 +193,6 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
         more: preview.events.len().saturating_sub(EVENTS_MAX) as u64,
         fates: preview.fates().into_iter().map(fate).collect(),
         staffing: preview.staffing().into_iter().map(staffing).collect(),
-        offers_ended: preview.offers_ended() as u64,
         agents: preview.agents().into_iter().map(agent_fate).collect(),
     }
 }

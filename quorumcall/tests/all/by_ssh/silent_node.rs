@@ -48,13 +48,13 @@ fn a_session_goes_on_at_the_nodes_of_other_machines() {
     olena.answer("Why?", "nobody is there\r");
     olena.until(&["v in full"]);
     assert!(olena.quit());
-    world.signal("kyiv", Signal::CONT);
     let operator = Operator::at(world.identity.clone());
     let trail = operator.until(&["audit", "list", "--linearizable"], |_| true);
     assert!(did(&trail, "operator", "queue close", "billing"), "{trail}");
     assert!(trail.to_string().contains("ssh from 127.0.0.1 by 127."), "its machine: {trail}");
     let is_out = |all: &Value| all["identities"][0]["sessions"] == json!([]);
-    assert!(is_out(&operator.until(&["identity", "list", "--linearizable"], |_| true)));
+    operator.until(&["identity", "list"], is_out);
+    world.signal("kyiv", Signal::CONT);
 
     // A drill of the own city is followed from elsewhere.
     let drill =
