@@ -131,27 +131,49 @@ fn what_a_log_in_by_ssh_costs() {
         ("agents", "4", "agents "),
         ("a queue", "\r", "wallboard ›"),
     ] {
-        let mut console = sshd.console("olena");
+        let console = sshd.console("olena");
         // From here, Enter opens the queue in which they wait.
         console.until(&["service level", "who waits in bench-backlog"]);
-        console.resize(SIZE.0, SIZE.1);
-        console.press(keys);
-        console.until_so(screen, |text| {
-            let is_wide = text.lines().next().is_some_and(|line| line.chars().count() > 180);
-            is_wide && text.lines().nth(2).is_some_and(|line| line.starts_with(path))
-        });
-        // What was drawn for the first time does not count.
-        std::thread::sleep(Duration::from_secs(2));
-        let (begun, before) = (Instant::now(), Used::by(&console, &sshd));
-        std::thread::sleep(LOOK_FOR);
-        let (seconds, after) = (begun.elapsed().as_secs_f64(), Used::by(&console, &sshd));
-        let processor = after.processor.saturating_sub(before.processor).as_secs_f64();
-        println!(
-            "{screen}: {:.2} KB/s to the terminal, {:.2} KB/s over the line, {:.2} % of a core",
-            (after.terminal - before.terminal) as f64 / seconds / 1_000.0,
-            (after.line - before.line) as f64 / seconds / 1_000.0,
-            processor * 100.0 / seconds
-        );
-        assert!(console.quit());
+        look_at(console, &sshd, screen, keys, path);
     }
+}
+
+#[test]
+#[ignore = "it prints numbers"]
+fn what_a_quiet_day_by_ssh_costs() {
+    if let Some(why) = obstacle() {
+        return test_support::skip(why);
+    }
+    let _turn = Turn::quiet();
+    let world = World::found("ssh-quiet");
+    let sshd = Sshd::start(&world);
+    sshd.admit(&world, "operator", "olena");
+    let centre = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/centre.toml");
+    world.must(&["apply", "-f", centre, "--yes", "--reason", "a small centre"]);
+    let console = sshd.console("olena");
+    console.until(&["service level"]);
+    look_at(console, &sshd, "wallboard on a quiet day", "1", "wallboard");
+}
+
+/// Opens a screen by its keys, and prints what it costs.
+fn look_at(mut console: Pane, sshd: &Sshd, screen: &str, keys: &str, path: &str) {
+    console.resize(SIZE.0, SIZE.1);
+    console.press(keys);
+    console.until_so(screen, |text| {
+        let is_wide = text.lines().next().is_some_and(|line| line.chars().count() > 180);
+        is_wide && text.lines().nth(2).is_some_and(|line| line.starts_with(path))
+    });
+    // What was drawn for the first time does not count.
+    std::thread::sleep(Duration::from_secs(2));
+    let (begun, before) = (Instant::now(), Used::by(&console, sshd));
+    std::thread::sleep(LOOK_FOR);
+    let (seconds, after) = (begun.elapsed().as_secs_f64(), Used::by(&console, sshd));
+    let processor = after.processor.saturating_sub(before.processor).as_secs_f64();
+    println!(
+        "{screen}: {:.2} KB/s to the terminal, {:.2} KB/s over the line, {:.2} % of a core",
+        (after.terminal - before.terminal) as f64 / seconds / 1_000.0,
+        (after.line - before.line) as f64 / seconds / 1_000.0,
+        processor * 100.0 / seconds
+    );
+    assert!(console.quit());
 }
