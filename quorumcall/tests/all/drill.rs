@@ -131,8 +131,7 @@ fn a_drill_of_the_leaders_city_ends_by_itself_although_the_terminal_was_killed()
     let file = cluster.folder().join("centre.toml");
     fs::write(&file, CENTRE.replace("CITY", city)).expect("writable");
     let file = file.display().to_string();
-    let applied = operator.run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
-    assert!(applied.status.success(), "{applied:?}");
+    operator.must(&["apply", "-f", &file, "--yes", "--reason", "test"]);
     let connector = cluster.identity(&PrincipalId::new("pbx").expect("a name"));
     let connector = connector.expect("an identity");
     let near = cluster.endpoint(leader).expect("a node").to_owned();

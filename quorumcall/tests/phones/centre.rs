@@ -183,8 +183,7 @@ impl Centre {
 
     /// Runs a command, which is carried out.
     pub fn must(&self, args: &[&str]) {
-        let output = self.operator.run(args);
-        assert!(output.status.success(), "{args:?}: {output:?}");
+        self.operator.must(args);
     }
 
     /// Runs a command until it is refused with these words: the cluster waits only for a moment until a busy machine has

@@ -20,6 +20,11 @@ pub fn text(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).expect("UTF-8")
 }
 
+/// The same command, which waits for its answer for as long as tests do.
+pub fn patiently<'a>(args: &[&'a str]) -> Vec<&'a str> {
+    [&["--timeout", "2m"], args].concat()
+}
+
 /// Whoever has this identity.
 pub struct Operator(PathBuf);
 
@@ -37,6 +42,13 @@ impl Operator {
 
     pub fn run(&self, args: &[&str]) -> Output {
         self.command(args).output().expect("the program starts")
+    }
+
+    /// What a command prints that is carried out, however long a busy machine takes.
+    pub fn must(&self, args: &[&str]) -> String {
+        let output = self.run(&patiently(args));
+        assert!(output.status.success(), "{args:?}: {output:?}");
+        text(&output.stdout).to_owned()
     }
 
     /// Asks until the answer is as it should be, which is tried again if it is not.

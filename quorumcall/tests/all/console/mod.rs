@@ -79,8 +79,7 @@ fn open_the_centre(cluster: &LocalCluster, operator: &Operator) {
     let file = cluster.folder().join("centre.toml");
     std::fs::write(&file, centre).expect("a file");
     let file = file.to_str().expect("UTF-8");
-    let applied = operator.run(&["apply", "-f", file, "--yes", "--reason", "a new centre"]);
-    assert_eq!(applied.status.code(), Some(0), "{}", text(&applied.stderr));
+    operator.must(&["apply", "-f", file, "--yes", "--reason", "a new centre"]);
     let agents = (0..AGENTS).map(|number| {
         let agent = AgentId::new(&format!("agent-{number}")).expect("a slug");
         AgentCommand::LogIn { agent, node: NodeId(1) }.into()

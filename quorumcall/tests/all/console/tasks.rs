@@ -45,7 +45,7 @@ fn five_tasks_of_a_shift_take_few_keys() {
     let file = cluster.folder().join("calls.toml");
     std::fs::write(&file, CALLS).expect("a file");
     let file = file.to_str().expect("UTF-8");
-    assert!(operator.run(&["apply", "-f", file, "--yes", "--reason", "calls"]).status.success());
+    operator.must(&["apply", "-f", file, "--yes", "--reason", "calls"]);
     let (id, post) =
         (ContactId::new("call-7").expect("an id"), QueueId::new("post").expect("a slug"));
     let call = Enqueue {
@@ -86,7 +86,7 @@ fn five_tasks_of_a_shift_take_few_keys() {
 
     let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y\r", "in full")];
     assert_eq!(does(&mut pane, &close), 10);
-    let listed = operator.run(&["queue", "list"]);
-    assert!(crate::cities::text(&listed.stdout).contains(" 18:00:00"), "{listed:?}");
+    let listed = operator.must(&["queue", "list"]);
+    assert!(listed.contains(" 18:00:00"), "{listed}");
     assert!(pane.quit());
 }

@@ -10,6 +10,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 pub use crate::cities::PATIENCE;
+use crate::cities::patiently;
 
 /// The file with the authorities that nodes trust outside the cluster. It need not be there.
 pub const AUTHORITIES: &str = "authorities.pem";
@@ -91,7 +92,8 @@ impl World {
         // A disk of its own, as it comes.
         std::fs::create_dir_all(world.data("kyiv/lost+found")).expect("a folder");
         let init = ["init", "--cluster", "Three cities", "--site", "kyiv", "--listen", &listen];
-        ok(world.node(&init, "kyiv"));
+        // With a faster profile, a machine that is busy with other tests elects one leader after the other.
+        ok(world.node(&[&init[..], &["--profile", "wan"]].concat(), "kyiv"));
         world.start(&["run"], "kyiv");
         world.until("the first one leads", |status| status["leader"] == 1);
         world
@@ -155,8 +157,9 @@ impl World {
         self.operators_command(args).output().expect("the program starts")
     }
 
+    /// What a command prints that is carried out, however long a busy machine takes.
     pub fn must(&self, args: &[&str]) -> String {
-        let output = self.operator(args);
+        let output = self.operator(&patiently(args));
         assert_eq!(output.status.code(), Some(0), "{args:?}: {}", text(&output.stderr));
         text(&output.stdout).to_owned()
     }
