@@ -9,8 +9,8 @@ use futures::future::BoxFuture;
 use hyper::Uri;
 use tonic::Status;
 
+use super::caller::{Caller, Gate, not_done};
 use super::routes::Routes;
-use super::server::{Caller, Gate, not_done};
 
 /// Who decides about calls, and who answers them.
 #[derive(Clone)]

@@ -1,6 +1,7 @@
 //! gRPC over any byte stream and any runtime. It replaces tonic's transport, which needs TCP and
 //! tokio, so that the same code runs on machines and under simulation.
 
+mod caller;
 mod channel;
 mod counted;
 mod door;
@@ -13,10 +14,11 @@ mod unauthenticated;
 pub(crate) mod visit;
 mod while_admitted;
 
+pub use caller::{Caller, Gate, Proof, not_done};
 pub use channel::{Channel, ClientTls, Dial, RpcError};
 pub use door::{Door, Side};
 pub use http2::{Executor, Timer};
 pub use routes::Routes;
-pub use server::{Caller, Gate, Proof, Server, not_done};
+pub use server::Server;
 pub use tally::{Call, MethodTally, OTHER, Refusal, RpcTally, STATUSES};
 pub use unauthenticated::{UNAUTHENTICATED_MAX, UnauthenticatedCallers};

@@ -5,7 +5,7 @@ use std::io;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tonic::{Code, Status};
 
-use super::server::{Caller, Gate};
+use super::caller::{Caller, Gate};
 use crate::seams::BoxByteStream;
 
 /// The longest line in bytes: a key and some words.
