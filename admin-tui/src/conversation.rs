@@ -55,7 +55,8 @@ impl Conversation {
         )?;
         let client = {
             let _inside = runtime.enter();
-            Client::new(&identity, &endpoints, options.timeout)?.under(options.elevation)
+            let open = if options.island.is_some() { Client::only_at } else { Client::new };
+            open(&identity, &endpoints, options.timeout)?.under(options.elevation)
         };
         let are_named = !endpoints.is_empty();
         let learns = !are_named && options.visit.is_none() && !options.knows_nodes;

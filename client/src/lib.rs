@@ -164,18 +164,38 @@ impl Client {
     /// there are none; then it knows the other nodes, too, that are remembered beside the identity.
     /// Connects on first use; each call takes at most `deadline`.
     ///
+    /// A log-in by SSH begins at the node of its machine, whatever the endpoints.
+    ///
     /// Must be called within a tokio runtime.
     pub fn new(
         identity: &Identity,
         endpoints: &[String],
         deadline: Duration,
     ) -> Result<Self, ClientError> {
-        let here = [THIS_MACHINE.to_owned()];
-        let (endpoints, known) = match endpoints {
-            [] if identity.visit.is_some() => (&here[..], identity.known()),
-            [] => (&*identity.endpoints, identity.known()),
-            named => (named, Vec::new()),
-        };
+        match endpoints {
+            _ if identity.visit.is_some() => {
+                Self::of(identity, &[THIS_MACHINE.to_owned()], &identity.known(), deadline)
+            }
+            [] => Self::of(identity, &identity.endpoints, &identity.known(), deadline),
+            named => Self::only_at(identity, named, deadline),
+        }
+    }
+
+    /// The same that asks these nodes and no others, also for a log-in by SSH.
+    pub fn only_at(
+        identity: &Identity,
+        endpoints: &[String],
+        deadline: Duration,
+    ) -> Result<Self, ClientError> {
+        Self::of(identity, endpoints, &[], deadline)
+    }
+
+    fn of(
+        identity: &Identity,
+        endpoints: &[String],
+        known: &[String],
+        deadline: Duration,
+    ) -> Result<Self, ClientError> {
         if endpoints.is_empty() && known.is_empty() {
             return Err(ClientError::NoEndpoint);
         }
@@ -186,7 +206,7 @@ impl Client {
         let (nodes, clock) = (nodes.collect::<Result<_, _>>()?, ClusterClock::default());
         let named =
             Self { nodes, named: endpoints.len(), deadline, elevation: None, act: None, clock };
-        named.and_known(identity, &known)
+        named.and_known(identity, known)
     }
 
     /// This client with the nodes that its identity [remembers](Identity::remember) by now. It keeps the connections that it

@@ -237,7 +237,9 @@ mod tests {
             held: None,
             known: Arc::default(),
         };
-        let client = Client::new(&Identity::of_visit(visit), &[], Duration::from_secs(60));
+        // Programs name endpoints that count for other identities only.
+        let named = ["127.0.0.1:9".to_owned()];
+        let client = Client::new(&Identity::of_visit(visit), &named, Duration::from_secs(60));
         let ask =
             |channel| async move { reads(channel).get_cluster(GetClusterRequest::default()).await };
         let error = client.expect("a way").read(ask).await.expect_err("it is over");

@@ -94,7 +94,8 @@ impl Nodes {
             Some(OnIsland { endpoint, epoch: status.island?.epoch })
         })?;
         let identity = self.identity.on_island(island.epoch);
-        let client = Client::new(&identity, slice::from_ref(&island.endpoint), READ_WITHIN).ok()?;
+        let client =
+            Client::only_at(&identity, slice::from_ref(&island.endpoint), READ_WITHIN).ok()?;
         let (endpoint, channel) = client.nodes().next()?;
         let node = (endpoint.to_owned(), channel.clone());
         self.shown.send_replace(client);

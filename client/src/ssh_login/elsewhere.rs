@@ -37,13 +37,13 @@ impl Visit {
             return;
         }
         let leave = async {
-            let here = Client::new(&identity, &[THIS_MACHINE.to_owned()], HERE_WITHIN)?;
+            let here = Client::only_at(&identity, &[THIS_MACHINE.to_owned()], HERE_WITHIN)?;
             let answer = here.ask(api::GetClusterRequest::default()).await;
             if let Err(ClientError::Unavailable { .. }) = answer {
                 let sign_out = |channel| async {
                     SignInClient::new(channel).sign_out(api::SignOutRequest {}).await
                 };
-                Client::new(&identity, &others, OTHERS_WITHIN)?.command(sign_out).await?;
+                Client::only_at(&identity, &others, OTHERS_WITHIN)?.command(sign_out).await?;
             }
             Ok::<_, BoxError>(())
         };

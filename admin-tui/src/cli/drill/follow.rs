@@ -40,7 +40,7 @@ pub(super) fn others(
             ways.push(address);
         }
     }
-    Ok(Client::new(conversation.identity(), &ways, PATIENCE)?)
+    Ok(Client::only_at(conversation.identity(), &ways, PATIENCE)?)
 }
 
 /// The end of a drill, and the longest time without an answer.

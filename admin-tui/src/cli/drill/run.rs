@@ -254,3 +254,34 @@ fn failure_of(drill: &DrillTold, number: u64) -> Option<Failure> {
     });
     lost.or(aborted)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{ADMIN, Fault, Node};
+
+    #[test]
+    fn the_city_of_a_log_in_by_ssh_is_drilled_only_if_a_node_elsewhere_answers() {
+        let kyiv = Node::start();
+        let lviv = kyiv.another();
+        let nodes = [("kyiv", &kyiv), ("lviv", &lviv)].map(|(site, node)| api::NodeStatus {
+            site: site.into(),
+            address: node.address.to_string(),
+            ..api::NodeStatus::default()
+        });
+        let cluster = api::ClusterStatus { nodes: nodes.into(), ..api::ClusterStatus::default() };
+        for node in [&kyiv, &lviv] {
+            node.inside().boards.cluster = Some(cluster.clone());
+        }
+        let options = Options::of(kyiv.identity(ADMIN, &[kyiv.address]));
+        let conversation = Conversation::open(&options).expect("an identity");
+        let here = SiteId::new("kyiv").expect("a slug");
+        let obstacle = || cuts_itself_off(&conversation, &cluster, &here);
+        // On a busy machine, an answer may come too late.
+        assert!((0..10).any(|_| obstacle().is_none()));
+        lviv.inside().fault = Fault::Unavailable;
+        let refused = obstacle().expect("only the node of Kyiv answers");
+        assert_eq!(refused.code, ErrorCode::Precondition);
+        assert!(refused.remedy.contains("log in at another city"), "{refused}");
+    }
+}
