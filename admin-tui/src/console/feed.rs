@@ -27,8 +27,7 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 /// A node sends an answer at least once a second.
 const ANSWERS_EVERY: Duration = Duration::from_secs(1);
 /// Time after an answer, before the node is asked whether it is there: on a quiet day answers come once a second, and would be
-/// missed too late. The next answer is on its way by then only if it takes as long, over a slow line. A wallboard by SSH asks
-/// only when an answer is late: many of them share the machine of a node.
+/// missed too late. The next answer is on its way by then only if it takes as long, over a slow line.
 const QUIET_MAX: Duration = Duration::from_millis(500);
 /// The time by which an answer may be late, before the node is asked whether it is there. Over a slow line it takes longer.
 const LATE_MAX: Duration = Duration::from_millis(200);
@@ -216,10 +215,9 @@ async fn follow_one(
     let mut old_since: Option<Instant> = None;
     loop {
         let usual = LATE_MAX.max(2 * *took);
-        let is_wallboard_by_ssh = nodes.is_by_ssh && wanted.borrow().patient;
         let patience = match asked_at {
             Some(at) => usual.saturating_sub(at.elapsed()),
-            None if *took < QUIET_MAX && !is_wallboard_by_ssh => QUIET_MAX,
+            None if *took < QUIET_MAX => QUIET_MAX,
             None => ANSWERS_EVERY + usual,
         };
         let answer = tokio::select! {
