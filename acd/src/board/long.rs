@@ -3,6 +3,7 @@
 use super::{Board, Doing};
 use crate::agent::Agent;
 use crate::alarm::JUDGED_MIN;
+use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
 
@@ -13,24 +14,49 @@ const HOLD_MAX: Millis = Millis::minutes(2);
 /// The longest usual break: a meal.
 const BREAK_MAX: Millis = Millis::hours(1);
 
+/// What an agent's work in a queue is measured by.
+#[derive(Clone, Copy, Debug)]
+pub struct Pace {
+    /// The time for which an offer rings. 0: there is no limit.
+    pub ring: Millis,
+    /// The same for connecting.
+    pub connect: Millis,
+    /// The same for wrap-up.
+    pub wrap_up: Millis,
+    /// The counters of the queue today.
+    pub today: QueueCounters,
+}
+
+impl Doing {
+    /// After how long it is long. None: it may take any time.
+    pub fn long_after(self, pace: impl FnOnce() -> Option<Pace>) -> Option<Millis> {
+        match self {
+            Self::Talking | Self::Writing => {
+                let Pace { today, .. } = pace()?;
+                let average = today.aht_ms().scaled(1).filter(|_| today.handled >= JUDGED_MIN)?;
+                Some(Millis(average.saturating_mul(AVERAGES)))
+            }
+            Self::Connecting => near(pace()?.connect),
+            Self::Ringing => near(pace()?.ring),
+            Self::WrapUp => near(pace()?.wrap_up),
+            Self::OnHold => Some(HOLD_MAX),
+            Self::NotReady => Some(BREAK_MAX),
+            Self::Ready | Self::Unreachable | Self::Offline => None,
+        }
+    }
+}
+
 impl Board {
     /// The time from which on what an agent does is long. None: it may take any time.
     pub fn long_from(&self, agent: &Agent) -> Option<LogTime> {
         let (doing, since) = self.doing(agent);
-        let queue = || self.queue_of(agent, (doing, since));
-        let after = match doing {
-            Doing::Talking | Doing::Writing => {
-                let today = queue()?.metrics.today_at(self.now, &self.settings);
-                let average = today.aht_ms().scaled(1).filter(|_| today.handled >= JUDGED_MIN)?;
-                Millis(average.saturating_mul(AVERAGES))
-            }
-            Doing::Connecting => near(queue()?.config.connect_timeout)?,
-            Doing::Ringing => near(queue()?.config.offer_timeout)?,
-            Doing::WrapUp => near(agent.wrap_up_in(queue()?))?,
-            Doing::OnHold => HOLD_MAX,
-            Doing::NotReady => BREAK_MAX,
-            Doing::Ready | Doing::Unreachable | Doing::Offline => return None,
+        let pace = |queue: &Queue| Pace {
+            ring: queue.config.offer_timeout,
+            connect: queue.config.connect_timeout,
+            wrap_up: agent.wrap_up_in(queue),
+            today: queue.metrics.today_at(self.now, &self.settings),
         };
+        let after = doing.long_after(|| self.queue_of(agent, (doing, since)).map(pace))?;
         Some(since.plus(after))
     }
 

@@ -41,6 +41,7 @@ pub use agents::{AgentRow, AgentTally, BusyTally, Work};
 pub use configuration::{Configuration, Configured};
 pub use doing::Doing;
 pub use identities::Identities;
+pub use long::Pace;
 pub use past::PastSeen;
 pub use queues::{QueueLately, QueueRow};
 pub use sites::SiteRow;

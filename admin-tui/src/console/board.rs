@@ -7,6 +7,7 @@ use language::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
+use super::long;
 use crate::cli::{AgentRow, LineRow, NodeRow, QueueRow, SiteRow};
 use crate::failure::Failure;
 use crate::output::{Freshness, incomplete, note_zone};
@@ -75,8 +76,8 @@ impl Board {
             sites: sites.collect(),
             lines,
             nodes,
+            agents: long::rows(agents, &queues)?,
             queues: queues.into_iter().map(QueueRow::of).collect::<Result<_, _>>()?,
-            agents: agents.into_iter().map(AgentRow::of).collect::<Result<_, _>>()?,
             contacts,
             total: usize::try_from(total).unwrap_or(usize::MAX),
             skipped: usize::try_from(skipped).unwrap_or(usize::MAX),

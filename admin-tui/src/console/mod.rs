@@ -42,6 +42,7 @@ mod islands;
 mod key;
 mod keys;
 mod list;
+mod long;
 mod marks;
 mod model;
 mod navigation;

@@ -286,6 +286,16 @@ fn an_agent_who_takes_long_is_marked() {
 }
 
 #[test]
+fn the_same_agents_take_long_on_the_board_of_a_node_that_does_not_tell_it() {
+    let mut session = few_agents((80, 24));
+    let told = session.text();
+    let untold = |agent| api::AgentStatus { long_from_ms: None, ..agent };
+    let agents = sample::few().into_iter().map(untold).collect();
+    session.tell(api::FollowResponse { agents, ..sample::answer() });
+    assert_eq!(session.text(), told);
+}
+
+#[test]
 fn no_line_of_a_text_is_covered_by_how_many_more_there_are() {
     let mut session = Session::new(LOOK, (40, 10));
     session.tell(sample::answer());

@@ -1,0 +1,50 @@
+//! From when on agents take long, on the boards of nodes that do not tell it: those of earlier releases.
+
+use acd::board::{Doing, Pace};
+use acd::time::Millis;
+use proto::api::v1 as api;
+
+use crate::cli::AgentRow;
+use crate::failure::Failure;
+use crate::output::QueueMetrics;
+
+/// The rows of a board's agents.
+///
+/// # Errors
+///
+/// One lacks what the contract promises.
+pub(super) fn rows(
+    agents: Vec<api::AgentStatus>,
+    queues: &[api::QueueStatus],
+) -> Result<Vec<AgentRow>, Failure> {
+    let is_told = agents.iter().any(|one| one.long_from_ms.is_some() || one.options.is_some());
+    let row = |agent: api::AgentStatus| {
+        let row = AgentRow::of(agent)?;
+        let long_from_ms = if is_told { row.long_from_ms } else { long_from_ms(&row, queues) };
+        Ok(AgentRow { long_from_ms, ..row })
+    };
+    agents.into_iter().map(row).collect()
+}
+
+fn long_from_ms(agent: &AgentRow, queues: &[api::QueueStatus]) -> Option<u64> {
+    let doing = Doing::ALL.into_iter().find(|doing| doing.word() == agent.doing)?;
+    let stage = match doing {
+        Doing::Connecting => "accepted",
+        Doing::Ringing => "offered",
+        Doing::WrapUp => "wrap-up",
+        _ => "connected",
+    };
+    let pace = || {
+        let id = &agent.work.iter().find(|work| work.stage == stage)?.queue;
+        queues.iter().find_map(|queue| {
+            let config = queue.config.as_ref().filter(|config| config.id == *id)?;
+            Some(Pace {
+                ring: Millis(config.offer_timeout_ms),
+                connect: Millis(config.connect_timeout_ms),
+                wrap_up: Millis(config.wrap_up_ms),
+                today: *QueueMetrics::of(queue.metrics.clone()).today(),
+            })
+        })
+    };
+    Some(agent.doing_since_ms.saturating_add(doing.long_after(pace)?.0))
+}
