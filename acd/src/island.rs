@@ -42,6 +42,8 @@ pub struct Island {
     pub index: u64,
     /// The last number that the cluster had drawn there.
     pub after: Seq,
+    /// Front ends that have come to it so far. It hands back their calls only: those of others may be on another island of the city.
+    pub front_ends: Vec<PrincipalId>,
 }
 
 /// The island whose state this is.
@@ -55,8 +57,6 @@ pub struct OwnIsland {
     pub ended_by: Option<PrincipalId>,
     /// Contacts that were over there.
     pub closed: u32,
-    /// Front ends that have come to it. It hands back their calls only: those of others may be on another island of the city.
-    pub front_ends: Vec<PrincipalId>,
 }
 
 /// What an island has handed back so far.
@@ -70,6 +70,8 @@ pub struct GivenBack {
     pub whole: bool,
     /// Time at which the last part came.
     pub at: LogTime,
+    /// Index of the entry with that part.
+    pub index: u64,
     /// Contacts that were over there.
     pub closed: u32,
     /// Contacts that go on.
@@ -77,15 +79,54 @@ pub struct GivenBack {
 }
 
 impl Island {
+    /// Whether a front end has come to it.
+    pub fn has(&self, front_end: &str) -> bool {
+        self.front_ends.iter().any(|known| known.as_str() == front_end)
+    }
+
+    /// Whether a front end would lose calls here, by what other islands have handed back: it has worked on one that this one
+    /// knows nothing of, or the whole city has.
+    pub fn is_out_of_date<'a>(
+        &self,
+        front_end: &str,
+        given_back: impl Iterator<Item = &'a GivenBack> + Clone,
+    ) -> bool {
+        let is_unknown = |given: &GivenBack| match self.has(front_end) {
+            true => given.island.began > self.began,
+            false => given.index > self.index,
+        };
+        let mut worked_on = self.others(given_back.clone()).filter(|it| it.island.has(front_end));
+        worked_on.any(is_unknown) || self.is_given_up(given_back)
+    }
+
+    /// Whether the city has handed back later islands, to which all front ends of this one had gone.
+    fn is_given_up<'a>(&self, given_back: impl Iterator<Item = &'a GivenBack>) -> bool {
+        let others = self.others(given_back).map(|given| &given.island);
+        let later: Vec<_> = others.filter(|other| other.began > self.began).collect();
+        let has_gone = |one: &PrincipalId| later.iter().any(|other| other.has(one.as_str()));
+        !later.is_empty() && self.front_ends.iter().all(has_gone)
+    }
+
+    /// The islands of its city of which the cluster has all.
+    fn others<'a>(
+        &self,
+        given_back: impl Iterator<Item = &'a GivenBack>,
+    ) -> impl Iterator<Item = &'a GivenBack> {
+        given_back.filter(|given| given.whole && given.island.site == self.site)
+    }
+
     fn digest(&self, out: &mut Digest) {
-        let Self { epoch, site, began, index, after } = self;
-        out.str(site.as_str()).u64s([*epoch, began.0, *index, after.0]);
+        let Self { epoch, site, began, index, after, front_ends } = self;
+        out.str(site.as_str()).u64s([*epoch, began.0, *index, after.0, front_ends.len() as u64]);
+        for front_end in front_ends {
+            out.str(front_end.as_str());
+        }
     }
 }
 
 impl OwnIsland {
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        let Self { island, over, ended_by, closed, front_ends } = self;
+        let Self { island, over, ended_by, closed } = self;
         out.start(28);
         island.digest(out);
         out.option(*over, |out, at| {
@@ -94,19 +135,16 @@ impl OwnIsland {
         out.option(ended_by.as_ref(), |out, who| {
             out.str(who.as_str());
         });
-        front_ends.iter().for_each(|front_end| {
-            out.str(front_end.as_str());
-        });
         out.u32(*closed).finish()
     }
 }
 
 impl GivenBack {
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        let Self { island, next, whole, at, closed, live } = self;
+        let Self { island, next, whole, at, index, closed, live } = self;
         out.start(29);
         island.digest(out);
-        out.u32s([*next, *closed, *live]).u8(u8::from(*whole)).u64(at.0).finish()
+        out.u32s([*next, *closed, *live]).u8(u8::from(*whole)).u64s([at.0, *index]).finish()
     }
 }
 
@@ -192,11 +230,11 @@ impl Centre {
 
     /// Whether this side has the calls of a front end. An island has those of the ones that came to it.
     pub(crate) fn has_calls_of(&self, front_end: &PrincipalId) -> bool {
-        self.island.as_ref().is_none_or(|own| own.front_ends.contains(front_end))
+        self.island.as_ref().is_none_or(|own| own.island.has(front_end.as_str()))
     }
 
     /// What islands have handed back lately, by epoch.
-    pub fn given_back(&self) -> impl Iterator<Item = &GivenBack> {
+    pub fn given_back(&self) -> impl Iterator<Item = &GivenBack> + Clone {
         self.given_back.values()
     }
 
@@ -205,24 +243,17 @@ impl Centre {
         self.given_back.get(&epoch)
     }
 
-    /// Whether this is an island that its city has done without: no front end works here, and the cluster has all of a later island
-    /// of the city. So what it knows of calls is out of date.
+    /// Whether this is an island that its city has done without: no front end works here, and the cluster has all of the later
+    /// islands to which they went. So what it knows of calls is out of date.
     pub fn is_passed_over(&self, cluster: &Centre) -> bool {
-        let is_earlier =
-            |own: &OwnIsland| cluster.has_island_since(own.island.site.as_str(), own.island.began);
-        !self.has_front_ends_at_work() && self.island().is_some_and(is_earlier)
+        let is_given_up = |own: &OwnIsland| own.island.is_given_up(cluster.given_back());
+        !self.has_front_ends_at_work() && self.island().is_some_and(is_given_up)
     }
 
     /// Whether this is an island to which a front end has a stream now.
     pub fn has_front_ends_at_work(&self) -> bool {
-        let mut front_ends = self.island().into_iter().flat_map(|own| &own.front_ends);
+        let mut front_ends = self.island().into_iter().flat_map(|own| &own.island.front_ends);
         front_ends.any(|front_end| !self.streams_of(front_end).is_empty())
-    }
-
-    /// Whether the cluster has all of an island of a city that began after this time.
-    pub fn has_island_since(&self, site: &str, time: LogTime) -> bool {
-        let is_later = |island: &Island| island.site.as_str() == site && island.began > time;
-        self.given_back().any(|given| given.whole && is_later(&given.island))
     }
 }
 

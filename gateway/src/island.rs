@@ -74,7 +74,8 @@ impl Lookout {
         let client = client.map_err(|error| GatewayError::Cluster { error })?;
         let (side, now) = watch::channel(Side::default());
         let sides = Sides { now, carried_out: Arc::default(), is_between: Arc::default() };
-        let (looks, since) = (Looks::new(site, has_callers), Instant::now());
+        let looks = Looks::new(identity.principal.as_str(), site, has_callers);
+        let since = Instant::now();
         let (site, knows_city, known) = (site.to_owned(), false, sides.clone());
         let mut lookout =
             Self { identity, client, site, knows_city, looks, since, side, sides: known };

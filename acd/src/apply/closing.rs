@@ -71,7 +71,7 @@ impl Centre {
         };
         self.closed.remember(remembered, &mut self.digest);
         if let Some(own) = &mut self.island
-            && own.front_ends.contains(&contact.ingress)
+            && own.island.has(contact.ingress.as_str())
         {
             own.closed = own.closed.saturating_add(1);
         }

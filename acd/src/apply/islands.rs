@@ -118,9 +118,9 @@ impl Centre {
             Some(own) => own.island.index,
             None => self.entry.index.saturating_sub(1),
         };
-        let island = Island { epoch, site, began, index, after: self.last_seq };
-        let (over, ended_by, closed, front_ends) = (None, None, 0, Vec::new());
-        self.island = Some(OwnIsland { island, over, ended_by, closed, front_ends });
+        let (after, front_ends) = (self.last_seq, Vec::new());
+        let island = Island { epoch, site, began, index, after, front_ends };
+        self.island = Some(OwnIsland { island, over: None, ended_by: None, closed: 0 });
         if !mutated!(self, IslandNumbers) {
             self.last_seq = before_first(self.last_seq, node);
         }
@@ -258,7 +258,7 @@ impl Centre {
     /// A front end is there: this island has its calls from now on. Until then another one of the city may have had them, which
     /// counts the time of their agents.
     pub(super) fn note_front_end(&mut self, front_end: &PrincipalId) {
-        if self.island.as_ref().is_none_or(|own| own.front_ends.contains(front_end)) {
+        if self.has_calls_of(front_end) {
             return;
         }
         let counts_elsewhere =
@@ -268,7 +268,7 @@ impl Centre {
             self.agents.get_mut(agent).activity_since = self.clocks.now;
         }
         if let Some(own) = &mut self.island {
-            own.front_ends.push(front_end.clone());
+            own.island.front_ends.push(front_end.clone());
         }
     }
 

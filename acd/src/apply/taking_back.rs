@@ -45,13 +45,11 @@ impl Centre {
         items: &[Bytes],
     ) -> Outcome {
         self.find_site(&island.site)?;
-        let now = self.clocks.now;
+        let (at, index) = (self.clocks.now, self.entry.index);
         let mut known = match self.given_back.get(&island.epoch) {
-            Some(known) => known.clone(),
-            None => {
-                let (next, whole, at, closed, live) = (0, false, now, 0, 0);
-                GivenBack { island, next, whole, at, closed, live }
-            }
+            // More front ends may have come to it since the last part.
+            Some(known) => GivenBack { island, at, index, ..*known },
+            None => GivenBack { island, next: 0, whole: false, at, index, closed: 0, live: 0 },
         };
         if !mutated!(self, AdoptRepeats) {
             if known.whole || part < known.next {
@@ -66,7 +64,7 @@ impl Centre {
             // What cannot be read would be the same the next time, and keep back the rest.
             let _ = self.take_item(&mut known, item);
         }
-        (known.next, known.whole, known.at) = (part.saturating_add(1), last, now);
+        (known.next, known.whole) = (part.saturating_add(1), last);
         self.forget_islands();
         self.given_back.insert(known.island.epoch, known);
         Ok(Reply::Done)

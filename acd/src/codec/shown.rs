@@ -211,3 +211,21 @@ pub fn channel_from_stored(stored: i32) -> Result<Channel, Rejection> {
 pub fn outcome_from_stored(stored: i32) -> Result<Outcome, Rejection> {
     Stored::from_stored(stored, "outcome")
 }
+
+/// An island, from its stored form.
+///
+/// # Errors
+///
+/// It is malformed.
+pub fn island_from_stored(stored: v1::Island) -> Result<Island, Rejection> {
+    Stored::from_stored(stored, "Island")
+}
+
+/// What an island has handed back, from its stored form.
+///
+/// # Errors
+///
+/// It is malformed.
+pub fn given_back_from_stored(stored: v1::GivenBack) -> Result<GivenBack, Rejection> {
+    Stored::from_stored(stored, "GivenBack")
+}

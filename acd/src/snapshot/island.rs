@@ -22,9 +22,9 @@ use crate::table::{Entity, Fork};
 use crate::time::{AttendedTime, Clocks, LogTime, Millis};
 
 stored_messages! {
-    Island { epoch, site, index, after; began as began_ms => any_time }
-    OwnIsland { island, ended_by, closed, front_ends; over as over_ms => any_time_or_none }
-    GivenBack { island, next, whole, closed, live; at as at_ms => any_time }
+    Island { epoch, site, index, after, front_ends; began as began_ms => any_time }
+    OwnIsland { island, ended_by, closed; over as over_ms => any_time_or_none }
+    GivenBack { island, next, whole, index, closed, live; at as at_ms => any_time }
 }
 
 impl Centre {

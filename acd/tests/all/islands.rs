@@ -471,14 +471,18 @@ fn an_island_where_nobody_works_is_passed_over_when_its_city_is_back_from_a_late
     let mut earlier = cut(&mut s);
     later.now = earlier.now + 30_000;
     later.must("node-1", isolated(8));
+    come(&mut later, &[], &[]);
     assert!(!earlier.centre.is_passed_over(&s.centre), "the city may still be there");
     give_back(&mut s, &mut later);
     assert!(earlier.centre.is_passed_over(&s.centre));
     assert!(!later.centre.is_passed_over(&s.centre) && !s.centre.is_passed_over(&s.centre));
     come(&mut earlier, &[], &[]);
-    assert!(!earlier.centre.is_passed_over(&s.centre), "another connector works there");
+    assert!(!earlier.centre.is_passed_over(&s.centre), "its connector works there");
     earlier.detach("edge-kyiv", "kyiv");
     assert!(earlier.centre.is_passed_over(&s.centre));
+    earlier.attach("edge-lviv", "kyiv");
+    earlier.must("node-1", ends());
+    assert!(!earlier.centre.is_passed_over(&s.centre), "it has the calls of another connector");
 }
 
 #[test]

@@ -109,7 +109,9 @@ table! {
         L::Isolated { epoch: 5, node: NODE } => [Node, Operator, Admin];
     C::Cluster(L::EndIsland { .. }) => L::EndIsland { site: lviv() } => [Node, Operator, Admin];
     C::Cluster(L::Adopt { .. }) => L::Adopt {
-        island: Island { epoch: 5, site: lviv(), began: at(0), index: 1, after: Seq(1) },
+        island: Island {
+            epoch: 5, site: lviv(), began: at(0), index: 1, after: Seq(1), front_ends: vec![],
+        },
         drawn: Seq(9), part: 0, last: true, items: vec![],
     } => [Node];
     C::Cluster(L::TermStarted { .. }) => L::TermStarted { leader: NODE, gap: Millis(0) } => [Node];

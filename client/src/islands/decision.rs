@@ -15,6 +15,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use acd::codec::{given_back_from_stored, island_from_stored};
+use acd::island::{GivenBack, Island};
+use acd::time::LogTime;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
@@ -72,6 +75,8 @@ pub enum Decision {
 /// What a front end knows at one moment. All times are lengths in ms.
 #[derive(Clone, Debug, Default)]
 pub struct Seen {
+    /// Its name.
+    pub front_end: String,
     /// Its city.
     pub site: String,
     /// Whether it has callers on the line. Others begin no island.
@@ -127,6 +132,12 @@ impl SeenNode {
             || island_that(&self.says, State::GivenBack) == Some(epoch)
     }
 
+    /// The island that serves there, or is being handed back.
+    fn island(&self) -> Option<Island> {
+        let status = self.says.island.as_ref().filter(|it| it.state() != State::GivenBack)?;
+        island_from_stored(status.island.clone()?).ok()
+    }
+
     /// When the last island of a city began of which the cluster has all, as this node knows. None: there was none.
     fn last_whole_ms(&self, site: &str) -> Option<u64> {
         let whole = self.says.given_back.iter().filter(|back| back.whole);
@@ -165,18 +176,32 @@ impl Seen {
         self.there().filter(|node| node.says.site == self.site)
     }
 
-    /// An island of its city in this state, and the node that has it.
-    fn island_that(&self, is: State) -> Option<(u64, &SeenNode)> {
-        let mut nodes = self.here().filter(|node| is_back(&node.says) || !self.is_outrun(node));
-        nodes.find_map(|node| Some((island_that(&node.says, is)?, node)))
+    /// What the nodes know of islands that were handed back. One may have missed the last if the line was cut again at once.
+    fn given_back(&self) -> Vec<GivenBack> {
+        let all = self.nodes.iter().flat_map(|node| &node.says.given_back);
+        all.filter_map(|given| given_back_from_stored(given.clone()).ok()).collect()
     }
 
-    /// Whether the city has handed back a later island than that of this node, which then does not know its calls. The node may have
-    /// missed that if the line was cut again at once.
-    fn is_outrun(&self, node: &SeenNode) -> bool {
-        let island = node.says.island.as_ref().and_then(|status| status.island.as_ref());
-        let last_ms = self.nodes.iter().filter_map(|node| node.last_whole_ms(&self.site)).max();
-        island.is_some_and(|island| Some(island.began_ms) < last_ms)
+    /// Whether a node has an island that does not know its calls.
+    fn is_out_of_date(&self, node: &SeenNode) -> bool {
+        let is_so =
+            |island: Island| island.is_out_of_date(&self.front_end, self.given_back().iter());
+        node.island().is_some_and(is_so)
+    }
+
+    /// When the island of a node began, if that has its calls. One to which nobody has come yet goes on with those of the one before.
+    fn own_since(&self, node: &SeenNode) -> Option<LogTime> {
+        let island = node.island().filter(|_| !self.is_out_of_date(node))?;
+        (island.has(&self.front_end) || island.front_ends.is_empty()).then_some(island.began)
+    }
+
+    /// Goes to an island of its city that serves, or is over if `may_be_over`. Of two, to the last one with its calls.
+    fn go(&self, may_be_over: bool) -> Option<Decision> {
+        let serves = |node: &SeenNode| island_that(&node.says, State::Serves).is_some();
+        let nodes = self.here().filter(|node| may_be_over || serves(node));
+        let nodes = nodes.filter(|node| node.island().is_some() && !self.is_out_of_date(node));
+        let node = nodes.min_by_key(|node| (Reverse(self.own_since(node)), !serves(node)))?;
+        Some(Decision::Go(node.island()?.epoch, node.address.clone()))
     }
 
     /// How long ago anybody has heard of a leader with a majority. None: nobody has, as far as is known.
@@ -206,20 +231,12 @@ impl Seen {
     }
 
     fn at_cluster(&self) -> Decision {
-        match self.island_that(State::Serves) {
-            Some((epoch, node)) if self.is_new || !self.hears_majority() => {
-                Decision::Go(epoch, node.address.clone())
-            }
-            // Whoever worked there is gone.
-            Some((epoch, node)) if is_back(&node.says) => {
-                Decision::End(epoch, node.address.clone())
-            }
-            Some(_) => Decision::Stay,
-            None => match self.island_that(State::Ended).filter(|_| self.is_new) {
-                Some((epoch, node)) => Decision::Go(epoch, node.address.clone()),
-                None => self.begin(),
-            },
-        }
+        // Whoever worked there is gone.
+        let mut back = self.here().filter(|node| is_back(&node.says));
+        let left = back.find_map(|node| Some((island_that(&node.says, State::Serves)?, node)));
+        let end = left.map(|(epoch, node)| Decision::End(epoch, node.address.clone()));
+        let go = self.go(self.is_new).filter(|_| self.is_new || !self.hears_majority());
+        go.or(end).unwrap_or_else(|| self.begin())
     }
 
     fn at_island(&self, epoch: u64, address: &str) -> Decision {
@@ -240,10 +257,7 @@ impl Seen {
         let [serves, ended] = [State::Serves, State::Ended].map(|is| island_that(&node.says, is));
         match (serves == Some(epoch), ended == Some(epoch)) {
             (false, false) if node.answers_for_ms < OPENED_MS => Decision::Stay,
-            (false, false) => match self.island_that(State::Serves) {
-                Some((other, node)) => Decision::Go(other, node.address.clone()),
-                None => Decision::Leave,
-            },
+            (false, false) => self.go(false).unwrap_or(Decision::Leave),
             _ if node.gives_back_ms > GIVEN_BACK_MS => Decision::Leave,
             _ if is_back(&node.says) && !node.serves_on() => {
                 Decision::End(epoch, address.to_owned())
@@ -254,8 +268,9 @@ impl Seen {
         }
     }
 
-    /// Has the first node of the city that would do it begin an island, if it is time. Those that have missed the return of the last
-    /// island come last, as they do not know its conversations, and before them those that have to end an older one first.
+    /// Has a node of the city that would do it begin an island, if it is time: first one that goes on from an island with its calls.
+    /// Those that have missed the return of the last island come last, as they do not know its conversations, and before them those
+    /// whose island is out of date.
     fn begin(&self) -> Decision {
         let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > HEARD_MS) else {
             return Decision::Stay;
@@ -264,7 +279,8 @@ impl Seen {
             node.begins_after_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
         };
         let order = |node: &&SeenNode| {
-            (Reverse(node.last_whole_ms(&self.site)), self.is_outrun(node), node.says.node)
+            let knows = (self.own_since(node), node.last_whole_ms(&self.site));
+            (Reverse(knows), self.is_out_of_date(node), node.says.node)
         };
         let first = self.here().filter(is_time).min_by_key(order);
         match first.filter(|_| self.has_callers) {
@@ -277,6 +293,7 @@ impl Seen {
 /// Adds one look at the nodes after the other to what [`decide`] needs.
 #[derive(Debug)]
 pub struct Looks {
+    front_end: String,
     site: String,
     has_callers: bool,
     /// When it looked first, and last. None: it has not.
@@ -300,10 +317,11 @@ struct Known {
 }
 
 impl Looks {
-    /// For a front end in this city. `has_callers`: see [`Seen`].
-    pub fn new(site: &str, has_callers: bool) -> Self {
-        let (site, city, nodes) = (site.to_owned(), Vec::new(), BTreeMap::new());
-        Self { site, has_callers, first_ms: None, last_ms: None, city, nodes }
+    /// For the front end with this name, in this city. `has_callers`: see [`Seen`].
+    pub fn new(front_end: &str, site: &str, has_callers: bool) -> Self {
+        let (front_end, site) = (front_end.to_owned(), site.to_owned());
+        let (city, nodes) = (Vec::new(), BTreeMap::new());
+        Self { front_end, site, has_callers, first_ms: None, last_ms: None, city, nodes }
     }
 
     /// Notes the endpoints of its city's nodes: any of them may have an island, and none knows of that of another one.
@@ -355,6 +373,7 @@ impl Looks {
             gives_back_ms: known.gives_back_since_ms.map_or(0, |since_ms| known.at_ms - since_ms),
         });
         Seen {
+            front_end: self.front_end.clone(),
             site: self.site.clone(),
             has_callers: self.has_callers,
             is_new,
@@ -372,6 +391,11 @@ mod tests {
 
     /// The setting `island = "10s"`.
     const AFTER_MS: u64 = 10_000;
+
+    /// Those of an island that the cluster does not have yet.
+    const STATES: [State; 2] = [State::Serves, State::Ended];
+    /// The gateway that decides.
+    const OWN: &str = "pbx-1";
 
     /// A node that has answered for an hour.
     fn node(number: u64, site: &str, heard_ms: u64) -> SeenNode {
@@ -391,10 +415,26 @@ mod tests {
         }
     }
 
-    fn with_island(node: SeenNode, epoch: u64, state: State) -> SeenNode {
-        let island = Some(stored::Island { epoch, ..Default::default() });
+    /// An island of Kyiv with one connector. Those with higher epochs began later.
+    fn island(epoch: u64, front_end: &str) -> Option<stored::Island> {
+        let (site, front_ends) = ("kyiv".to_owned(), vec![front_end.to_owned()]);
+        Some(stored::Island { epoch, site, began_ms: epoch, front_ends, ..Default::default() })
+    }
+
+    fn having(node: SeenNode, island: Option<stored::Island>, state: State) -> SeenNode {
         let island = api::IslandStatus { island, state: state.into(), ..Default::default() };
         SeenNode { says: api::GetIslandResponse { island: Some(island), ..node.says }, ..node }
+    }
+
+    fn with_island(node: SeenNode, epoch: u64, state: State) -> SeenNode {
+        having(node, island(epoch, OWN), state)
+    }
+
+    /// The node knows that the cluster has all of an island.
+    fn knowing(mut node: SeenNode, island: Option<stored::Island>) -> SeenNode {
+        let back = stored::GivenBack { island, whole: true, index: 1, ..Default::default() };
+        node.says.given_back.push(back);
+        node
     }
 
     fn silent(node: SeenNode, silent_ms: u64) -> SeenNode {
@@ -403,7 +443,8 @@ mod tests {
 
     /// What the gateway beside the Asterisk of Kyiv sees.
     fn seen(nodes: Vec<SeenNode>) -> Seen {
-        Seen { site: "kyiv".to_owned(), has_callers: true, nodes, ..Seen::default() }
+        let (front_end, site) = (OWN.to_owned(), "kyiv".to_owned());
+        Seen { front_end, site, has_callers: true, nodes, ..Seen::default() }
     }
 
     fn on(epoch: u64) -> Side {
@@ -460,25 +501,45 @@ mod tests {
 
     #[test]
     fn a_node_that_has_missed_the_return_of_an_island_serves_nobody_if_another_one_can() {
-        let mut knows = node(4, "kyiv", AFTER_MS);
-        let island = stored::Island { site: "kyiv".to_owned(), began_ms: 1, ..Default::default() };
-        let back = stored::GivenBack { island: Some(island), whole: true, ..Default::default() };
-        knows.says.given_back = vec![back];
+        let knows = knowing(node(4, "kyiv", AFTER_MS), island(8, OWN));
         let missed = node(1, "kyiv", AFTER_MS);
         let has_an_older_one = with_island(missed.clone(), 7, State::Serves);
-        let mut knows_and_has_one = has_an_older_one.clone();
-        knows_and_has_one.says.given_back = knows.says.given_back.clone();
+        let knows_and_has_one = knowing(has_an_older_one.clone(), island(8, OWN));
         for other in [missed, has_an_older_one, knows_and_has_one] {
             assert_eq!(decide(&seen(vec![other, knows.clone()]), &Side::Cluster), begin(4));
         }
         let is_back = with_island(node(1, "kyiv", 0), 7, State::Serves);
-        assert_eq!(decide(&seen(vec![is_back, knows]), &Side::Cluster), end(7));
+        let now = seen(vec![is_back, knows]);
+        assert_eq!(decide(&now, &Side::Cluster), end(7));
+        assert_eq!(decide(&Seen { is_new: true, ..now }, &Side::Cluster), end(7));
+    }
+
+    #[test]
+    fn of_two_islands_with_a_connector_each_a_gateway_keeps_to_the_one_with_its_calls() {
+        let restarted = |nodes| decide(&Seen { is_new: true, ..seen(nodes) }, &Side::Cluster);
+        let (first, other) = (|| node(1, "kyiv", AFTER_MS), || node(4, "kyiv", AFTER_MS));
+        for (epoch, state) in [6, 8].into_iter().flat_map(|it| STATES.map(|state| (it, state))) {
+            let theirs = || island(epoch, "pbx-2");
+            let own = with_island(first(), 7, state);
+            let both = STATES.map(|state| having(other(), theirs(), state));
+            for other in both.into_iter().chain([knowing(other(), theirs())]) {
+                let nodes = vec![other, own.clone()];
+                assert_eq!(restarted(nodes.clone()), go(7), "{nodes:?}");
+                let next = if state == State::Ended { begin(1) } else { Decision::Stay };
+                assert_eq!(decide(&seen(nodes), &on(7)), next);
+            }
+
+            // The line is cut again when only its own one is handed back.
+            let nodes = vec![having(first(), theirs(), state), knowing(other(), island(7, OWN))];
+            assert_eq!(decide(&seen(nodes.clone()), &Side::Cluster), begin(4));
+            assert_eq!(restarted(nodes), begin(4));
+        }
     }
 
     #[test]
     fn a_cluster_that_starts_is_no_reason_for_an_island() {
         // Nobody leads yet.
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         let says = api::GetIslandResponse { heard_ms: None, ..node(1, "kyiv", 0).says };
         let mut look = |now_ms, is_there| {
             let answers =
@@ -502,7 +563,7 @@ mod tests {
 
     #[test]
     fn a_line_that_loses_answers_is_not_cut() {
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         let mut look = |now_ms, others: &[SeenNode]| {
             let nodes = [&[node(1, "kyiv", 60_000)][..], others].concat();
             decide(&looks.take(now_ms, answers(nodes), None), &Side::Cluster)
@@ -520,7 +581,7 @@ mod tests {
         let lviv = || node(2, "lviv", 0);
         let mut returning = with_island(node(1, "kyiv", 0), 7, State::Serves);
         returning.says.in_service = false;
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         assert!(looks.are_complete(2), "of an earlier release");
         let seen = looks.take(0, answers(vec![lviv()]), None);
         assert_eq!(decide(&seen, &Side::Cluster), Decision::Stay);
@@ -530,7 +591,7 @@ mod tests {
         assert!(looks.are_complete(3), "the others do not matter");
 
         // Another node of the city answers first.
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         looks.note_city(vec!["node-1".to_owned(), "node-4".to_owned()]);
         let both = || vec![lviv(), node(4, "kyiv", 0)];
         let seen = looks.take(0, answers(both()), None);
@@ -542,7 +603,7 @@ mod tests {
         assert!(looks.are_complete(4));
 
         // It works with the others since long.
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         looks.take(0, answers(vec![lviv()]), None);
         let seen = looks.take(60_000, answers(vec![lviv(), returning]), None);
         assert_eq!(decide(&seen, &Side::Cluster), Decision::Stay);
@@ -592,7 +653,7 @@ mod tests {
 
     #[test]
     fn after_many_calls_an_island_serves_until_the_cluster_has_most_of_them() {
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         let mut look = |now_ms, over: u32| {
             let mut seen = with_island(node(1, "kyiv", 0), 7, State::Serves);
             if let Some(island) = &mut seen.says.island {
@@ -608,7 +669,7 @@ mod tests {
 
     #[test]
     fn nobody_waits_for_ever_until_an_island_is_handed_back() {
-        let mut looks = Looks::new("kyiv", true);
+        let mut looks = Looks::new(OWN, "kyiv", true);
         let mut look = |now_ms, state| {
             let nodes = vec![with_island(node(1, "kyiv", 0), 7, state)];
             decide(&looks.take(now_ms, answers(nodes), None), &on(7))

@@ -177,7 +177,7 @@ impl Killer {
         absence: &mut Absence<'_>,
         drill: Option<DrillId>,
     ) -> Result<(), ClientError> {
-        let mut looks = Looks::new(&absence.alone.site, true);
+        let mut looks = Looks::new(absence.badge.principal.as_str(), &absence.alone.site, true);
         let mut until = absence.began + Duration::from_millis(CUT_FOR.0);
         let mut ticks = interval(LOOK_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -124,13 +124,14 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
 impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
     async fn get_island(
         &self,
-        _: Request<api::GetIslandRequest>,
+        request: Request<api::GetIslandRequest>,
     ) -> Result<Response<api::GetIslandResponse>, Status> {
         self.check_ready()?;
+        let caller = who(&request)?;
         let Self { node, islands } = self;
         let heard = islands.heard(node);
         let after = islands.begin_after(node);
-        let refuses = islands.refuses(node, false).unwrap_or_default();
+        let refuses = islands.refuses(node, &caller.principal, false).unwrap_or_default();
         let island = islands.last().and_then(|island| self.status_of(&island));
         let site = &node.directory().own().site;
         let view = node.state().view();
@@ -158,7 +159,7 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let (epoch, node) = (RT::thread_rng().random_range(1..=u64::MAX), self.node.number());
         let isolated = Command::Isolated(Isolated { epoch, node });
         let isolated = self.submission(&caller, request, reason, isolated)?;
-        let begun = self.islands.begin(&self.node, epoch, isolated).await;
+        let begun = self.islands.begin(&self.node, caller.principal, epoch, isolated).await;
         self.status(begun.map_err(refusal)?)
     }
 

@@ -62,7 +62,7 @@ impl<RT: AsyncRuntime> Kept<RT> {
     fn are_front_ends_expected(&self, node: &Node<RT>) -> bool {
         let known = {
             let view = self.node.state().view();
-            view.centre().island().map(|own| own.front_ends.clone()).unwrap_or_default()
+            view.centre().island().map(|own| own.island.front_ends.clone()).unwrap_or_default()
         };
         let view = node.state().view();
         known.iter().any(|front_end| !view.centre().streams_of(front_end).is_empty())

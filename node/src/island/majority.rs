@@ -6,7 +6,8 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use acd::time::LogTime;
+use acd::codec::island_from_stored;
+use acd::island::Island;
 use futures::future::join_all;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::GetIslandRequest;
@@ -104,16 +105,16 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
     }
 
-    /// Notes whether another node of this city has an island, unless there is a majority.
+    /// Notes the islands of the other nodes of this city, unless there is a majority.
     pub(super) async fn look_around(&self, node: &Node<RT>) {
         let is_lost = self.shared.majority.heard().is_none_or(|heard| heard > LOST_AFTER);
-        let neighbour = if is_lost { neighbour_with_island(node).await } else { None };
-        *self.shared.neighbour.lock().unwrap_or_else(PoisonError::into_inner) = neighbour;
+        let islands = if is_lost { islands_of_neighbours(node).await } else { Vec::new() };
+        *self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner) = islands;
     }
 }
 
-/// Another node of this city on which an island serves, if it is heard.
-async fn neighbour_with_island<RT: AsyncRuntime>(node: &Node<RT>) -> Option<NodeId> {
+/// The other nodes of this city that are heard and have an island, with that.
+async fn islands_of_neighbours<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, Island)> {
     let (peers, directory) = (&node.lead().peers, node.directory());
     let mut others = directory.others();
     others.retain(|(_, member)| member.site == directory.own().site);
@@ -122,12 +123,9 @@ async fn neighbour_with_island<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Node
         let asked = islands.get_island(GetIslandRequest {});
         let answer = RT::timeout(NEIGHBOURS_WITHIN, asked).await.ok()?.ok()?;
         let status = answer.into_inner().island?;
-        // The other node may have missed that the city has done without its island.
-        let is_out_of_date = status.island.as_ref().is_some_and(|island| {
-            node.state().view().centre().has_island_since(&island.site, LogTime(island.began_ms))
-        });
         // One that is over goes on there if the line is cut again: what it had is nowhere else yet.
-        (status.state() != State::GivenBack && !is_out_of_date).then_some(number)
+        let status = Some(status).filter(|status| status.state() != State::GivenBack)?;
+        Some((number, island_from_stored(status.island?).ok()?))
     };
-    join_all(others.into_iter().map(ask)).await.into_iter().flatten().next()
+    join_all(others.into_iter().map(ask)).await.into_iter().flatten().collect()
 }

@@ -28,7 +28,8 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use acd::command::{ClusterCommand, Submission};
-use acd::ids::SiteId;
+use acd::ids::{PrincipalId, SiteId};
+use acd::island::Island;
 use acd::time::Millis;
 use futures::future;
 use openraft_rt::{AsyncRuntime, Instant as _};
@@ -86,8 +87,8 @@ struct Shared<RT: AsyncRuntime> {
     /// Taken by whoever begins or ends an island.
     turn: Turn<()>,
     majority: Majority<RT>,
-    /// Another node of this city with an island, if this one hears it.
-    neighbour: Mutex<Option<NodeId>>,
+    /// The islands of the other nodes of this city, as far as this one hears them.
+    neighbours: Mutex<Vec<(NodeId, Island)>>,
     /// Notified when something is to be handed back.
     due: Notify,
 }
@@ -113,10 +114,20 @@ impl<RT: AsyncRuntime> Kept<RT> {
         is_over.then(|| *self.over.get_or_init(RT::Instant::now))
     }
 
+    /// Whether it has calls that the cluster lacks, and with which the next island has to go on.
+    fn is_needed(&self, node: &Node<RT>) -> bool {
+        !is_whole(node, self.epoch) && !self.is_passed_over(node)
+    }
+
     /// Whether its city has done without it, as far as the node beside it knows.
     fn is_passed_over(&self, node: &Node<RT>) -> bool {
         self.node.state().view().centre().is_passed_over(node.state().view().centre())
     }
+}
+
+/// Whether the cluster has all of an island, as far as a node knows.
+fn is_whole<RT: AsyncRuntime>(node: &Node<RT>, epoch: u64) -> bool {
+    node.state().view().centre().given_back_by(epoch).is_some_and(|given| given.whole)
 }
 
 impl<RT: AsyncRuntime> Clone for Islands<RT> {
@@ -136,7 +147,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             has_begun: AtomicBool::new(false),
             turn: Turn::default(),
             majority: Majority::default(),
-            neighbour: Mutex::default(),
+            neighbours: Mutex::default(),
             due: Notify::new(),
         };
         Self { shared: Arc::new(shared) }
@@ -309,14 +320,17 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }));
     }
 
-    /// Why this node begins no island now. None: it would.
-    pub fn refuses(&self, node: &Node<RT>, by_person: bool) -> Option<String> {
+    /// Why this node begins no island for somebody now. None: it would.
+    pub fn refuses(&self, node: &Node<RT>, asker: &PrincipalId, by_person: bool) -> Option<String> {
         let last = self.kept().last().cloned();
+        let goes_on = last.as_ref().is_some_and(|last| last.is_needed(node));
         let ended_by = last.and_then(|last| {
             let at = last.over()?;
             let by = last.node.state().view().centre().island()?.ended_by.clone()?;
             (!self.shared.majority.was_heard_since(at)).then(|| by.to_string())
         });
+        let neighbours =
+            self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let view = node.state().view();
         let standing = Standing {
             centre: view.centre(),
@@ -325,9 +339,11 @@ impl<RT: AsyncRuntime> Islands<RT> {
             heard: self.shared.majority.heard(),
             behind: self.shared.majority.behind(),
             wall_ms: node.wall_ms(),
+            asker: asker.as_str(),
             by_person,
             ended_by,
-            neighbour: *self.shared.neighbour.lock().unwrap_or_else(PoisonError::into_inner),
+            goes_on,
+            neighbours,
         };
         standing.refusal()
     }
@@ -340,18 +356,21 @@ impl<RT: AsyncRuntime> Islands<RT> {
     pub async fn begin(
         &self,
         node: &Node<RT>,
+        asker: PrincipalId,
         epoch: u64,
         isolated: Submission,
     ) -> Result<u64, IslandError> {
         let (islands, node) = (self.clone(), node.clone());
         // Goes on if the caller leaves: half an island would be worse.
-        let begun = RT::spawn(async move { islands.begin_now(&node, epoch, isolated).await });
+        let begun =
+            RT::spawn(async move { islands.begin_now(&node, &asker, epoch, isolated).await });
         begun.await.unwrap_or_else(|_| Err(unavailable("this node is ending")))
     }
 
     async fn begin_now(
         &self,
         node: &Node<RT>,
+        asker: &PrincipalId,
         epoch: u64,
         isolated: Submission,
     ) -> Result<u64, IslandError> {
@@ -372,15 +391,10 @@ impl<RT: AsyncRuntime> Islands<RT> {
             self.shared.majority.ask(node).await;
         }
         self.look_around(node).await;
-        if let Some(why) = self.refuses(node, isolated.request.is_some()) {
+        if let Some(why) = self.refuses(node, asker, isolated.request.is_some()) {
             return Err(IslandError::Refused(why));
         }
-        let is_whole = |last: &Arc<Kept<RT>>| {
-            let view = node.state().view();
-            view.centre().given_back_by(last.epoch).is_some_and(|given| given.whole)
-        };
-        // What the last one had is not in the cluster yet.
-        let before = last.filter(|last| !is_whole(last) && !last.is_passed_over(node));
+        let before = last.filter(|last| last.is_needed(node));
         let base = before.map_or_else(|| node.state().clone(), |last| last.node.state().clone());
         let stamp = node.time_alone();
         let prepared =
@@ -500,11 +514,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             loop {
                 let mut applied = pin!(node.state().next_applied());
                 applied.as_mut().enable();
-                let is_whole = {
-                    let view = node.state().view();
-                    view.centre().given_back_by(epoch).is_some_and(|given| given.whole)
-                };
-                if is_whole {
+                if is_whole(node, epoch) {
                     return;
                 }
                 applied.await;

@@ -5,6 +5,7 @@ use std::time::Duration;
 use acd::Centre;
 use acd::event::SiteState;
 use acd::ids::NodeId;
+use acd::island::Island;
 use acd::limits::GIVEN_BACK_KEPT;
 use acd::site::{NodeRole, Site};
 use acd::time::LogTime;
@@ -47,19 +48,22 @@ pub(super) struct Standing<'a> {
     pub behind: Option<Duration>,
     /// Its wall clock.
     pub wall_ms: u64,
-    /// Whether a person asks, who decides whether what the node knows will do.
+    /// Who asks.
+    pub asker: &'a str,
+    /// Whether that is a person, who decides whether what the node knows will do.
     pub by_person: bool,
     /// The person who ended the last island, if there was no majority since.
     pub ended_by: Option<String>,
-    /// Another node of the city with an island.
-    pub neighbour: Option<u64>,
+    /// Whether it has an island with calls that are nowhere else yet.
+    pub goes_on: bool,
+    /// The other nodes of the city that have an island, with that.
+    pub neighbours: Vec<(u64, Island)>,
 }
 
 impl Standing<'_> {
     /// Why it begins no island, in words. None: it may.
     pub fn refusal(&self) -> Option<String> {
-        let Self { centre, node, has_halted, heard, behind, wall_ms, ended_by, neighbour, .. } =
-            self;
+        let Self { centre, node, has_halted, heard, behind, wall_ms, ended_by, .. } = self;
         let refused = |why: &str| Some(why.to_owned());
         if *has_halted {
             return refused("this node has stopped");
@@ -93,7 +97,12 @@ impl Standing<'_> {
             let why = "has ended the last island, and no majority was heard since";
             return Some(format!("{person} {why}"));
         }
-        neighbour.map(|other| format!("node {other} has an island already"))
+        // A city has one island, unless a connector would lose its calls by that.
+        let will_do = |island: &Island| {
+            !self.goes_on && !island.is_out_of_date(self.asker, centre.given_back())
+        };
+        let (other, _) = self.neighbours.iter().find(|(_, island)| will_do(island))?;
+        Some(format!("node {other} has an island already"))
     }
 }
 
@@ -101,7 +110,7 @@ impl Standing<'_> {
 mod tests {
     use acd::command::{ClusterCommand, Command, Put, SiteCommand, Submission};
     use acd::config::{SiteConfig, SiteOptions, WholeSite};
-    use acd::ids::SiteId;
+    use acd::ids::{Seq, SiteId};
     use acd::limits::CLUSTER_VERSION_MAX;
     use acd::time::Millis;
     use test_support::{label, principal};
@@ -141,10 +150,43 @@ mod tests {
             heard: Some(Duration::from_secs(10)),
             behind: Some(Duration::ZERO),
             wall_ms: NOW,
+            asker: "pbx-1",
             by_person: false,
             ended_by: None,
-            neighbour: None,
+            goes_on: false,
+            neighbours: Vec::new(),
         }
+    }
+
+    /// An island of Kyiv that began so long after the cut, with one connector.
+    fn island(after_ms: u64, front_end: &str) -> Island {
+        Island {
+            epoch: 1 + after_ms,
+            site: SiteId::new("kyiv").unwrap(),
+            began: LogTime(NOW + after_ms),
+            index: 2,
+            after: Seq(0),
+            front_ends: vec![principal(front_end)],
+        }
+    }
+
+    #[test]
+    fn a_city_has_a_second_island_only_if_a_connector_would_lose_its_calls_on_the_first() {
+        let mut centre = centre(Some(Millis::minutes(1)));
+        let (drawn, items) = (Seq(0), Vec::new());
+        let back =
+            ClusterCommand::Adopt { island: island(5, "pbx-1"), drawn, part: 0, last: true, items };
+        let back = Submission::new(principal("node-1"), back.into());
+        centre.apply(3, LogTime(NOW), back, &mut Vec::new()).unwrap();
+        let is_refused = |asker, goes_on, other: Island| {
+            let neighbours = vec![(2, other)];
+            Standing { asker, goes_on, neighbours, ..cut_off(&centre) }.refusal().is_some()
+        };
+        assert!(is_refused("pbx-2", false, island(0, "pbx-2")));
+        assert!(!is_refused("pbx-2", true, island(0, "pbx-2")), "its own one has calls, too");
+        assert!(!is_refused("pbx-1", false, island(0, "pbx-2")), "that has none of its calls");
+        assert!(!is_refused("pbx-2", false, island(0, "pbx-1")), "the city has done without it");
+        assert!(is_refused("pbx-1", false, Island { index: 3, ..island(9, "pbx-2") }));
     }
 
     #[test]
@@ -174,7 +216,7 @@ mod tests {
                 |node| node.ended_by = Some("olena".to_owned()),
                 "olena has ended the last island, and no majority was heard since",
             ),
-            (|node| node.neighbour = Some(2), "node 2 has an island already"),
+            (|node| node.neighbours.push((2, island(0, "pbx-1"))), "node 2 has an island already"),
         ];
         for (change, why) in cases {
             let mut node = cut_off(&centre);

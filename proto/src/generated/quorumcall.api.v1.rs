@@ -9855,7 +9855,7 @@ pub struct GetIslandResponse {
     /// time to count the city as lost. Absent: never.
     #[prost(uint64, optional, tag = "5")]
     pub after_ms: ::core::option::Option<u64>,
-    /// Why it begins no island now, in words. Empty: it would.
+    /// Why it begins no island for the caller now, in words. Empty: it would.
     #[prost(string, tag = "6")]
     pub refuses: ::prost::alloc::string::String,
     /// The island that serves at this node, or is being handed back. Absent: none.

@@ -1911,6 +1911,9 @@ pub struct Island {
     /// The last number that the cluster had drawn there.
     #[prost(uint64, tag = "5")]
     pub after: u64,
+    /// Front ends that have come to it so far. The calls of others may be on another island of the city.
+    #[prost(string, repeated, tag = "6")]
+    pub front_ends: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Who should lead.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4336,9 +4339,6 @@ pub struct OwnIsland {
     /// Contacts that were over there.
     #[prost(uint32, tag = "4")]
     pub closed: u32,
-    /// Front ends that have come to it. The calls of others may be on another island of the city.
-    #[prost(string, repeated, tag = "5")]
-    pub front_ends: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// What an island has handed back so far.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4361,6 +4361,9 @@ pub struct GivenBack {
     /// Contacts that go on.
     #[prost(uint32, tag = "6")]
     pub live: u32,
+    /// Index of the entry with the last part that came.
+    #[prost(uint64, tag = "7")]
+    pub index: u64,
 }
 /// A line on which a customer is without waiting or talking there.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -71,6 +71,7 @@ pub(super) fn cluster() -> Vec<ClusterCommand> {
                 began: STAMP,
                 index: 9,
                 after: Seq(1 << 40),
+                front_ends: vec![principal()],
             },
             drawn: Seq(1 << 41),
             part: 3,

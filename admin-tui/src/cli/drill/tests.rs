@@ -262,7 +262,8 @@ fn a_city_that_serves_its_own_callers_is_cut_off_and_tells_what_it_did_alone() {
     assert_eq!(begun["plan"]["island"], true);
 
     let began = node.inside().centre.running_drill().expect("it goes on").started;
-    let island = Island { epoch: 7, site: city("lviv"), began, index: 1, after: Seq(1) };
+    let (site, after, front_ends) = (city("lviv"), Seq(1), Vec::new());
+    let island = Island { epoch: 7, site, began, index: 1, after, front_ends };
     let (drawn, part, last, items) = (Seq(9), 0, true, Vec::new());
     let part = ClusterCommand::Adopt { island, drawn, part, last, items };
     node.inside().must("node-1", part);

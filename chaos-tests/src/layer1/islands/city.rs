@@ -76,7 +76,7 @@ impl City {
     pub(super) fn new(seed: u64, site: SiteId) -> Self {
         Self {
             side: Side::Cluster,
-            looks: Looks::new(site.as_str(), true),
+            looks: Looks::new(setup::connector(&site).as_str(), site.as_str(), true),
             carried_out: None,
             connector: setup::connector(&site),
             agents: setup::agents(&site),

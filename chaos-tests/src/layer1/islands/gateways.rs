@@ -18,14 +18,19 @@ impl World {
     fn says(&self, node: &Node) -> api::GetIslandResponse {
         let heard_ms = self.now - node.heard;
         // An island begins where the one before has ended, which one node has.
+        let known = &self.applied(node).centre;
+        let connector = setup::connector(&self.cities[node.city].site);
         let is_up_to_date = |island: &Island| {
-            let began = island.now.centre.island().map(|own| own.island.began);
-            let known = &self.applied(node).centre;
-            began.is_some_and(|began| !known.has_island_since(CITIES[node.city], began))
+            let own = island.now.centre.island();
+            own.is_some_and(|own| {
+                !own.island.is_out_of_date(connector.as_str(), known.given_back())
+            })
         };
+        let goes_on = node.islands.last().is_some_and(|last| last.is_needed(known));
         let has_one = |other: &&Node| {
             other.city == node.city
                 && other.id != node.id
+                && !goes_on
                 && other.islands.last().is_some_and(is_up_to_date)
         };
         let refuses = match self.nodes.iter().filter(|other| other.runs()).find(has_one) {
@@ -33,7 +38,7 @@ impl World {
             None if heard_ms <= LOST_AFTER => "it hears a majority".to_owned(),
             None => String::new(),
         };
-        let given_back = self.applied(node).centre.given_back().map(given_back_to_stored);
+        let given_back = known.given_back().map(given_back_to_stored);
         api::GetIslandResponse {
             node: node.id.0,
             site: CITIES[node.city].to_owned(),

@@ -104,6 +104,12 @@ impl Island {
         self.now.centre.is_passed_over(cluster)
     }
 
+    /// Whether it has calls that the cluster lacks, and with which the next island has to go on.
+    pub(super) fn is_needed(&self, cluster: &Centre) -> bool {
+        let is_whole = cluster.given_back_by(self.epoch).is_some_and(|known| known.whole);
+        !is_whole && !self.is_passed_over(cluster)
+    }
+
     /// All that it can hand back by now.
     pub(super) fn parts(&self) -> Vec<ClusterCommand> {
         let Some(mut back) = HandBack::new(&self.now.centre) else { return Vec::new() };

@@ -158,13 +158,8 @@ impl World {
         let (stamp, epoch) = (self.stamp(), self.dice.next() | 1);
         let node = &mut self.nodes[at];
         let applied = node.applied.clone()?;
-        let is_whole = |island: &&Island| {
-            let known = applied.centre.given_back_by(island.epoch);
-            known.is_some_and(|known| known.whole)
-        };
         // The line may have been cut again before the last one was handed back.
-        let last = node.islands.last();
-        let last = last.filter(|last| !is_whole(last) && !last.is_passed_over(&applied.centre));
+        let last = node.islands.last().filter(|last| last.is_needed(&applied.centre));
         let first = last.map(|island| island.now.clone());
         let mut island = Island::new(epoch, first.unwrap_or(applied));
         let begins = node.say(ClusterCommand::Isolated { epoch, node: node.id });

@@ -67,9 +67,13 @@ fn is_due(answer: Result<tonic::Response<api::IslandStatus>, Status>) -> Option<
 
 /// Has a node begin an island as soon as it may.
 async fn begun(cluster: &Cluster, node: u64) -> u64 {
+    begun_for(cluster, node, EDGE).await
+}
+
+async fn begun_for(cluster: &Cluster, node: u64, front_end: &str) -> u64 {
     let begin = async || {
         let ask = api::BeginIslandRequest::default();
-        is_due(islands(cluster, node, EDGE).begin(ask).await)
+        is_due(islands(cluster, node, front_end).begin(ask).await)
     };
     epoch_of(&answered("an island begins", begin).await)
 }
@@ -97,12 +101,12 @@ async fn edge_comes(
     side: Uri,
     held: &[(&str, Option<u64>)],
 ) -> (FrontEnd, Vec<Verdict>) {
-    edge_comes_to(cluster, 1, side, held).await
+    comes_to(cluster, (EDGE, 1), side, held).await
 }
 
-async fn edge_comes_to(
+async fn comes_to(
     cluster: &Cluster,
-    node: u64,
+    (front_end, node): (&str, u64),
     side: Uri,
     held: &[(&str, Option<u64>)],
 ) -> (FrontEnd, Vec<Verdict>) {
@@ -110,8 +114,8 @@ async fn edge_comes_to(
         let contact = contact.to_owned();
         stored::HeldContact { contact, token }
     });
-    let first = Report::Attach(Attach { ingress: EDGE.to_owned(), held: held.collect() });
-    let channel = cluster.channel(node, &cluster.identity(EDGE));
+    let first = Report::Attach(Attach { ingress: front_end.to_owned(), held: held.collect() });
+    let channel = cluster.channel(node, &cluster.identity(front_end));
     let mut edge = report_to(side, channel, first).await.unwrap();
     let verdicts = edge.attached().await;
     (edge, verdicts)
@@ -302,14 +306,26 @@ async fn an_island_outlives_its_process_and_nothing_is_lost_between_two() {
     cluster.agree().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_city_with_two_nodes_has_one_island() {
+/// The second connector of Kyiv.
+const OTHER: &str = "other-edge";
+
+/// Nodes 1 and 2 are in Kyiv, and the three others have stopped.
+async fn two_nodes_alone() -> Cluster {
     let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
     let mut cluster = Cluster::found_as(How { sites: &sites, ..How::default() }).await;
+    let config = QueueConfig::new(QueueId::new(QUEUE).unwrap(), label("Sales"));
+    cluster.reply(1, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
+    cluster.grant(OTHER, &[Role::Ingress, Role::Gateway], Some("kyiv")).await;
     may_serve_alone(&cluster).await;
     for gone in 3..=5 {
         cluster.stop(gone).await;
     }
+    cluster
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_city_with_two_nodes_has_one_island() {
+    let cluster = two_nodes_alone().await;
     begun(&cluster, 1).await;
     let hears = "this node hears a majority";
     let why = async || Some(refusal(&cluster, 2).await).filter(|why| why != hears);
@@ -322,20 +338,13 @@ async fn a_city_with_two_nodes_has_one_island() {
 async fn an_island_whose_front_end_has_gone_on_at_the_other_node_ends_by_itself() {
     /// So many take more parts than are under way at a time.
     const CALLS: u32 = 800;
-    let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
-    let mut cluster = Cluster::found_as(How { sites: &sites, ..How::default() }).await;
-    let config = QueueConfig::new(QueueId::new(QUEUE).unwrap(), label("Sales"));
-    cluster.reply(1, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
-    may_serve_alone(&cluster).await;
-    for gone in 3..=5 {
-        cluster.stop(gone).await;
-    }
+    let mut cluster = two_nodes_alone().await;
     let first = begun(&cluster, 1).await;
     let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
     edge.call("c-0").await;
     cluster.stop(1).await;
     let second = begun(&cluster, 2).await;
-    let (mut edge, _) = edge_comes_to(&cluster, 2, on(second), &[]).await;
+    let (mut edge, _) = comes_to(&cluster, (EDGE, 2), on(second), &[]).await;
     for number in 0..CALLS {
         edge.call(&format!("c-{number}")).await;
     }
@@ -351,4 +360,47 @@ async fn an_island_whose_front_end_has_gone_on_at_the_other_node_ends_by_itself(
     let is_whole = |centre: &acd::Centre| centre.given_back_by(first).is_some_and(|it| it.whole);
     until("it has ended", || read(&cluster, 1, is_whole)).await;
     assert_eq!(read(&cluster, 1, |centre| centre.counts().0), CALLS as usize, "each is there once");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_connectors_keep_their_calls_if_the_line_breaks_when_only_one_island_is_back() {
+    let mut cluster = two_nodes_alone().await;
+    let first = begun(&cluster, 1).await;
+    let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
+    edge.call("c-1").await;
+    let end = api::EndIslandRequest { epoch: first, request: Some(request()), reason: None };
+    islands(&cluster, 1, ADMIN).end(end).await.unwrap();
+    cluster.stop(1).await;
+    let second = begun_for(&cluster, 2, OTHER).await;
+    let (mut other, _) = comes_to(&cluster, (OTHER, 2), on(second), &[]).await;
+    other.call("c-2").await;
+    for back in 3..=5 {
+        cluster.start(back).await;
+    }
+    given_back(&cluster, 2, second).await;
+    for gone in 3..=5 {
+        cluster.stop(gone).await;
+    }
+
+    // The nodes hear each other now, and each connector needs an island that knows its call.
+    cluster.start(1).await;
+    assert_eq!(told(&cluster, 1).await.island.expect("it is kept").state(), State::Ended);
+    let fourth = begun_for(&cluster, 2, OTHER).await;
+    let (_other, verdicts) = comes_to(&cluster, (OTHER, 2), on(fourth), &[("c-2", None)]).await;
+    assert_eq!(verdicts, [Verdict::Waiting]);
+    let begin = api::BeginIslandRequest { request: Some(request()), reason: None };
+    let third = epoch_of(islands(&cluster, 1, ADMIN).begin(begin).await.unwrap().get_ref());
+    let (_edge, verdicts) = edge_comes(&cluster, on(third), &[("c-1", None)]).await;
+    assert_eq!(verdicts, [Verdict::Waiting]);
+
+    for back in 3..=5 {
+        cluster.start(back).await;
+    }
+    given_back(&cluster, 2, fourth).await;
+    given_back(&cluster, 1, third).await;
+    for (front_end, contact) in [(EDGE, "c-1"), (OTHER, "c-2")] {
+        let (_, verdicts) = comes_to(&cluster, (front_end, 1), origin(), &[(contact, None)]).await;
+        assert_eq!(verdicts, [Verdict::Waiting], "{contact}");
+    }
+    assert_eq!(read(&cluster, 1, |centre| centre.counts().0), 2, "each is there once");
 }
