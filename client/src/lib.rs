@@ -181,7 +181,7 @@ impl Client {
         }
     }
 
-    /// The same that asks these nodes and no others, also for a log-in by SSH.
+    /// Like [`new`](Self::new), but it asks these nodes and no others, also for a log-in by SSH. There must be one at least.
     pub fn only_at(
         identity: &Identity,
         endpoints: &[String],

@@ -17,6 +17,7 @@ pub(super) fn rows(
     agents: Vec<api::AgentStatus>,
     queues: &[api::QueueStatus],
 ) -> Result<Vec<AgentRow>, Failure> {
+    // Both fields are new. With its own wrap-up time, an agent may have no limit although the queue has one.
     let is_told = agents.iter().any(|one| one.long_from_ms.is_some() || one.options.is_some());
     let row = |agent: api::AgentStatus| {
         let row = AgentRow::of(agent)?;

@@ -32,7 +32,7 @@ fn every_invariant_holds_while_what_happens_to_cities_happens_to_that_of_the_lea
 }
 
 /// The goal is 15 s. For 8 s, desktops wait for the nodes of their city. The rest is work, and takes longer on a machine that
-/// was slow to log all agents in before.
+/// was slow to log all agents in before. What else the machine does only adds to the time, so the shortest of three counts.
 #[test]
 fn the_agents_of_a_city_whose_nodes_all_stand_still_have_calls_in_others_within_15_s() {
     let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
@@ -46,11 +46,13 @@ fn the_agents_of_a_city_whose_nodes_all_stand_still_have_calls_in_others_within_
         keep: None,
         program: None,
     };
-    let (measured, outcome) = failover::measure(&settings).expect("a cluster can be founded");
-    println!("{measured:?}");
-    check(&outcome);
-    let Times { its_agents_ms, logged_in_ms, .. } = measured.times;
-    let within = 15_000.max(8_000 + 3 * logged_in_ms);
-    let all_have_one = matches!(its_agents_ms[..], [Some(took)] if took < within);
-    assert!(all_have_one, "not within {within} ms: {its_agents_ms:?}");
+    let is_in_time = |_| {
+        let (measured, outcome) = failover::measure(&settings).expect("a cluster can be founded");
+        println!("{measured:?}");
+        check(&outcome);
+        let Times { its_agents_ms, logged_in_ms, .. } = measured.times;
+        let [Some(took)] = its_agents_ms[..] else { panic!("not all agents have had a call") };
+        took < 15_000.max(8_000 + 3 * logged_in_ms)
+    };
+    assert!((0..3).any(is_in_time), "never in time");
 }

@@ -20,7 +20,7 @@ use client::{Client, Identity};
 use rustix::process::Signal;
 use test_support::Turn;
 
-use crate::world::{PATIENCE, World, json, text, voters};
+use crate::world::{PATIENCE, World, json, text};
 use sshd::{HASTY, Sshd, obstacle};
 
 /// Lets the operator in by one more key, for less than the day that the command line offers.
@@ -140,10 +140,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     }
     people::each_acts_as_themselves(&world, &sshd);
     certificates::let_in_whom_they_name(&world, &sshd);
-    world.join("lviv", "lviv");
-    world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
-    world.join("dnipro", "dnipro");
-    world.until("three vote", |status| voters(status) == [1, 2, 3]);
+    world.grow_to_three();
     for guest in guests {
         guest.until(&["log in again"]);
         assert!(!guest.ended());

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use test_support::Turn;
 
 use crate::console::pane::Pane;
-use crate::world::{PATIENCE, World, address, json, text, voters};
+use crate::world::{PATIENCE, World, address, json, patiently, text, voters};
 
 /// What a node has said on standard output.
 fn said(world: &World, data: &str) -> String {
@@ -106,7 +106,7 @@ fn three_cities_come_up_with_one_command_each_and_go_on_when_one_is_replaced_and
 fn an_identity_is_given_rotated_and_taken_back(world: &World) {
     let (vera, own) = (world.data("vera"), world.data("kyiv").join("operator.identity"));
     let (vera, own) = (vera.display().to_string(), own.display().to_string());
-    let issue = world.operator(&["identity", "issue", "vera", "--out", &vera]);
+    let issue = world.operator(&patiently(&["identity", "issue", "vera", "--out", &vera]));
     assert_eq!(issue.status.code(), Some(0), "{}", text(&issue.stderr));
     assert!(text(&issue.stderr).contains("has no role yet"), "{}", text(&issue.stderr));
     let centre = world.data("centre.toml");

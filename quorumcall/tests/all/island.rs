@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use test_support::Turn;
 
 use crate::http::{Answer, Gateway, send};
-use crate::world::{PATIENCE, World, address, json as parsed, voters};
+use crate::world::{PATIENCE, World, address, json as parsed};
 
 const CENTRE: &str = r#"
 [[site]]
@@ -118,13 +118,7 @@ fn agents_of_a_city_that_is_cut_off_go_on_at_their_pages_and_nobody_signs_in_twi
     let file = world.data("centre.toml").display().to_string();
     fs::write(&file, CENTRE).expect("writable");
     world.must(&["apply", "-f", &file, "--yes", "--reason", "test"]);
-    for (city, count) in [("lviv", 2), ("dnipro", 3)] {
-        world.join(city, city);
-        world.until("it is there", |status| {
-            status["nodes"].as_array().is_some_and(|nodes| nodes.len() == count)
-        });
-    }
-    world.until("three vote", |status| voters(status) == [1, 2, 3]);
+    world.grow_to_three();
     let identity = world.data("gateway.identity").display().to_string();
     world.must(&["identity", "issue", "web", "--out", &identity]);
     let here = address();

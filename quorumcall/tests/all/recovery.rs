@@ -10,7 +10,7 @@ use proto::erased::ErasedList;
 use test_support::Turn;
 
 use crate::http::Gateway;
-use crate::world::{PATIENCE, World, address, json, ok, text, voters};
+use crate::world::{PATIENCE, World, address, json, ok, patiently, text, voters};
 
 const SECRET: &str = "correct horse battery staple";
 /// Cities that serve their own callers when they are cut off.
@@ -257,14 +257,22 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     assert!(said.contains("E-UNAVAILABLE") && said.contains("check its folder events"), "{said}");
 
     // A job at night that says nothing of a passphrase: a backup all the same, and what it lacks.
-    let unsealed = world.operator(&["snapshot", "save", &plain, "-o", "json"]);
+    let unsealed = world.operator(&patiently(&["snapshot", "save", &plain, "-o", "json"]));
     let said = text(&unsealed.stderr).to_owned();
     assert!(said.contains("QUORUMCALL_PASSPHRASE_FILE"), "{said}");
     assert_eq!(json(&ok(unsealed))["authority"], false);
     let mut by_environment = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     by_environment.env("QUORUMCALL_IDENTITY", world.data("operator.identity"));
     by_environment.env("QUORUMCALL_PASSPHRASE_FILE", &secret).stdin(Stdio::null());
-    by_environment.args(["snapshot", "save", &plain, "--force", "--encrypt", "-o", "json"]);
+    by_environment.args(patiently(&[
+        "snapshot",
+        "save",
+        &plain,
+        "--force",
+        "--encrypt",
+        "-o",
+        "json",
+    ]));
     let sealed = json(&ok(by_environment.output().expect("it starts")));
     assert_eq!((&sealed["authority"], &sealed["encrypted"]), (&true.into(), &true.into()));
     let bytes = std::fs::read(&plain).expect("a file");

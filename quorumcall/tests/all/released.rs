@@ -186,11 +186,19 @@ fn differences(
         }
         (Value::Array(old), Value::Array(new)) => {
             let place = place(path);
-            if old.len() != new.len() && !PASSING.iter().any(|end| place.ends_with(end)) {
+            let is_passing = PASSING.iter().any(|end| place.ends_with(end));
+            if old.len() != new.len() && !is_passing {
                 found.push(format!("{path}: {} are now {}", old.len(), new.len()));
             }
-            for (at, (old, new)) in old.iter().zip(new).enumerate() {
-                differences(old, new, &format!("{path}/{at}"), is_open, found);
+            for (at, old) in old.iter().enumerate() {
+                // An alarm may have ended by now, and the others move up then.
+                let new = match old.get("id").filter(|_| is_passing) {
+                    Some(id) => new.iter().find(|new| new.get("id").is_none_or(|new| new == id)),
+                    None => new.get(at),
+                };
+                if let Some(new) = new {
+                    differences(old, new, &format!("{path}/{at}"), is_open, found);
+                }
             }
         }
         _ => {

@@ -261,7 +261,7 @@ mod tests {
     use crate::testing::{ADMIN, Fault, Node};
 
     #[test]
-    fn the_city_of_a_log_in_by_ssh_is_drilled_only_if_a_node_elsewhere_answers() {
+    fn nobody_cuts_themselves_off_unless_a_node_of_another_city_answers_them() {
         let kyiv = Node::start();
         let lviv = kyiv.another();
         let nodes = [("kyiv", &kyiv), ("lviv", &lviv)].map(|(site, node)| api::NodeStatus {

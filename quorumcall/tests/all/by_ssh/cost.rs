@@ -4,6 +4,7 @@ use std::fs;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use rustix::process::Signal;
 use test_support::Turn;
 
 use super::sshd::{Sshd, obstacle};
@@ -11,6 +12,7 @@ use crate::console::pane::Pane;
 use crate::world::World;
 
 const STARTS: usize = 20;
+const SILENCES: u32 = 10;
 /// The contact centre for which docs/benchmarks.md has the costs of a console.
 const AGENTS: u64 = 10_000;
 const WAITING: u64 = 5_000;
@@ -106,7 +108,8 @@ fn what_a_log_in_by_ssh_costs() {
         return test_support::skip(why);
     }
     let _turn = Turn::loaded();
-    let world = World::found("ssh-cost");
+    let mut world = World::found_with("ssh-cost", "metro");
+    world.grow_to_three();
     let sshd = Sshd::start(&world);
     sshd.admit(&world, "operator", "olena");
     let mut took: Vec<_> = (0..STARTS)
@@ -145,7 +148,8 @@ fn what_a_quiet_day_by_ssh_costs() {
         return test_support::skip(why);
     }
     let _turn = Turn::quiet();
-    let world = World::found("ssh-quiet");
+    let mut world = World::found_with("ssh-quiet", "metro");
+    world.grow_to_three();
     let sshd = Sshd::start(&world);
     sshd.admit(&world, "operator", "olena");
     let centre = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/centre.toml");
@@ -153,6 +157,21 @@ fn what_a_quiet_day_by_ssh_costs() {
     let console = sshd.console("olena");
     console.until(&["service level"]);
     look_at(console, &sshd, "wallboard on a quiet day", "1", "wallboard");
+
+    let took = (0..SILENCES).map(|silence| {
+        let console = sshd.console("olena");
+        console.until(&["service level", "node 1 kyiv"]);
+        // At different times between two of its answers.
+        std::thread::sleep(Duration::from_secs(2) + Duration::from_secs(1) * silence / SILENCES);
+        world.signal("kyiv", Signal::STOP);
+        let begun = Instant::now();
+        console.until(&["this machine was silent, so"]);
+        let took = begun.elapsed();
+        world.signal("kyiv", Signal::CONT);
+        assert!(console.quit());
+        took
+    });
+    println!("the wallboard leaves a silent node after {:.2?}", took.collect::<Vec<_>>());
 }
 
 /// Opens a screen by its keys, and prints what it costs.

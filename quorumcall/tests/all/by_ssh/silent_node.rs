@@ -7,7 +7,7 @@ use test_support::Turn;
 use super::people::did;
 use super::sshd::{Sshd, obstacle};
 use crate::cities::Operator;
-use crate::world::{World, voters};
+use crate::world::World;
 
 const CENTRE: &str = r#"
 [[site]]
@@ -31,10 +31,7 @@ fn a_session_goes_on_at_the_nodes_of_other_machines() {
     let centre = world.data("centre.toml");
     std::fs::write(&centre, CENTRE).expect("writable");
     world.must(&["apply", "-f", &centre.display().to_string(), "--yes", "--reason", "a queue"]);
-    world.join("lviv", "lviv");
-    world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
-    world.join("dnipro", "dnipro");
-    world.until("three vote", |status| voters(status) == [1, 2, 3]);
+    world.grow_to_three();
 
     let mut olena = sshd.console("olena");
     olena.until(&["Three cities", "dnipro"]);

@@ -25,7 +25,7 @@ use test_support::Turn;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::cities::PATIENCE;
+use crate::cities::{PATIENCE, patiently};
 
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// The city that is drained, and leads.
@@ -55,7 +55,8 @@ fn quorumcall(identity: &Path, args: &[&str]) -> Command {
 }
 
 async fn json(identity: PathBuf, args: &'static [&'static str]) -> Value {
-    let output = tokio::task::spawn_blocking(move || quorumcall(&identity, args).output());
+    let output =
+        tokio::task::spawn_blocking(move || quorumcall(&identity, &patiently(args)).output());
     let output = output.await.expect("no panic").expect("it starts");
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(0), "{args:?}: {said}");

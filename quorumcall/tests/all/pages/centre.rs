@@ -13,7 +13,7 @@ use super::browser::Browser;
 use super::crm::Crm;
 use super::page::Page;
 use crate::http::Gateway;
-use crate::world::{PATIENCE, World, address, voters};
+use crate::world::{PATIENCE, World, address};
 
 /// Agents, each with a queue that nobody else serves: so no test gets the contacts of another one.
 pub const DESKS: [(&str, &str); 32] = [
@@ -288,18 +288,18 @@ impl Centre {
 
     /// The same in three cities, for a test that loses one.
     pub fn in_three_cities(name: &str) -> Option<Self> {
-        let mut centre = Self::apart(name)?;
-        centre.world.join("lviv", "lviv");
-        centre.world.until("two", |status| {
-            status["nodes"].as_array().is_some_and(|nodes| nodes.len() == 2)
-        });
-        centre.world.join("dnipro", "dnipro");
-        centre.world.until("three vote", |status| voters(status) == [1, 2, 3]);
-        Some(centre)
+        Browser::is_installed().then(|| {
+            let mut centre = Self::begin_in(World::found_with(name, "metro"));
+            centre.world.grow_to_three();
+            centre
+        })
     }
 
     fn found(name: &str) -> Self {
-        let world = World::found(name);
+        Self::begin_in(World::found(name))
+    }
+
+    fn begin_in(world: World) -> Self {
         let crm = Crm::start();
         let broken = json!(format!("Broken{ODD}"));
         let time_zone = at_noon();

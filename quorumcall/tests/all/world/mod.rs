@@ -9,8 +9,7 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-pub use crate::cities::PATIENCE;
-use crate::cities::patiently;
+pub use crate::cities::{PATIENCE, patiently};
 
 /// The file with the authorities that nodes trust outside the cluster. It need not be there.
 pub const AUTHORITIES: &str = "authorities.pem";
@@ -83,8 +82,14 @@ pub fn voters(status: &Value) -> Vec<u64> {
 }
 
 impl World {
-    /// The first city, which leads alone.
+    /// The first city, which leads alone. With a faster profile, a machine that is busy with other tests elects one leader
+    /// after the other.
     pub fn found(name: &str) -> Self {
+        Self::found_with(name, "wan")
+    }
+
+    /// The same with the timing of this profile, for a test that measures how long a loss takes.
+    pub fn found_with(name: &str, profile: &str) -> Self {
         let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
         let identity = folder.join("kyiv/operator.identity");
         let mut world = Self { folder, nodes: Vec::new(), identity, endpoint: None };
@@ -92,8 +97,7 @@ impl World {
         // A disk of its own, as it comes.
         std::fs::create_dir_all(world.data("kyiv/lost+found")).expect("a folder");
         let init = ["init", "--cluster", "Three cities", "--site", "kyiv", "--listen", &listen];
-        // With a faster profile, a machine that is busy with other tests elects one leader after the other.
-        ok(world.node(&[&init[..], &["--profile", "wan"]].concat(), "kyiv"));
+        ok(world.node(&[&init[..], &["--profile", profile]].concat(), "kyiv"));
         world.start(&["run"], "kyiv");
         world.until("the first one leads", |status| status["leader"] == 1);
         world
@@ -177,6 +181,14 @@ impl World {
             self.must(&["cluster", "join-token", "--site", site, "--role", role, "--ttl", "1h"]);
         assert_eq!(token.lines().count(), 1, "alone on standard output: {token}");
         token.trim().to_owned()
+    }
+
+    /// Lviv and Dnipro join as nodes 2 and 3, and vote.
+    pub fn grow_to_three(&mut self) {
+        self.join("lviv", "lviv");
+        self.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
+        self.join("dnipro", "dnipro");
+        self.until("three vote", |status| voters(status) == [1, 2, 3]);
     }
 
     /// A node of a site joins to vote; its token.
