@@ -84,31 +84,34 @@ impl Island {
         self.front_ends.iter().any(|known| known.as_str() == front_end)
     }
 
-    /// Whether a front end would lose calls here, by what other islands have handed back: it has worked on one that this one
-    /// knows nothing of, or the whole city has.
+    /// Whether a front end would lose calls here: it has handed back another island that this one knows nothing of, or this one is
+    /// given up.
     pub fn is_out_of_date<'a>(
         &self,
         front_end: &str,
         given_back: impl Iterator<Item = &'a GivenBack> + Clone,
     ) -> bool {
         let is_unknown = |given: &GivenBack| match self.has(front_end) {
+            // It has left this one for that.
             true => given.island.began > self.began,
+            // That came back after the last entry that this one has of the cluster.
             false => given.index > self.index,
         };
-        let mut worked_on = self.others(given_back.clone()).filter(|it| it.island.has(front_end));
+        let mut worked_on =
+            self.of_its_city(given_back.clone()).filter(|it| it.island.has(front_end));
         worked_on.any(is_unknown) || self.is_given_up(given_back)
     }
 
     /// Whether the city has handed back later islands, to which all front ends of this one had gone.
     fn is_given_up<'a>(&self, given_back: impl Iterator<Item = &'a GivenBack>) -> bool {
-        let others = self.others(given_back).map(|given| &given.island);
-        let later: Vec<_> = others.filter(|other| other.began > self.began).collect();
+        let all = self.of_its_city(given_back).map(|given| &given.island);
+        let later: Vec<_> = all.filter(|other| other.began > self.began).collect();
         let has_gone = |one: &PrincipalId| later.iter().any(|other| other.has(one.as_str()));
         !later.is_empty() && self.front_ends.iter().all(has_gone)
     }
 
     /// The islands of its city of which the cluster has all.
-    fn others<'a>(
+    fn of_its_city<'a>(
         &self,
         given_back: impl Iterator<Item = &'a GivenBack>,
     ) -> impl Iterator<Item = &'a GivenBack> {

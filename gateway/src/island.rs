@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
 use crate::error::GatewayError;
-use crate::nodes::{CALL, Cluster, LOOK_FOR, Node, ask};
+use crate::nodes::{CALL, Cluster, Node, ask};
 
 /// The interval of looks. Nodes have as long to answer.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -80,9 +80,7 @@ impl Lookout {
         let mut lookout =
             Self { identity, client, site, knows_city, looks, since, side, sides: known };
         lookout.look().await;
-        while !lookout.looks.are_complete(lookout.client.nodes().count())
-            && lookout.since.elapsed() < LOOK_FOR
-        {
+        while !lookout.looks.are_complete(lookout.client.nodes().count()) {
             sleep(LOOK_AGAIN).await;
             lookout.look().await;
         }

@@ -11,7 +11,7 @@ use serde::Serialize;
 use crate::error::GatewayError;
 
 /// The time to look for the nodes before the gateway continues with those it knows: calls may be up.
-pub(crate) const LOOK_FOR: Duration = Duration::from_secs(3);
+const LOOK_FOR: Duration = Duration::from_secs(3);
 /// The timeout of a read, or of a command in an agent's name.
 pub(crate) const CALL: Duration = Duration::from_secs(10);
 /// A node counts as down if the others have not heard it for this long.

@@ -17,7 +17,6 @@ use std::collections::BTreeMap;
 
 use acd::codec::{given_back_from_stored, island_from_stored};
 use acd::island::{GivenBack, Island};
-use acd::time::LogTime;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
@@ -27,6 +26,8 @@ const HEARD_MS: u64 = 3_000;
 const OPENED_MS: u64 = 3_000;
 /// A front end that was started so lately may have found calls that belong to an island.
 const NEW_MS: u64 = 5_000;
+/// For so long it waits for the nodes of its city: one may have been started together with it.
+const CITY_MS: u64 = 3_000;
 /// An island that has not begun so long after its time will not begin soon: nobody waits for it any longer.
 const BEGUN_MS: u64 = 15_000;
 /// A node that is silent for so long does not just start again: its island is given up.
@@ -83,6 +84,8 @@ pub struct Seen {
     pub has_callers: bool,
     /// Whether it has just been started. Calls from before may belong to an island that is there.
     pub is_new: bool,
+    /// Whether it still waits for the first answer of a node of its city, which may have that island.
+    pub awaits_city: bool,
     /// How long ago the cluster has carried out something for it. None: not lately.
     pub carried_out_ms: Option<u64>,
     /// The nodes that have ever answered it.
@@ -189,19 +192,17 @@ impl Seen {
         node.island().is_some_and(is_so)
     }
 
-    /// When the island of a node began, if that has its calls. One to which nobody has come yet goes on with those of the one before.
-    fn own_since(&self, node: &SeenNode) -> Option<LogTime> {
-        let island = node.island().filter(|_| !self.is_out_of_date(node))?;
-        (island.has(&self.front_end) || island.front_ends.is_empty()).then_some(island.began)
-    }
-
-    /// Goes to an island of its city that serves, or is over if `may_be_over`. Of two, to the last one with its calls.
+    /// Goes to an island of its city that serves, or is over if `may_be_over`. Of two, to the last one where it has worked.
     fn go(&self, may_be_over: bool) -> Option<Decision> {
-        let serves = |node: &SeenNode| island_that(&node.says, State::Serves).is_some();
-        let nodes = self.here().filter(|node| may_be_over || serves(node));
-        let nodes = nodes.filter(|node| node.island().is_some() && !self.is_out_of_date(node));
-        let node = nodes.min_by_key(|node| (Reverse(self.own_since(node)), !serves(node)))?;
-        Some(Decision::Go(node.island()?.epoch, node.address.clone()))
+        let islands = self.here().filter(|node| !self.is_out_of_date(node)).filter_map(|node| {
+            let (island, serves) =
+                (node.island()?, island_that(&node.says, State::Serves).is_some());
+            let is_own = island.has(&self.front_end);
+            let rank = (is_own, is_own || serves, island.began);
+            (serves || may_be_over).then_some((rank, island.epoch, node))
+        });
+        let (_, epoch, node) = islands.max_by_key(|(rank, ..)| *rank)?;
+        Some(Decision::Go(epoch, node.address.clone()))
     }
 
     /// How long ago anybody has heard of a leader with a majority. None: nobody has, as far as is known.
@@ -231,12 +232,15 @@ impl Seen {
     }
 
     fn at_cluster(&self) -> Decision {
+        if self.awaits_city {
+            return Decision::Stay;
+        }
         // Whoever worked there is gone.
         let mut back = self.here().filter(|node| is_back(&node.says));
         let left = back.find_map(|node| Some((island_that(&node.says, State::Serves)?, node)));
         let end = left.map(|(epoch, node)| Decision::End(epoch, node.address.clone()));
         let go = self.go(self.is_new).filter(|_| self.is_new || !self.hears_majority());
-        go.or(end).unwrap_or_else(|| self.begin())
+        go.or(end).unwrap_or_else(|| self.begin(self.here()))
     }
 
     fn at_island(&self, epoch: u64, address: &str) -> Decision {
@@ -257,21 +261,23 @@ impl Seen {
         let [serves, ended] = [State::Serves, State::Ended].map(|is| island_that(&node.says, is));
         match (serves == Some(epoch), ended == Some(epoch)) {
             (false, false) if node.answers_for_ms < OPENED_MS => Decision::Stay,
-            (false, false) => self.go(false).unwrap_or(Decision::Leave),
+            (false, false) => {
+                let next = serves.map(|next| Decision::Go(next, address.to_owned()));
+                next.or_else(|| self.go(false)).unwrap_or(Decision::Leave)
+            }
             _ if node.gives_back_ms > GIVEN_BACK_MS => Decision::Leave,
             _ if is_back(&node.says) && !node.serves_on() => {
                 Decision::End(epoch, address.to_owned())
             }
             (true, _) => Decision::Stay,
-            // The line was cut again before the cluster had all of it.
-            (false, true) => self.begin(),
+            // The line was cut again before the cluster had all of it. No other node knows its calls.
+            (false, true) => self.begin([node].into_iter()),
         }
     }
 
-    /// Has a node of the city that would do it begin an island, if it is time: first one that goes on from an island with its calls.
-    /// Those that have missed the return of the last island come last, as they do not know its conversations, and before them those
-    /// whose island is out of date.
-    fn begin(&self) -> Decision {
+    /// Has the first of these nodes that would do it begin an island, if it is time. Those that have missed the return of the last
+    /// island come last, as they do not know its conversations, and before them those whose island is out of date.
+    fn begin<'a>(&self, nodes: impl Iterator<Item = &'a SeenNode>) -> Decision {
         let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > HEARD_MS) else {
             return Decision::Stay;
         };
@@ -279,10 +285,9 @@ impl Seen {
             node.begins_after_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
         };
         let order = |node: &&SeenNode| {
-            let knows = (self.own_since(node), node.last_whole_ms(&self.site));
-            (Reverse(knows), self.is_out_of_date(node), node.says.node)
+            (Reverse(node.last_whole_ms(&self.site)), self.is_out_of_date(node), node.says.node)
         };
-        let first = self.here().filter(is_time).min_by_key(order);
+        let first = nodes.filter(is_time).min_by_key(order);
         match first.filter(|_| self.has_callers) {
             Some(node) => Decision::Begin(node.address.clone()),
             None => Decision::Stay,
@@ -335,10 +340,16 @@ impl Looks {
             && self.city.iter().all(|endpoint| self.nodes.contains_key(endpoint))
     }
 
-    /// Whether nobody else of so many nodes can tell where calls from before are: those of its city have answered, or all have. If
-    /// none does, there is no majority to which they could go by mistake; or their programs know no islands.
+    /// Whether it still waits for one of them.
+    fn awaits_city(&self) -> bool {
+        let waited_ms = self.last_ms.zip(self.first_ms).map_or(0, |(last, first)| last - first);
+        !self.knows_city() && waited_ms < CITY_MS
+    }
+
+    /// Whether nobody else of so many nodes will tell where calls from before are: it no longer waits for those of its city, or
+    /// all have answered. If none does, there is no majority to which they could go by mistake; or their programs know no islands.
     pub fn are_complete(&self, nodes: usize) -> bool {
-        self.knows_city() || self.nodes.is_empty() || self.nodes.len() >= nodes
+        !self.awaits_city() || self.nodes.is_empty() || self.nodes.len() >= nodes
     }
 
     /// Takes the answers of a look ([`Client::islands`](crate::Client::islands)) at this time, by a clock that never goes back.
@@ -377,6 +388,7 @@ impl Looks {
             site: self.site.clone(),
             has_callers: self.has_callers,
             is_new,
+            awaits_city: self.awaits_city(),
             carried_out_ms,
             nodes: nodes.collect(),
         }
@@ -522,7 +534,10 @@ mod tests {
             let theirs = || island(epoch, "pbx-2");
             let own = with_island(first(), 7, state);
             let both = STATES.map(|state| having(other(), theirs(), state));
-            for other in both.into_iter().chain([knowing(other(), theirs())]) {
+            // The other connector has just had it begun, and has not come yet.
+            let new = theirs().map(|island| stored::Island { front_ends: Vec::new(), ..island });
+            let new = having(other(), new, State::Serves);
+            for other in both.into_iter().chain([new, knowing(other(), theirs())]) {
                 let nodes = vec![other, own.clone()];
                 assert_eq!(restarted(nodes.clone()), go(7), "{nodes:?}");
                 let next = if state == State::Ended { begin(1) } else { Decision::Stay };
@@ -533,6 +548,28 @@ mod tests {
             let nodes = vec![having(first(), theirs(), state), knowing(other(), island(7, OWN))];
             assert_eq!(decide(&seen(nodes.clone()), &Side::Cluster), begin(4));
             assert_eq!(restarted(nodes), begin(4));
+        }
+    }
+
+    #[test]
+    fn a_gateway_does_not_go_back_to_an_island_that_it_has_left_for_one_at_the_other_node() {
+        let left = || with_island(node(4, "kyiv", AFTER_MS), 6, State::Serves);
+        let mut ended = with_island(node(1, "kyiv", AFTER_MS), 7, State::Ended);
+        ended.says.refuses = "olena has ended it".to_owned();
+        assert_eq!(decide(&seen(vec![left(), ended]), &on(7)), Decision::Stay);
+
+        // It has not learned that the next one has begun.
+        let next = island(8, OWN).map(|it| stored::Island { front_ends: Vec::new(), ..it });
+        let next = having(node(1, "kyiv", AFTER_MS), next, State::Serves);
+        assert_eq!(decide(&seen(vec![left(), next]), &on(7)), go(8));
+
+        let own = with_island(node(1, "kyiv", AFTER_MS), 7, State::Serves);
+        for nodes in [vec![left(), own.clone()], vec![own, left()]] {
+            for name in [OWN, "only-pages"] {
+                let restarted =
+                    Seen { front_end: name.into(), is_new: true, ..seen(nodes.clone()) };
+                assert_eq!(decide(&restarted, &Side::Cluster), go(7), "{name}");
+            }
         }
     }
 
@@ -601,6 +638,23 @@ mod tests {
         let seen = looks.take(1_000, answers(all), None);
         assert_eq!(decide(&seen, &Side::Cluster), go(7));
         assert!(looks.are_complete(4));
+
+        // That one would begin an island. It does once the other has had its time.
+        for (at_ms, back, next) in
+            [(2_000, vec![returning.clone()], go(7)), (3_000, vec![], begin(4))]
+        {
+            let mut looks = Looks::new(OWN, "kyiv", true);
+            looks.note_city(vec!["node-1".to_owned(), "node-4".to_owned()]);
+            let alone = || vec![node(4, "kyiv", 60_000)];
+            assert_eq!(
+                decide(&looks.take(0, answers(alone()), None), &Side::Cluster),
+                Decision::Stay
+            );
+            assert!(!looks.are_complete(4));
+            let seen = looks.take(at_ms, answers([alone(), back].concat()), None);
+            assert_eq!(decide(&seen, &Side::Cluster), next);
+            assert!(looks.are_complete(4));
+        }
 
         // It works with the others since long.
         let mut looks = Looks::new(OWN, "kyiv", true);

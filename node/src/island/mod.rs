@@ -323,7 +323,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// Why this node begins no island for somebody now. None: it would.
     pub fn refuses(&self, node: &Node<RT>, asker: &PrincipalId, by_person: bool) -> Option<String> {
         let last = self.kept().last().cloned();
-        let goes_on = last.as_ref().is_some_and(|last| last.is_needed(node));
+        let goes_on =
+            last.as_ref().is_some_and(|last| last.over().is_some() && last.is_needed(node));
         let ended_by = last.and_then(|last| {
             let at = last.over()?;
             let by = last.node.state().view().centre().island()?.ended_by.clone()?;

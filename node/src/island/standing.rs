@@ -54,7 +54,7 @@ pub(super) struct Standing<'a> {
     pub by_person: bool,
     /// The person who ended the last island, if there was no majority since.
     pub ended_by: Option<String>,
-    /// Whether it has an island with calls that are nowhere else yet.
+    /// Whether it has an island that is over, with calls that are nowhere else yet.
     pub goes_on: bool,
     /// The other nodes of the city that have an island, with that.
     pub neighbours: Vec<(u64, Island)>,

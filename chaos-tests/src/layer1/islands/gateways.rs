@@ -26,7 +26,8 @@ impl World {
                 !own.island.is_out_of_date(connector.as_str(), known.given_back())
             })
         };
-        let goes_on = node.islands.last().is_some_and(|last| last.is_needed(known));
+        let goes_on =
+            node.islands.last().is_some_and(|last| !last.serves() && last.is_needed(known));
         let has_one = |other: &&Node| {
             other.city == node.city
                 && other.id != node.id
