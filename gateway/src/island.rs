@@ -114,10 +114,12 @@ impl Lookout {
         }
     }
 
-    /// Asks which nodes the city has, but for those that have been down for long.
-    async fn ask_for_city(&mut self) -> Result<(), ClientError> {
+    /// Asks which nodes the city has, but for those that have been down for long. Only a node is asked that has just answered: in a
+    /// city that is cut off, the others would use up the time.
+    async fn ask_for_city(&mut self, node: &str) -> Result<(), ClientError> {
+        let there = Client::only_at(&self.identity, &[node.to_owned()], CALL)?;
         // It is asked for again at the next look.
-        let Ok(Ok(cluster)) = timeout(LOOK_EVERY, ask(&self.client)).await else { return Ok(()) };
+        let Ok(Ok(cluster)) = timeout(LOOK_EVERY, ask(&there)).await else { return Ok(()) };
         let Cluster { nodes, down, outages, .. } = cluster;
         self.identity.remember(&nodes);
         self.client = self.client.with_known(&self.identity)?;
@@ -134,8 +136,9 @@ impl Lookout {
     async fn next_side(&mut self) -> Result<Side, ClientError> {
         self.client = self.client.with_known(&self.identity)?;
         let answers = self.client.islands(LOOK_EVERY).await;
-        if !self.knows_city && !answers.is_empty() {
-            self.ask_for_city().await?;
+        let best = answers.iter().min_by_key(|(_, says)| says.heard_ms.unwrap_or(u64::MAX));
+        if let Some((node, _)) = best.filter(|_| !self.knows_city) {
+            self.ask_for_city(node).await?;
         }
         let now_ms = self.since.elapsed().as_millis() as u64;
         let seen = self.looks.take(now_ms, answers, self.sides.carried_out_ms());
