@@ -47,7 +47,10 @@ impl Work {
         bench.arg("--identity").arg(&world.identity);
         bench.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         let work = Self(bench.spawn().expect("it starts"));
-        world.until("all agents are there", |status| status["sites"][0]["agents"] == AGENTS);
+        world.until("all agents are there", |status| {
+            let sites = status["sites"].as_array().into_iter().flatten();
+            sites.filter_map(|site| site["agents"].as_u64()).sum::<u64>() == AGENTS
+        });
         work
     }
 }
@@ -141,6 +144,7 @@ fn what_a_log_in_by_ssh_costs() {
     }
 }
 
+/// The same with `what_a_quiet_day`, which also times how soon a silent node is left.
 #[test]
 #[ignore = "it prints numbers"]
 fn what_a_quiet_day_by_ssh_costs() {
