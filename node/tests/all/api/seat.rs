@@ -36,7 +36,9 @@ async fn an_agent_sees_no_past_of_queues_that_others_serve_unless_these_say_so()
     let mut billing = WholeQueue::from(queue);
     billing.options.past_for = PastFor::Everybody;
     centre.configure(ConfigCommand::Put(Put::new(billing))).await;
-    assert_eq!(card().await.past.len(), 1);
+    // A follower passes on the leader's answer before it has applied the command itself.
+    let past = async || Some(card().await.past).filter(|past| !past.is_empty());
+    assert_eq!(answered("node 1 knows the setting", past).await.len(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
