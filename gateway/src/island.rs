@@ -80,7 +80,10 @@ impl Lookout {
         let mut lookout =
             Self { identity, client, site, knows_city, looks, since, side, sides: known };
         lookout.look().await;
-        while !lookout.looks.are_complete(lookout.client.nodes().count()) {
+        // Looks that fail never become complete.
+        while !lookout.looks.are_complete(lookout.client.nodes().count())
+            && lookout.since.elapsed() < CALL
+        {
             sleep(LOOK_AGAIN).await;
             lookout.look().await;
         }
