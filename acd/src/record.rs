@@ -231,7 +231,7 @@ pub fn queues_on(way: &[Moment]) -> impl Iterator<Item = &QueueId> {
     })
 }
 
-/// The agents who answered a contact on its way.
+/// The agents who answered a contact on its way. For programs that read records.
 pub fn agents_on(way: &[Moment]) -> impl Iterator<Item = &AgentId> {
     Part::of(None, way).agents()
 }

@@ -37,7 +37,6 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     tonic_prost_build::configure()
         .bytes(".")
         .btree_map(".")
-        .codec_path("crate::codec::MessageCodec")
         // What is in it must not come into a log by way of `Debug`.
         .skip_debug([
             "quorumcall.peer.v1.FetchAuthorityResponse",

@@ -5,15 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use acd::time::LogTime;
 use bytes::Bytes;
 use prost::Message;
-use prost::encoding::{WireType, encode_key, encode_varint};
 use proto::stored::v1;
 
 use super::types::{
     EntryBytes, LeaderId, LogId, Member, Membership, NodeId, Payload, StoredMembership, Vote,
 };
-
-/// The field of a [`LogPayload`](v1::LogPayload) with an entry of the state machine.
-const ENTRY_FIELD: u32 = 2;
 
 /// The bytes are not a valid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -102,14 +98,6 @@ pub fn payload_to_bytes(payload: &Payload) -> Vec<u8> {
     v1::LogPayload { payload: Some(payload) }.encode_to_vec()
 }
 
-/// What stands before the bytes of an entry of the state machine in its [payload](payload_to_bytes).
-pub fn entry_head(entry: &EntryBytes) -> Vec<u8> {
-    let mut head = Vec::new();
-    encode_key(ENTRY_FIELD, WireType::LengthDelimited, &mut head);
-    encode_varint(entry.0.len() as u64, &mut head);
-    head
-}
-
 /// Decodes the payload of an entry. An entry of the state machine shares the memory of `bytes`.
 pub fn payload_from_bytes(bytes: Bytes) -> Result<Payload, Malformed> {
     use v1::log_payload as wire;
@@ -151,9 +139,6 @@ mod tests {
         ];
         for payload in payloads {
             let bytes = payload_to_bytes(&payload);
-            if let Payload::Normal(entry) = &payload {
-                assert_eq!(bytes, [&entry_head(entry)[..], &entry.0[..]].concat());
-            }
             assert_eq!(payload_from_bytes(bytes.into()), Ok(payload));
         }
         let id = LogId::new(LeaderId { term: 3, node_id: 2 }, 17);

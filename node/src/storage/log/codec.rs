@@ -25,8 +25,8 @@ use raft_log::RaftLogRecord;
 
 use super::group_commit::Request;
 use crate::raft::stored::{
-    Malformed, entry_head, log_id_from_stored, log_id_to_stored, payload_from_bytes,
-    payload_to_bytes, vote_from_stored, vote_to_stored,
+    Malformed, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
+    vote_from_stored, vote_to_stored,
 };
 use crate::raft::{LogId, Payload, Types, Vote};
 use crate::storage::framed::known_versions;
@@ -84,13 +84,8 @@ impl From<BadValue> for io::Error {
 }
 
 impl<T> Values<T> {
-    fn write(&self, message: &[u8], to: impl Write) -> io::Result<usize> {
-        self.write_parts([message, &[]], to)
-    }
-
-    /// Writes a message that is in two parts.
-    fn write_parts(&self, message: [&[u8]; 2], mut to: impl Write) -> io::Result<usize> {
-        let length = message[0].len() + message[1].len();
+    fn write(&self, message: &[u8], mut to: impl Write) -> io::Result<usize> {
+        let length = message.len();
         if length > MESSAGE_BYTES_MAX {
             let what = format!("a {} of {length} bytes is too long", self.what);
             return Err(io::Error::new(io::ErrorKind::InvalidInput, what));
@@ -103,7 +98,7 @@ impl<T> Values<T> {
         let check = head_check(&head);
         head[6..].copy_from_slice(&check);
         to.write_all(&head)?;
-        message.into_iter().try_for_each(|part| to.write_all(part))?;
+        to.write_all(message)?;
         Ok(HEAD_BYTES + length)
     }
 
@@ -190,11 +185,7 @@ pub struct StoredPayload(pub Payload);
 
 impl Encode for StoredPayload {
     fn encode<W: Write>(&self, to: W) -> io::Result<usize> {
-        match &self.0 {
-            // As large as hundreds of commands, so it is not copied into a message first.
-            Payload::Normal(entry) => PAYLOADS.write_parts([&entry_head(entry), &entry.0], to),
-            payload => PAYLOADS.write(&payload_to_bytes(payload), to),
-        }
+        PAYLOADS.write(&payload_to_bytes(&self.0), to)
     }
 }
 
