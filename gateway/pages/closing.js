@@ -6,7 +6,7 @@ import {inCentre, lasts, offerEnd} from './lasting.js'
 import {centresZone} from './lists.js'
 import {done, forecaster, propose} from './propose.js'
 import {t} from './text.js'
-import {sentences, when} from './words.js'
+import {kind, sentences, when} from './words.js'
 
 const MINUTE_MS = 60_000
 const MINUTES = [15, 30, 60, 120, 240, 480, 1_440, 4_320]
@@ -43,7 +43,9 @@ export function closeOrOpen(queue, names) {
         const until = new Date(opened + lasts(filled, centresZone(), opened)).toISOString()
         const isClosed = ['closed', 'emptied'].includes(state.value)
         const close = {queue: queue.queue, until, flush: state.value === 'emptied'}
-        const forecast = isClosed ? await foretell({close}) : {}
+        const isReopened = state.value === 'open' && queue.closed_until
+        const considered = isClosed ? {close} : isReopened && {reopen: {queue: queue.queue}}
+        const forecast = considered ? await foretell(considered) : {}
         return sentences(plan(queue, names, state.value, lasts(filled, centresZone(), time(), opened), forecast))
       }
     },
@@ -75,22 +77,31 @@ export function closeOrOpen(queue, names) {
  * @param {Map<string, string>} names of queues
  * @param {string} wanted
  * @param {number} ms for how long
- * @param {import('./propose.js').Forecast} forecast of a queue that is closed
+ * @param {import('./propose.js').Forecast} forecast
  */
-export function plan({queue, closed_until: before, when_closed: then}, names, wanted, ms, {refusal, fates = []}) {
+export function plan({queue, closed_until: before, when_closed: meant}, names, wanted, ms, forecast) {
+  const {refusal, fates = [], newcomers = []} = forecast
+  const elsewhere = newcomers.filter(it => it.queue !== queue).map(it => newcomersWords(it, names, true))
   if (wanted === 'open') {
-    return before
-      ? [t('takes contacts again, as its opening hours say')]
-      : [t('nobody has closed it: its opening hours say when it is open')]
+    if (!before) return [t('nobody has closed it: its opening hours say when it is open')]
+    const all = [t('takes contacts again, as its opening hours say'), ...elsewhere]
+    // Callbacks that have waited for it.
+    const count = fates.reduce((sum, {state, contacts}) => (state === 'offered' ? sum + contacts : sum), 0)
+    if (count) {
+      all.push(
+        t('{count} contact is offered to an agent at once', '{count} contacts are offered to agents at once', {count}),
+      )
+    }
+    return all
   }
   if (!wanted) return []
   const all = [t('closed until {time}', {time: when(time() + ms)})]
   const there = inCentre(time() + ms, centresZone())
   if (there) all.push(t('that is {time} in the centre', {time: there}))
-  // The queue's setting: no node can foretell what becomes of those who have not come yet.
-  if (then === 'callback') all.push(t('new callers are called back in their order'))
-  else if (then === 'reject') all.push(t('new contacts are TURNED AWAY'))
-  else all.push(t('new contacts wait in {queue}', {queue: names.get(then.queue) ?? then.queue}))
+  // If no node can tell, the queue's setting says what is meant.
+  const told = newcomers.filter(it => it.queue === queue)
+  const here = told.length ? told : [{queue, channels: [], fate: meant}]
+  all.push(...here.map(it => newcomersWords(it, names, false)), ...elsewhere)
   const count = (/** @type {(state: string) => boolean} */ is) =>
     fates.reduce((sum, fate) => (fate.queue === queue && is(fate.state) ? sum + fate.contacts : sum), 0)
   const gone = count(state => state === 'flushed')
@@ -105,4 +116,19 @@ export function plan({queue, closed_until: before, when_closed: then}, names, wa
   if (before) all.push(t('the closure until {time} is over then', {time: when(before)}))
   if (refusal) all.push(t('no city can tell now what follows'))
   return all
+}
+
+/**
+ * What becomes of those who come to a queue, after the queue and the channels that it is about.
+ * @param {import('./propose.js').Newcomers} newcomers
+ * @param {Map<string, string>} names of queues
+ * @param {boolean} isNamed whether the queue is named
+ */
+function newcomersWords({queue, channels, fate}, names, isNamed) {
+  const name = (/** @type {string} */ id) => names.get(id) ?? id
+  const about = [...(isNamed ? [name(queue)] : []), ...channels.map(kind)].join(', ')
+  const after = (/** @type {string} */ words) => (about ? `${about}: ${words}` : words)
+  if (fate === 'callback') return after(t('new callers are called back in their order'))
+  if (fate === 'reject') return after(t('new contacts are TURNED AWAY'))
+  return after(t('new contacts wait in {queue}', {queue: name(fate.queue)}))
 }

@@ -80,7 +80,8 @@ export function changer() {
  * @typedef {{queue: string, callback: boolean, state: string, contacts: number, first: string[]}} Fate
  * @typedef {{queue: string, agents_now: number, agents_then: number}} Staffing
  * @typedef {{agent: string, presence: string, once_free?: boolean, left?: number}} AgentFate
- * @typedef {{fates?: Fate[], queues?: Staffing[], agents?: AgentFate[], refusal?: any}} Forecast
+ * @typedef {{queue: string, channels: string[], fate: import('./queue.js').Queue['when_closed']}} Newcomers
+ * @typedef {{fates?: Fate[], queues?: Staffing[], agents?: AgentFate[], newcomers?: Newcomers[], refusal?: any}} Forecast
  */
 
 /**

@@ -90,10 +90,7 @@ export function plan(contact, to, names, {refusal, fates = []}) {
     t('its steps begin anew'),
     isThere
       ? t('waiting there: {waiting}, free agents: {free}', {waiting: to.waiting, free: to.agents.free})
-      : t(
-          'the queue is CLOSED now, and sends it there; if {other} is closed or full, too, the move is refused',
-          {other: queue},
-        ),
+      : t('the queue is CLOSED now, and sends it there'),
     ...(fate.state === 'offered' ? [t('an agent is offered it at once')] : []),
     ...back,
     ...(isThere && !to.open && fate.callback

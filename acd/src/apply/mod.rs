@@ -25,7 +25,7 @@
 //! | new configuration of a queue | all who wait in it enter it again |
 //! | loss of a front end or a site | one look at every contact or agent |
 
-mod admission;
+pub(crate) mod admission;
 mod agent_states;
 mod agents;
 mod callbacks;

@@ -10,8 +10,9 @@ use crate::alarm::Alarm;
 use crate::channel::{Channel, Media};
 use crate::command::Put;
 use crate::config::{
-    AgentConfig, AgentOptions, Calendar, CallbackRules, CardRules, ChoiceEntry, NumberPlan, Phone,
-    Provider, QueueConfig, QueueOptions, RecordingRules, Retention, Settings, SiteConfig,
+    AgentConfig, AgentOptions, Calendar, CallbackRules, CardRules, ChoiceEntry, NumberPlan,
+    Overflow, Phone, Provider, QueueConfig, QueueOptions, RecordingRules, Retention, Settings,
+    SiteConfig,
 };
 use crate::contact::PastOffer;
 use crate::dedup::ClosedContact;
@@ -47,6 +48,8 @@ macro_rules! shown {
 shown! {
     /// The stored form of a queue's configuration.
     queue_config_to_stored(QueueConfig) -> v1::QueueConfig;
+    /// The stored form of what becomes of a contact that cannot wait in a queue.
+    overflow_to_stored(Overflow) -> v1::Overflow;
     /// The stored form of a roster entry.
     agent_config_to_stored(AgentConfig) -> v1::AgentConfig;
     /// The stored form of the latest fields of a queue; none: they are as by default.

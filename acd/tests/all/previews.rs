@@ -7,7 +7,7 @@ use acd::command::{
 };
 use acd::config::{Overflow, QueueConfig};
 use acd::ids::ContactId;
-use acd::preview::{AgentFate, Fate, FateState, Preview, Staffing};
+use acd::preview::{AgentFate, Fate, FateState, Newcomers, Preview, Staffing};
 use acd::record::Outcome;
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
@@ -85,6 +85,41 @@ fn a_preview_tells_what_becomes_of_all_who_are_in_a_queue_that_closes() {
     let refused = preview(&s, "edge-kyiv", close(true));
     assert!(matches!(refused.answers[..], [Err(Rejection::NotPermitted { .. })]));
     assert_eq!(fates(&refused), []);
+}
+
+#[test]
+fn a_preview_tells_what_becomes_of_those_who_come_next() {
+    use Channel::{Callback, Chat, Email, Voice};
+    let mut s = Scene::new();
+    let config = |id, channels: &[Channel], closed| QueueConfig {
+        channels: Channels::of(channels),
+        closed,
+        ..queue_config(id)
+    };
+    let to = |id| Overflow::Queue(queue(id));
+    s.put_queue(config("general", &[Voice, Callback], Overflow::Callback));
+    s.put_queue(config("billing", &[Voice, Chat, Email], to("general")));
+    s.put_queue(config("returns", &[Callback], Overflow::Reject));
+    let until = LogTime(s.now + 60_000);
+    let close =
+        |id| ConfigCommand::CloseQueue { queue: queue(id), until, flush: false, expected: None };
+    let told = |s: &Scene, id| preview(s, "olena", close(id)).newcomers();
+    let at = |id, channels: &[Channel], fate| Newcomers {
+        queue: queue(id),
+        channels: channels.to_vec(),
+        fate,
+    };
+    assert_eq!(
+        told(&s, "billing"),
+        [at("billing", &[Voice], to("general")), at("billing", &[Chat, Email], Overflow::Reject)]
+    );
+    assert_eq!(told(&s, "returns"), [at("returns", &[], Overflow::Callback)]);
+    s.must("olena", close("billing"));
+    assert_eq!(
+        told(&s, "general"),
+        [at("billing", &[], Overflow::Reject), at("general", &[], Overflow::Callback)]
+    );
+    assert_eq!(preview(&s, "edge-kyiv", close("general")).newcomers(), []);
 }
 
 #[test]

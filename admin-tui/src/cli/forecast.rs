@@ -4,15 +4,17 @@
 use acd::codec::command_to_stored;
 use acd::command::Command;
 use acd::time::Millis;
-use language::tr;
+use language::{fixed, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer, Refused};
 use proto::api::v1::preview_response::fate::State;
-use proto::api::v1::preview_response::{AgentFate, Fate, Staffing};
+use proto::api::v1::preview_response::{AgentFate, Fate, Newcomers, Staffing};
 use proto::stored::v1::Outcome;
+use proto::stored::v1::overflow::Outcome as Overflow;
 
 use crate::client_failure::told_refusal;
 use crate::conversation::Conversation;
+use crate::labels;
 use crate::output::AgentCounts;
 
 /// What commands would do now, one after the other.
@@ -22,6 +24,7 @@ pub(crate) struct Forecast {
     fates: Vec<Fate>,
     staffing: Vec<Staffing>,
     agents: Vec<AgentFate>,
+    newcomers: Vec<Newcomers>,
 }
 
 impl Forecast {
@@ -46,13 +49,13 @@ impl Forecast {
             reason: None,
             after_ms: span.0,
         };
-        let api::PreviewResponse { answers, fates, staffing, agents, .. } =
+        let api::PreviewResponse { answers, fates, staffing, agents, newcomers, .. } =
             conversation.read(request).ok()?;
         let refusals = answers.into_iter().map(|answer| match answer.answer {
             Some(Answer::Refused(refused)) => Some(refused),
             _ => None,
         });
-        Some(Self { refusals: refusals.collect(), fates, staffing, agents })
+        Some(Self { refusals: refusals.collect(), fates, staffing, agents, newcomers })
     }
 
     /// The code with which a command would be refused. None: all would be carried out.
@@ -77,7 +80,20 @@ impl Forecast {
                 [before, after].map(|agents| AgentCounts::of(*agents).logged_in());
             tr!("queue {queue}, agents logged in: {before} → {after}", queue, before, after)
         });
-        offered_words(self.offered()).into_iter().chain(staffing).collect()
+        let offered = offered_words(self.offered()).into_iter();
+        offered.chain(staffing).chain(self.newcomers_beside("")).collect()
+    }
+
+    /// What would become of those who come to a queue. Empty: nothing else than now.
+    pub(super) fn newcomers(&self, queue: &str) -> Vec<String> {
+        let there = self.newcomers.iter().filter(|it| it.queue == queue);
+        there.map(|it| named_newcomers(None, it)).collect()
+    }
+
+    /// The same of all other queues, which are named.
+    pub(super) fn newcomers_beside(&self, queue: &str) -> impl Iterator<Item = String> {
+        let others = self.newcomers.iter().filter(move |it| it.queue != queue);
+        others.map(|it| named_newcomers(Some(&it.queue), it))
     }
 
     /// The number of customers who would be offered to agents at once.
@@ -143,6 +159,24 @@ impl Forecast {
     pub(super) fn fate(&self, contact: &str) -> Option<&Fate> {
         self.fates.iter().find(|fate| fate.first.iter().any(|id| id == contact))
     }
+}
+
+/// What becomes of those who come to a queue, in the words of the page of supervisors (`gateway/pages/closing.js`).
+pub(super) fn newcomers_words(fate: Option<&Overflow>) -> String {
+    match fate {
+        Some(Overflow::Queue(queue)) => tr!("new contacts wait in {queue}", queue),
+        Some(Overflow::Callback(_)) => tr!("new callers are called back in their order").into(),
+        Some(Overflow::Reject(_)) | None => tr!("new contacts are TURNED AWAY").into(),
+    }
+}
+
+/// The same after the queue and the channels that it is about: `sales, chat: new contacts are TURNED AWAY`.
+fn named_newcomers(queue: Option<&str>, newcomers: &Newcomers) -> String {
+    let words = newcomers_words(newcomers.fate.as_ref().and_then(|fate| fate.outcome.as_ref()));
+    let channels = newcomers.channels().map(|channel| fixed(labels::channel(channel)));
+    let about: Vec<&str> = channels.collect();
+    let about = [queue.as_slice(), &about].concat();
+    if about.is_empty() { words } else { format!("{}: {words}", about.join(", ")) }
 }
 
 /// The consequence for customers who would be offered to agents at once. None: there are none.

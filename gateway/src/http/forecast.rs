@@ -6,10 +6,10 @@ use hyper::Response;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer;
 use proto::api::v1::preview_response::fate::State;
-use proto::api::v1::preview_response::{AgentFate, Fate, Staffing};
+use proto::api::v1::preview_response::{AgentFate, Fate, Newcomers, Staffing};
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
-use proto::stored::v1::config_command::{self, CloseQueue, EndMove};
+use proto::stored::v1::config_command::{self, CloseQueue, EndMove, ReopenQueue};
 use proto::stored::v1::contact_command::{self, Move, Remove};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ use super::centre::Wanted;
 use super::parts::parse_time;
 use super::problem::Problem;
 use super::supervision::{Grades, moving};
-use super::views;
+use super::views::{self, WhenClosed};
 use super::visit::Visit;
 
 /// What a supervisor may do.
@@ -30,6 +30,7 @@ pub(super) enum Considered {
     Move { contact: String, queue: String },
     Remove { contact: String },
     Close { queue: String, until: String, flush: bool },
+    Reopen { queue: String },
     MoveAgent { agent: String, queues: Grades, home_site: String, for_ms: Option<u64> },
     EndMove { agent: String },
     SteerAgent { agent: String, state: Wanted },
@@ -49,6 +50,9 @@ impl Considered {
                 let until_ms = parse_time(&until)?;
                 let close = CloseQueue { queue, until_ms, flush, expected };
                 of_config(config_command::Command::CloseQueue(close))
+            }
+            Self::Reopen { queue } => {
+                of_config(config_command::Command::ReopenQueue(ReopenQueue { queue, expected }))
             }
             Self::MoveAgent { agent, queues, home_site, for_ms } => {
                 of_config(moving(agent, queues, Some(home_site), for_ms, expected))
@@ -70,7 +74,8 @@ impl Visit {
     pub async fn foretell(&self, what: Considered) -> Result<Response<Body>, Problem> {
         let commands = vec![stored::AnyCommand { command: Some(what.into_command()?) }];
         let ask = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
-        let api::PreviewResponse { answers, fates, staffing, agents, .. } = self.ask(ask).await?;
+        let api::PreviewResponse { answers, fates, staffing, agents, newcomers, .. } =
+            self.ask(ask).await?;
         let answer = answers.into_iter().next().and_then(|answer| answer.answer);
         if let Some(Answer::Refused(refused)) = answer {
             return Err(refused.into());
@@ -78,7 +83,10 @@ impl Visit {
         let fates: Vec<_> = fates.into_iter().map(fate).collect();
         let queues: Vec<_> = staffing.into_iter().map(queue).collect();
         let agents: Vec<_> = agents.into_iter().map(agent).collect();
-        Ok(ok(&json!({ "fates": fates, "queues": queues, "agents": agents })))
+        let newcomers: Vec<_> = newcomers.into_iter().map(door).collect();
+        Ok(ok(
+            &json!({ "fates": fates, "queues": queues, "agents": agents, "newcomers": newcomers }),
+        ))
     }
 }
 
@@ -94,6 +102,12 @@ fn fate(fate: Fate) -> Value {
     json!({
         "queue": queue, "callback": callback, "state": state, "contacts": contacts, "first": first,
     })
+}
+
+fn door(newcomers: Newcomers) -> Value {
+    let channels: Vec<_> = newcomers.channels().map(views::channel).collect();
+    let Newcomers { queue, fate, .. } = newcomers;
+    json!({ "queue": queue, "channels": channels, "fate": WhenClosed::from(fate) })
 }
 
 fn agent(fate: AgentFate) -> Value {

@@ -21,8 +21,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 pub(super) use self::centre::{
-    Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, agent, alarms, queue, reason,
-    service_level, site, whole_agent,
+    Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, WhenClosed, agent, alarms, queue,
+    reason, service_level, site, whole_agent,
 };
 pub(super) use self::contacts::{
     Contact, Contacts, Offers, Record, Records, closed, closed_record, contact, later, never_null,

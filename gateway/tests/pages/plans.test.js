@@ -17,9 +17,9 @@ const FOR_MS = 7_200_000
 const names = new Map([['billing', 'billing'], ['general', 'general'], ['sales', 'sales']])
 
 test('closing or opening a queue reads as in the console', () => {
-  for (const {to, queue, then = {}, says} of plans.queues) {
+  for (const {to, queue, then = {}, newcomers, says} of plans.queues) {
     const fates = Object.entries(then).map(([state, contacts]) => ({queue: 'billing', state, contacts}))
-    const said = planClosing({queue: 'billing', closed_until: null, ...queue}, names, to, FOR_MS, {fates})
+    const said = planClosing({queue: 'billing', closed_until: null, ...queue}, names, to, FOR_MS, {fates, newcomers})
     // The page has read nothing yet, so it counts from the beginning of time.
     const expected = says.map(text =>
       text.replace('{time}', when(FOR_MS)).replace('{before}', when(queue.closed_until ?? 0)),

@@ -425,6 +425,11 @@ closed-until-time = закрыта до: { $time }
 new-contacts-wait-in-queue = новые обращения будут ждать в очереди { $queue }
 new-callers-are-called-back-in-their-order = новым клиентам перезвонят по очереди
 new-contacts-are-TURNED-AWAY = новым обращениям БУДЕТ ОТКАЗАНО
+count-contacts-are-offered-to-agents-at-once = { $count ->
+    [one] { $count } обращение сразу предложат оператору
+    [few] { $count } обращения сразу предложат операторам
+   *[other] { $count } обращений сразу предложат операторам
+}
 count-contacts-wait-and-keep-their-places = { $count ->
     [one] { $count } обращение ждёт и сохранит своё место
     [few] { $count } обращения ждут и сохранят свои места
@@ -451,7 +456,7 @@ waits-in-queue-with-its-own-arrival = будет ждать в очереди { 
 its-steps-begin-anew = шаги очереди начнутся сначала
 waiting-there-waiting-free-agents-free = там ждут: { $waiting }, свободных операторов: { $free }
 the-queue-is-CLOSED-now-the-customer-is-called-back-when-it-opens = очередь сейчас ЗАКРЫТА: клиенту перезвонят, когда она откроется
-the-queue-is-CLOSED-now-and-sends-it-there-if-other-is-closed-or-full-too-the-move-is-refused = очередь сейчас ЗАКРЫТА и передаёт его туда; если очередь { $other } тоже закрыта или заполнена, его не переведут
+the-queue-is-CLOSED-now-and-sends-it-there = очередь сейчас ЗАКРЫТА и передаёт его туда
 the-queue-is-closed-and-turns-such-contacts-away = очередь закрыта и отказывает таким обращениям
 no-city-can-tell-now-what-follows = ни один город сейчас не может сказать, что будет дальше
 an-agent-is-offered-it-at-once = его сразу предложат оператору

@@ -425,6 +425,11 @@ closed-until-time = закрита до: { $time }
 new-contacts-wait-in-queue = нові звернення чекатимуть у черзі { $queue }
 new-callers-are-called-back-in-their-order = новим клієнтам передзвонять по черзі
 new-contacts-are-TURNED-AWAY = новим зверненням БУДЕ ВІДМОВЛЕНО
+count-contacts-are-offered-to-agents-at-once = { $count ->
+    [one] { $count } звернення відразу запропонують оператору
+    [few] { $count } звернення відразу запропонують операторам
+   *[other] { $count } звернень відразу запропонують операторам
+}
 count-contacts-wait-and-keep-their-places = { $count ->
     [one] { $count } звернення чекає і збереже своє місце
     [few] { $count } звернення чекають і збережуть свої місця
@@ -451,7 +456,7 @@ waits-in-queue-with-its-own-arrival = чекатиме в черзі { $queue },
 its-steps-begin-anew = кроки черги почнуться спочатку
 waiting-there-waiting-free-agents-free = там чекають: { $waiting }, вільних операторів: { $free }
 the-queue-is-CLOSED-now-the-customer-is-called-back-when-it-opens = черга зараз ЗАКРИТА: клієнтові передзвонять, коли вона відкриється
-the-queue-is-CLOSED-now-and-sends-it-there-if-other-is-closed-or-full-too-the-move-is-refused = черга зараз ЗАКРИТА і передає його туди; якщо черга { $other } теж закрита або заповнена, його не переведуть
+the-queue-is-CLOSED-now-and-sends-it-there = черга зараз ЗАКРИТА і передає його туди
 the-queue-is-closed-and-turns-such-contacts-away = черга закрита й відмовляє таким зверненням
 no-city-can-tell-now-what-follows = жодне місто зараз не може сказати, що буде далі
 an-agent-is-offered-it-at-once = його відразу запропонують оператору

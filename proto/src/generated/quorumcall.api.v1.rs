@@ -328,7 +328,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/Configure",
             );
@@ -356,7 +356,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/SteerSite",
             );
@@ -380,7 +380,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/SteerAgent",
             );
@@ -404,7 +404,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/SteerContact",
             );
@@ -431,7 +431,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/SteerIdentity",
             );
@@ -462,7 +462,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/TransferLeader",
             );
@@ -488,7 +488,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/FinalizeUpgrade",
             );
@@ -518,7 +518,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/AdvanceTime",
             );
@@ -544,7 +544,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/SteerDrill",
             );
@@ -569,7 +569,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/SteerDuty",
             );
@@ -594,7 +594,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/PlayRecording",
             );
@@ -620,7 +620,7 @@ pub mod administration_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Administration/EraseCustomer",
             );
@@ -840,7 +840,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ConfigureSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -885,7 +885,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SteerSiteSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -930,7 +930,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SteerAgentSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -975,7 +975,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SteerContactSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1020,7 +1020,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SteerIdentitySvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1066,7 +1066,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TransferLeaderSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1112,7 +1112,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FinalizeUpgradeSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1160,7 +1160,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AdvanceTimeSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1205,7 +1205,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SteerDrillSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1250,7 +1250,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SteerDutySvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1295,7 +1295,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PlayRecordingSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1340,7 +1340,7 @@ pub mod administration_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EraseCustomerSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1519,7 +1519,7 @@ pub mod backups_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Backups/Save",
             );
@@ -1668,7 +1668,7 @@ pub mod backups_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SaveSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2017,7 +2017,7 @@ pub mod watches_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Watches/Watch",
             );
@@ -2167,7 +2167,7 @@ pub mod watches_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WatchSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2915,9 +2915,28 @@ pub struct PreviewResponse {
     /// What would become of the agents of whom all these events tell, by id.
     #[prost(message, repeated, tag = "7")]
     pub agents: ::prost::alloc::vec::Vec<preview_response::AgentFate>,
+    /// What would become of those who come next, by queue: where a queue closes, and where it is not as before.
+    #[prost(message, repeated, tag = "8")]
+    pub newcomers: ::prost::alloc::vec::Vec<preview_response::Newcomers>,
 }
 /// Nested message and enum types in `PreviewResponse`.
 pub mod preview_response {
+    /// Customers who would come to a queue.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Newcomers {
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+        /// The channels by which they come. Empty: it is the same for all.
+        #[prost(
+            enumeration = "super::super::super::stored::v1::Channel",
+            repeated,
+            tag = "2"
+        )]
+        pub channels: ::prost::alloc::vec::Vec<i32>,
+        /// What would become of them. The queue in which they wait may be this one.
+        #[prost(message, optional, tag = "3")]
+        pub fate: ::core::option::Option<super::super::super::stored::v1::Overflow>,
+    }
     /// Customers of whom the same would become.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Fate {
@@ -4099,7 +4118,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetCluster",
             );
@@ -4124,7 +4143,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListQueues",
             );
@@ -4149,7 +4168,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListAgents",
             );
@@ -4174,7 +4193,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetAgent",
             );
@@ -4199,7 +4218,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListContacts",
             );
@@ -4225,7 +4244,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetContact",
             );
@@ -4250,7 +4269,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ExplainContact",
             );
@@ -4275,7 +4294,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetConfiguration",
             );
@@ -4301,7 +4320,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetRules",
             );
@@ -4327,7 +4346,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetSiteImpact",
             );
@@ -4352,7 +4371,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListAudit",
             );
@@ -4377,7 +4396,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetReport",
             );
@@ -4402,7 +4421,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListRecords",
             );
@@ -4427,7 +4446,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListAgentStates",
             );
@@ -4453,7 +4472,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListErasures",
             );
@@ -4479,7 +4498,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListWebhooks",
             );
@@ -4504,7 +4523,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetOutcome",
             );
@@ -4529,7 +4548,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetDrill",
             );
@@ -4554,7 +4573,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/ListDrills",
             );
@@ -4581,7 +4600,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/Preview",
             );
@@ -4881,7 +4900,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetClusterSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4924,7 +4943,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListQueuesSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4967,7 +4986,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAgentsSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5010,7 +5029,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetAgentSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5055,7 +5074,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListContactsSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5098,7 +5117,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetContactSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5143,7 +5162,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ExplainContactSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5190,7 +5209,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetConfigurationSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5233,7 +5252,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetRulesSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5278,7 +5297,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetSiteImpactSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5321,7 +5340,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAuditSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5364,7 +5383,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetReportSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5407,7 +5426,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRecordsSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5452,7 +5471,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAgentStatesSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5497,7 +5516,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListErasuresSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5542,7 +5561,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListWebhooksSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5585,7 +5604,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetOutcomeSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5628,7 +5647,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetDrillSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5671,7 +5690,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDrillsSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5714,7 +5733,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PreviewSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6132,7 +6151,7 @@ pub mod boards_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Boards/Follow",
             );
@@ -6280,7 +6299,7 @@ pub mod boards_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FollowSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6482,7 +6501,7 @@ pub mod commands_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Commands/Submit",
             );
@@ -6630,7 +6649,7 @@ pub mod commands_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SubmitSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6781,7 +6800,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/Enqueue",
             );
@@ -6806,7 +6825,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/HangUp",
             );
@@ -6830,7 +6849,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/Bridged",
             );
@@ -6854,7 +6873,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/BridgeFailed",
             );
@@ -6878,7 +6897,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/BridgeFailedBecause",
             );
@@ -6904,7 +6923,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/RequestCallback",
             );
@@ -6930,7 +6949,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/WithdrawCallback",
             );
@@ -6956,7 +6975,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/SetRecording",
             );
@@ -6980,7 +6999,7 @@ pub mod contacts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Contacts/RecordCsat",
             );
@@ -7179,7 +7198,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EnqueueSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7227,7 +7246,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HangUpSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7275,7 +7294,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BridgedSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7323,7 +7342,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BridgeFailedSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7372,7 +7391,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BridgeFailedBecauseSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7420,7 +7439,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RequestCallbackSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7468,7 +7487,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithdrawCallbackSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7516,7 +7535,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetRecordingSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7564,7 +7583,7 @@ pub mod contacts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecordCsatSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8099,7 +8118,7 @@ pub mod desktop_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Desktop/Session",
             );
@@ -8260,7 +8279,7 @@ pub mod desktop_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SessionSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8536,7 +8555,7 @@ pub mod history_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.History/GetScreen",
             );
@@ -8561,7 +8580,7 @@ pub mod history_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.History/GetCurve",
             );
@@ -8586,7 +8605,7 @@ pub mod history_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.History/ListEvents",
             );
@@ -8741,7 +8760,7 @@ pub mod history_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetScreenSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8784,7 +8803,7 @@ pub mod history_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetCurveSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8829,7 +8848,7 @@ pub mod history_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListEventsSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9138,7 +9157,7 @@ pub mod identities_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Identities/Issue",
             );
@@ -9163,7 +9182,7 @@ pub mod identities_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Identities/List",
             );
@@ -9313,7 +9332,7 @@ pub mod identities_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = IssueSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9358,7 +9377,7 @@ pub mod identities_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9616,7 +9635,7 @@ pub mod ingress_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Ingress/Attach",
             );
@@ -9778,7 +9797,7 @@ pub mod ingress_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AttachSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10057,7 +10076,7 @@ pub mod islands_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Islands/GetIsland",
             );
@@ -10080,7 +10099,7 @@ pub mod islands_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Islands/Begin",
             );
@@ -10105,7 +10124,7 @@ pub mod islands_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Islands/End",
             );
@@ -10257,7 +10276,7 @@ pub mod islands_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetIslandSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10302,7 +10321,7 @@ pub mod islands_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = BeginSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10345,7 +10364,7 @@ pub mod islands_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EndSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10634,7 +10653,7 @@ pub mod joining_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Joining/Join",
             );
@@ -10770,7 +10789,7 @@ pub mod joining_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = JoinSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11188,7 +11207,7 @@ pub mod seat_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Seat/GetCard",
             );
@@ -11210,7 +11229,7 @@ pub mod seat_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Seat/GetDay",
             );
@@ -11232,7 +11251,7 @@ pub mod seat_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Seat/ListTargets",
             );
@@ -11255,7 +11274,7 @@ pub mod seat_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Seat/GetReturned",
             );
@@ -11277,7 +11296,7 @@ pub mod seat_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Seat/GetNames",
             );
@@ -11434,7 +11453,7 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetCardSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11477,7 +11496,7 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetDaySvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11520,7 +11539,7 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListTargetsSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11563,7 +11582,7 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetReturnedSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11606,7 +11625,7 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetNamesSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11993,7 +12012,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/WithPassword",
             );
@@ -12016,7 +12035,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/WithInvitation",
             );
@@ -12041,7 +12060,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/GetProvider",
             );
@@ -12070,7 +12089,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/WithProvider",
             );
@@ -12092,7 +12111,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/GetPerson",
             );
@@ -12114,7 +12133,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/SignOut",
             );
@@ -12292,7 +12311,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithPasswordSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12337,7 +12356,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithInvitationSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12382,7 +12401,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetProviderSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12430,7 +12449,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithProviderSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12473,7 +12492,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetPersonSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12516,7 +12535,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SignOutSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12667,7 +12686,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Accept",
             );
@@ -12691,7 +12710,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Decline",
             );
@@ -12715,7 +12734,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Hold",
             );
@@ -12739,7 +12758,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Retrieve",
             );
@@ -12763,7 +12782,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/End",
             );
@@ -12787,7 +12806,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Complete",
             );
@@ -12811,7 +12830,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/SetDisposition",
             );
@@ -12835,7 +12854,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Transfer",
             );
@@ -12859,7 +12878,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Consult",
             );
@@ -12883,7 +12902,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Conference",
             );
@@ -12907,7 +12926,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Mute",
             );
@@ -12931,7 +12950,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/SetNotes",
             );
@@ -12955,7 +12974,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/CallBackAt",
             );
@@ -12979,7 +12998,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/EndConsult",
             );
@@ -13003,7 +13022,7 @@ pub mod work_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = crate::codec::MessageCodec::default();
+            let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Work/Record",
             );
@@ -13237,7 +13256,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AcceptSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13285,7 +13304,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DeclineSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13333,7 +13352,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HoldSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13381,7 +13400,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RetrieveSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13429,7 +13448,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EndSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13477,7 +13496,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CompleteSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13525,7 +13544,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetDispositionSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13573,7 +13592,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TransferSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13621,7 +13640,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ConsultSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13669,7 +13688,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ConferenceSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13717,7 +13736,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = MuteSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13765,7 +13784,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetNotesSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13813,7 +13832,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CallBackAtSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13861,7 +13880,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EndConsultSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13909,7 +13928,7 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecordSvc(inner);
-                        let codec = crate::codec::MessageCodec::default();
+                        let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,

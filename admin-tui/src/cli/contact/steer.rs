@@ -236,11 +236,7 @@ fn moved(fate: &Fate, to: &Destination) -> Vec<String> {
         true => {
             tr!("waiting there: {waiting}, free agents: {free}", waiting, free = agents.free)
         }
-        false => tr!(
-            "the queue is CLOSED now, and sends it there; if {other} is closed or full, too, the \
-             move is refused",
-            other = fate.queue
-        ),
+        false => tr!("the queue is CLOSED now, and sends it there").into(),
     });
     if matches!(&fate.state, Some(State::Stage(stage)) if stage == "offered") {
         all.push(tr!("an agent is offered it at once").into());

@@ -9,14 +9,13 @@ use acd::time::LogTime;
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
-use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
 
 use super::QueueRow;
 use super::read::read_queue;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Act, Flow};
-use crate::cli::forecast::{Forecast, offered_words, uncertain};
+use crate::cli::forecast::{Forecast, newcomers_words, offered_words, uncertain};
 use crate::cli::length::Length;
 use crate::cli::plan::{Plan, Precondition, outline, stale};
 use crate::conversation::Conversation;
@@ -157,7 +156,14 @@ impl QueuePlan {
                 let text = tr!("it would open again {until}", until);
                 let later = Precondition { holds: ahead_of_now, text };
                 let until = tr!("closed until {time}", time = time(closing.until.0));
-                let mut then = vec![until, newcomers(closed.as_ref())];
+                let mut then = vec![until];
+                // If no node can tell, the queue's setting says what is meant.
+                let told = forecast.map(|told| told.newcomers(&config.id));
+                let told = told.filter(|told| !told.is_empty());
+                then.extend(told.unwrap_or_else(|| vec![newcomers_words(closed.as_ref())]));
+                then.extend(
+                    forecast.into_iter().flat_map(|told| told.newcomers_beside(&config.id)),
+                );
                 then.extend(forecast.into_iter().flat_map(|told| present(&config.id, told)));
                 if let Some(until) = impact.closed_until_ms {
                     then.push(tr!("the closure until {time} is over then", time = time(until)));
@@ -178,6 +184,9 @@ impl QueuePlan {
                 let mut then =
                     vec![tr!("takes contacts again, as its opening hours say").to_owned()];
                 if holds {
+                    then.extend(
+                        forecast.into_iter().flat_map(|told| told.newcomers_beside(&config.id)),
+                    );
                     // Callbacks that have waited for it.
                     then.extend(forecast.and_then(|told| offered_words(told.offered())));
                     then.extend(uncertain(forecast));
@@ -207,16 +216,6 @@ impl QueuePlan {
     }
 }
 
-/// What becomes of those who come later, as the queue's setting says it. No node can foretell that: nobody has come yet,
-/// and it depends on how other queues are then. The page of supervisors says the same (`gateway/pages/closing.js`).
-fn newcomers(closed: Option<&Overflow>) -> String {
-    match closed {
-        Some(Overflow::Queue(queue)) => tr!("new contacts wait in {queue}", queue),
-        Some(Overflow::Callback(_)) => tr!("new callers are called back in their order").into(),
-        Some(Overflow::Reject(_)) | None => tr!("new contacts are TURNED AWAY").into(),
-    }
-}
-
 impl QueueRow {
     /// When it takes contacts again. None: it is open, or no node tells it.
     pub(crate) fn opens(&self) -> Option<u64> {
@@ -229,13 +228,13 @@ impl QueueRow {
         self.opens().filter(|_| self.closed_until_ms.is_some())
     }
 
-    /// What becomes of those who come while it is closed.
+    /// What its setting means for those who come while it is closed.
     pub(crate) fn newcomers(&self) -> String {
-        newcomers(self.closed.as_ref())
+        newcomers_words(self.closed.as_ref())
     }
 }
 
-/// What becomes of those who are in the queue, in the words of that page.
+/// What becomes of those who are in the queue, in the words of the page of supervisors.
 fn present(queue: &str, forecast: &Forecast) -> Vec<String> {
     let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.staying(queue));
     let mut all = Vec::new();

@@ -3,7 +3,7 @@
 
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::fate::State;
-use proto::api::v1::preview_response::{AgentFate, Fate};
+use proto::api::v1::preview_response::{AgentFate, Fate, Newcomers};
 use proto::stored::v1 as stored;
 use serde_json::{Value, json};
 use stored::overflow::{Callback, Outcome as Overflow, Reject};
@@ -46,20 +46,32 @@ fn channel(word: &Value) -> i32 {
     stored::Channel::from_str_name(&format!("CHANNEL_{word}")).expect("a channel").into()
 }
 
-/// A queue, as the gateway tells pages of it.
-fn queue(id: &str, told: &Value) -> api::QueueStatus {
-    let closed = match told["when_closed"]["queue"].as_str() {
+fn overflow(told: &Value) -> Option<stored::Overflow> {
+    let outcome = match told["queue"].as_str() {
         Some(other) => Overflow::Queue(other.to_owned()),
-        None if told["when_closed"] == "callback" => Overflow::Callback(Callback {}),
+        None if told == "callback" => Overflow::Callback(Callback {}),
         None => Overflow::Reject(Reject {}),
     };
+    Some(stored::Overflow { outcome: Some(outcome) })
+}
+
+fn newcomers(told: &Value) -> Newcomers {
+    Newcomers {
+        queue: told["queue"].as_str().expect("a queue").to_owned(),
+        channels: told["channels"].as_array().expect("a list").iter().map(channel).collect(),
+        fate: overflow(&told["fate"]),
+    }
+}
+
+/// A queue, as the gateway tells pages of it.
+fn queue(id: &str, told: &Value) -> api::QueueStatus {
     let until = told["closed_until"].as_str();
     let until = until.map(|until| until.parse::<jiff::Timestamp>().expect("a time"));
     let channels = told["channels"].as_array().into_iter().flatten();
     let config = stored::QueueConfig {
         id: id.to_owned(),
         channels: channels.map(channel).collect(),
-        closed: Some(stored::Overflow { outcome: Some(closed) }),
+        closed: overflow(&told["when_closed"]),
         ..Default::default()
     };
     let free = number(&told["free"]);
@@ -119,7 +131,9 @@ fn closing_or_opening_a_queue_reads_as_on_the_page() {
             ..Fate::default()
         });
         let told = previewed(Ok(Fate::default()));
-        inside.boards.preview = Some(api::PreviewResponse { fates: fates.collect(), ..told });
+        let newcomers = case["newcomers"].as_array().into_iter().flatten().map(newcomers).collect();
+        inside.boards.preview =
+            Some(api::PreviewResponse { fates: fates.collect(), newcomers, ..told });
         drop(inside);
         let close = ["queue", "close", "billing", "--for", "2h", "--flush"];
         let plan = match case["to"].as_str() {

@@ -41,6 +41,15 @@ fn a_plan_tells_what_it_would_do_to_customers_and_agents() {
 }
 
 #[test]
+fn a_plan_tells_of_a_queue_that_would_take_nobody_any_more() {
+    let node = Node::at_work();
+    let short = FILE.replace("name = \"Billing\"", "name = \"Billing\"\nlength_max = 1");
+    let short = short.replace("voice = 2", "chat = 1");
+    let plan = diff_file(&node, &short, &[]).ok().out;
+    assert!(plan.contains("billing: new contacts are TURNED AWAY"), "{plan}");
+}
+
+#[test]
 fn a_plan_says_that_a_front_end_which_goes_needs_a_new_certificate_if_it_comes_back() {
     let node = Node::at_work();
     let (edge, roles) = (principal("edge-old"), Roles::of(&[Role::Gateway]));

@@ -86,10 +86,20 @@ pub(in crate::http) struct Queue {
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(inline)]
-enum WhenClosed {
+pub(in crate::http) enum WhenClosed {
     Reject,
     Callback,
     Queue(String),
+}
+
+impl From<Option<stored::Overflow>> for WhenClosed {
+    fn from(overflow: Option<stored::Overflow>) -> Self {
+        match overflow.and_then(|overflow| overflow.outcome) {
+            Some(Overflow::Queue(other)) => Self::Queue(other),
+            Some(Overflow::Callback(_)) => Self::Callback,
+            Some(Overflow::Reject(_)) | None => Self::Reject,
+        }
+    }
 }
 
 /// An agent, and what the agent does now.
@@ -182,16 +192,11 @@ fn level_of_both(metrics: &stored::QueueMetrics) -> Option<f64> {
 pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
     let config = queue.config.clone().unwrap_or_default();
     let channels = config.channels().map(Into::into).collect();
-    let when_closed = match config.closed.and_then(|closed| closed.outcome) {
-        Some(Overflow::Queue(other)) => WhenClosed::Queue(other),
-        Some(Overflow::Callback(_)) => WhenClosed::Callback,
-        Some(Overflow::Reject(_)) | None => WhenClosed::Reject,
-    };
     Queue {
         queue: config.id,
         channels,
         closed_until: queue.closed_until_ms.and_then(time),
-        when_closed,
+        when_closed: config.closed.into(),
         with_agents: queue.connected,
         longest_wait_ms: queue.oldest_wait_ms,
         expected_wait_ms: queue.expected_head_of_line_ms,

@@ -6,11 +6,13 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use acd::codec::{command_from_stored, event_to_stored, outcome_to_stored};
+use acd::codec::{
+    channel_to_stored, command_from_stored, event_to_stored, outcome_to_stored, overflow_to_stored,
+};
 use acd::command::Submission;
 use acd::ids::{ContactId, PrincipalId};
 use acd::limits::COMMANDS_PER_ENTRY_MAX;
-use acd::preview::{AgentFate, Fate, FateState, Preview, Staffing};
+use acd::preview::{AgentFate, Fate, FateState, Newcomers, Preview, Staffing};
 use acd::rejection::Rejection;
 use acd::roles;
 use acd::text::Label;
@@ -131,6 +133,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         });
         let mut told = preview_to_wire(freshness, &preview);
         told.staffing.retain(|staffing| has_queue(&scope, &staffing.queue));
+        told.newcomers.retain(|newcomers| has_queue(&scope, &newcomers.queue));
         Ok(told)
     }
 }
@@ -186,6 +189,11 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
         once_free,
         left,
     };
+    let newcomers = |Newcomers { queue, channels, fate }| wire::Newcomers {
+        queue: queue.to_string(),
+        channels: channels.iter().map(channel_to_stored).collect(),
+        fate: Some(overflow_to_stored(&fate)),
+    };
     api::PreviewResponse {
         freshness: Some(freshness),
         answers: preview.answers.iter().map(answer_to_wire).collect(),
@@ -194,5 +202,6 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
         fates: preview.fates().into_iter().map(fate).collect(),
         staffing: preview.staffing().into_iter().map(staffing).collect(),
         agents: preview.agents().into_iter().map(agent_fate).collect(),
+        newcomers: preview.newcomers().into_iter().map(newcomers).collect(),
     }
 }

@@ -74,6 +74,11 @@ async fn a_preview_tells_what_a_closure_would_do_and_closes_nothing() {
         first: (1..=3).map(|n| format!("call-{n}")).collect(),
     };
     assert_eq!(told.fates, [fate]);
+    let fate = Some(acd::codec::overflow_to_stored(&acd::config::Overflow::Reject));
+    assert_eq!(
+        told.newcomers,
+        [wire::Newcomers { queue: "billing".into(), channels: vec![], fate }]
+    );
     assert!(told.events.len() >= 4 && told.more == 0, "{told:?}");
 
     // Whoever may only look is told that they may not do it, and nothing else.

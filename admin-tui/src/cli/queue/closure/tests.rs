@@ -2,17 +2,15 @@
 
 use acd::channel::{Channel, Channels};
 use acd::command::{Command, ConfigCommand, ContactCommand, Enqueue};
-use acd::config::QueueConfig;
+use acd::config::{Overflow, QueueConfig};
 use acd::ids::{ContactId, NodeId, QueueId};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use language::Language;
 use proto::api::v1 as api;
-use proto::api::v1::preview_response::Fate;
-use proto::api::v1::preview_response::fate::State;
 
 use crate::cli::tests::is_documented;
-use crate::testing::{ADMIN, Fault, Node, previewed, principal, wall_time};
+use crate::testing::{ADMIN, Fault, Node, principal, wall_time};
 
 const CLOSE: [&str; 5] = ["queue", "close", "billing", "--for", "2h"];
 const AGREED: [&str; 3] = ["--reason", "fire drill", "--yes"];
@@ -57,18 +55,22 @@ fn a_queue_is_closed_for_a_while_and_those_who_wait_keep_their_places() {
 }
 
 #[test]
-fn who_reopens_a_queue_is_told_how_many_customers_are_offered_at_once() {
+fn who_closes_two_queues_is_told_that_the_first_one_can_send_nobody_to_the_second() {
     let node = Node::at_work();
-    node.run(&[&CLOSE[..], &AGREED].concat()).ok();
-    node.show();
-    node.inside().boards.preview = Some(previewed(Ok(Fate {
-        queue: "billing".into(),
-        state: Some(State::Stage("offered".into())),
-        contacts: 3,
-        ..Fate::default()
-    })));
-    let ran = node.run(&["queue", "reopen", "billing", "--dry-run"]).ok();
-    assert!(ran.out.contains("3 contacts are offered to agents at once"), "{}", ran.out);
+    let [billing, sales] = ["billing", "sales"].map(|id| QueueId::new(id).expect("a slug"));
+    let mut config = QueueConfig::new(sales, Label::new("Sales").expect("a label"));
+    config.closed = Overflow::Queue(billing);
+    node.inside().must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
+    let tells = |args: &[&str], words: &str| {
+        node.show();
+        let out = node.run(args).ok().out;
+        assert!(out.contains(words), "{words}: {out}");
+    };
+    let close_sales = [&["queue", "close", "sales", "--for", "1h"][..], &AGREED].concat();
+    tells(&close_sales, "new contacts wait in billing");
+    tells(&[&CLOSE[..], &AGREED].concat(), "sales: new contacts are TURNED AWAY");
+    tells(&close_sales, "new contacts are TURNED AWAY");
+    tells(&["queue", "reopen", "billing", "--yes"], "sales: new contacts wait in billing");
 }
 
 #[test]
