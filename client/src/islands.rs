@@ -6,6 +6,7 @@
 //! identity of their own, [`Identity::on_island`](crate::Identity::on_island).
 
 mod decision;
+mod looks;
 
 use std::time::Duration;
 
@@ -17,7 +18,8 @@ use tokio::time::timeout;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-pub use decision::{Decision, Looks, Seen, SeenNode, Side, decide};
+pub use decision::{Decision, Seen, SeenNode, Side, decide};
+pub use looks::Looks;
 
 use super::{Client, ClientError, NO_ANSWER, failed, is_elsewhere, may_be_begun, too_late, words};
 

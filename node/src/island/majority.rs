@@ -125,6 +125,7 @@ async fn islands_of_neighbours<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId
         let status = answer.into_inner().island?;
         // One that is over goes on there if the line is cut again: what it had is nowhere else yet.
         let status = Some(status).filter(|status| status.state() != State::GivenBack)?;
+        // Nodes write what they have checked, so none is unreadable.
         Some((number, island_from_stored(status.island?).ok()?))
     };
     join_all(others.into_iter().map(ask)).await.into_iter().flatten().collect()
