@@ -103,6 +103,8 @@ impl Centre {
             self.administration(1, ADMIN).configure(request).await
         });
         assert!(matches!(reply.await, Reply::Revised { .. }));
+        // Tests read it at any node.
+        self.cluster.agree().await;
     }
 
     /// Submits a command without a single-call service to a node.
