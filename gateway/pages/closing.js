@@ -82,6 +82,7 @@ export function closeOrOpen(queue, names) {
 export function plan({queue, closed_until: before, when_closed: meant}, names, wanted, ms, forecast) {
   const {refusal, fates = [], newcomers = []} = forecast
   const elsewhere = newcomers.filter(it => it.queue !== queue).map(it => newcomersWords(it, names, true))
+  const unknown = refusal ? [t('no city can tell now what follows')] : []
   if (wanted === 'open') {
     if (!before) return [t('nobody has closed it: its opening hours say when it is open')]
     const all = [t('takes contacts again, as its opening hours say'), ...elsewhere]
@@ -92,7 +93,7 @@ export function plan({queue, closed_until: before, when_closed: meant}, names, w
         t('{count} contact is offered to an agent at once', '{count} contacts are offered to agents at once', {count}),
       )
     }
-    return all
+    return [...all, ...unknown]
   }
   if (!wanted) return []
   const all = [t('closed until {time}', {time: when(time() + ms)})]
@@ -114,8 +115,7 @@ export function plan({queue, closed_until: before, when_closed: meant}, names, w
   }
   if (count(() => true) > gone + stay) all.push(t('agents keep the contacts that they have'))
   if (before) all.push(t('the closure until {time} is over then', {time: when(before)}))
-  if (refusal) all.push(t('no city can tell now what follows'))
-  return all
+  return [...all, ...unknown]
 }
 
 /**

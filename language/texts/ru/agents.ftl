@@ -173,6 +173,7 @@ takes-contacts-again-as-its-opening-hours-say = снова будет прини
 queue-is-closed-until-time-newcomers = { $queue } закрыта до { $time }: { $newcomers }
 closed-until-time = закрыта до: { $time }
 new-contacts-wait-in-queue = новые обращения будут ждать в очереди { $queue }
+new-contacts-wait-in-queue-if-it-takes-them = новые обращения будут ждать в очереди { $queue }, если она их примет
 new-callers-are-called-back-in-their-order = новым клиентам перезвонят по очереди
 new-contacts-are-TURNED-AWAY = новым обращениям БУДЕТ ОТКАЗАНО
 count-contacts-wait-and-keep-their-places = { $count ->

@@ -173,6 +173,7 @@ takes-contacts-again-as-its-opening-hours-say = знову прийматиме 
 queue-is-closed-until-time-newcomers = { $queue } закрито до { $time }: { $newcomers }
 closed-until-time = закрита до: { $time }
 new-contacts-wait-in-queue = нові звернення чекатимуть у черзі { $queue }
+new-contacts-wait-in-queue-if-it-takes-them = нові звернення чекатимуть у черзі { $queue }, якщо вона їх прийме
 new-callers-are-called-back-in-their-order = новим клієнтам передзвонять по черзі
 new-contacts-are-TURNED-AWAY = новим зверненням БУДЕ ВІДМОВЛЕНО
 count-contacts-wait-and-keep-their-places = { $count ->

@@ -9,6 +9,7 @@ use acd::time::LogTime;
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
+use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
 
 use super::QueueRow;
@@ -230,7 +231,12 @@ impl QueueRow {
 
     /// What its setting means for those who come while it is closed.
     pub(crate) fn newcomers(&self) -> String {
-        newcomers_words(self.closed.as_ref())
+        match &self.closed {
+            Some(Overflow::Queue(queue)) => {
+                tr!("new contacts wait in {queue} if it takes them", queue)
+            }
+            closed => newcomers_words(closed.as_ref()),
+        }
     }
 }
 

@@ -142,7 +142,9 @@ fn a_queue_is_closed_with_all_who_wait_and_opened_again() {
 
     bohdan.click("button", "Example fairs (closed)");
     bohdan.click("radio", "as its opening hours say");
-    bohdan.until(&["Takes contacts again"]);
+    bohdan.until_true(
+        "document.querySelector('#closing .plan').textContent == 'Takes contacts again, as its opening hours say.'",
+    );
     bohdan.fill("textbox", "Reason", "the next fair begins");
     bohdan.click("button", "Do it");
     bohdan.until_so("open again", |seen| {
@@ -165,7 +167,10 @@ fn what_a_supervisor_pressed_while_no_gateway_answered_is_not_done_later() {
     let polina = centre.welcome("polina", &kyiv);
     polina.click("button", "Example ferries");
     polina.click("radio", "closed for new contacts");
-    polina.until(&["New contacts are TURNED AWAY."]);
+    polina.until(&[
+        "Chat: new contacts are TURNED AWAY.",
+        "E-mail: new contacts wait in Example visits.",
+    ]);
     polina.fill("textbox", "Reason", "a storm");
     kill_process(kyiv.id(), Signal::STOP).expect("it runs");
     polina.click("button", "Do it");

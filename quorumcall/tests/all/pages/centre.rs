@@ -78,7 +78,8 @@ channels = ["email"]
 [[queue]]
 id = "ferries"
 name = "Example ferries"
-channels = ["email"]
+channels = ["email", "chat"]
+closed = { queue = "visits" }
 
 [[queue]]
 id = "tours"
