@@ -8,6 +8,8 @@
 //! - 5d74c742, by version 3: the answers to `lines-5d74c742`, without what ends some day, such as an agent's move; `ask-again`
 //!   adds more. The cluster has what is new in these rules: whole ways of contacts, phones, teams, limits, breaks, dispositions, a provider,
 //!   keys, an invitation, a webhook, a drill that is over, and an erased customer.
+//!
+//! These centres keep records for 400 days. From the end of January 2028 on, run this with an earlier clock (`faketime`).
 
 mod backup;
 mod files;
