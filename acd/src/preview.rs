@@ -50,7 +50,7 @@ type Doors = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
 pub struct Newcomers {
     /// The queue.
     pub queue: QueueId,
-    /// The channels by which they come. Empty: it is the same for all.
+    /// The channels by which they come. Empty: it is the same for all. Callbacks count only where a queue takes nothing else.
     pub channels: Vec<Channel>,
     /// What becomes of them. The queue in which they wait may be this one.
     pub fate: Overflow,

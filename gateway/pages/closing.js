@@ -4,7 +4,7 @@ import {span, write} from './figures.js'
 import {get, time} from './fresh.js'
 import {inCentre, lasts, offerEnd} from './lasting.js'
 import {centresZone} from './lists.js'
-import {done, forecaster, propose} from './propose.js'
+import {done, forecaster, propose, whyRefused} from './propose.js'
 import {t} from './text.js'
 import {kind, sentences, when} from './words.js'
 
@@ -46,7 +46,8 @@ export function closeOrOpen(queue, names) {
         const isReopened = state.value === 'open' && queue.closed_until
         const considered = isClosed ? {close} : isReopened && {reopen: {queue: queue.queue}}
         const forecast = considered ? await foretell(considered) : {}
-        return sentences(plan(queue, names, state.value, lasts(filled, centresZone(), time(), opened), forecast))
+        const ms = lasts(filled, centresZone(), time(), opened)
+        return whyRefused(forecast) || sentences(plan(queue, names, state.value, ms, forecast))
       }
     },
     async (filled, change) => {
@@ -81,7 +82,7 @@ export function closeOrOpen(queue, names) {
  */
 export function plan({queue, closed_until: before, when_closed: meant}, names, wanted, ms, forecast) {
   const {refusal, fates = [], newcomers = []} = forecast
-  const elsewhere = newcomers.filter(it => it.queue !== queue).map(it => newcomersWords(it, names, true))
+  const elsewhere = newcomers.filter(it => it.queue !== queue).map(it => newcomersWords(it, names))
   const unknown = refusal ? [t('no city can tell now what follows')] : []
   if (wanted === 'open') {
     if (!before) return [t('nobody has closed it: its opening hours say when it is open')]
@@ -102,7 +103,7 @@ export function plan({queue, closed_until: before, when_closed: meant}, names, w
   // If no node can tell, the queue's setting says what is meant.
   const told = newcomers.filter(it => it.queue === queue)
   const here = told.length ? told : [{queue, channels: [], fate: meant}]
-  all.push(...here.map(it => newcomersWords(it, names, false)), ...elsewhere)
+  all.push(...here.map(it => newcomersWords(it, names, meant)), ...elsewhere)
   const count = (/** @type {(state: string) => boolean} */ is) =>
     fates.reduce((sum, fate) => (fate.queue === queue && is(fate.state) ? sum + fate.contacts : sum), 0)
   const gone = count(state => state === 'flushed')
@@ -119,16 +120,20 @@ export function plan({queue, closed_until: before, when_closed: meant}, names, w
 }
 
 /**
- * What becomes of those who come to a queue, after the queue and the channels that it is about.
+ * What becomes of those who come to a queue, after the queue and the channels that it is about. What is not meant by a setting
+ * comes of how queues are now, and may end with the next contact or hour.
  * @param {import('./propose.js').Newcomers} newcomers
  * @param {Map<string, string>} names of queues
- * @param {boolean} isNamed whether the queue is named
+ * @param {Queue['when_closed']} [meant] by the queue that is closed; none: it is another one, which is named
  */
-function newcomersWords({queue, channels, fate}, names, isNamed) {
+function newcomersWords({queue, channels, fate}, names, meant) {
   const name = (/** @type {string} */ id) => names.get(id) ?? id
-  const about = [...(isNamed ? [name(queue)] : []), ...channels.map(kind)].join(', ')
+  const about = [...(meant ? [] : [name(queue)]), ...channels.map(kind)].join(', ')
   const after = (/** @type {string} */ words) => (about ? `${about}: ${words}` : words)
-  if (fate === 'callback') return after(t('new callers are called back in their order'))
-  if (fate === 'reject') return after(t('new contacts are TURNED AWAY'))
-  return after(t('new contacts wait in {queue}', {queue: name(fate.queue)}))
+  if (typeof fate === 'string') {
+    const what = fate === 'reject' ? t('new contacts are TURNED AWAY') : t('new callers are called back in their order')
+    return after(fate === meant ? what : t('{what}, for now', {what}))
+  }
+  if (fate.queue === queue) return after(t('takes contacts again'))
+  return after(t('new contacts wait in {queue} as long as it takes them', {queue: name(fate.queue)}))
 }

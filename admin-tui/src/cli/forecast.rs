@@ -84,16 +84,16 @@ impl Forecast {
         offered.chain(staffing).chain(self.newcomers_beside("")).collect()
     }
 
-    /// What would become of those who come to a queue. Empty: nothing else than now.
-    pub(super) fn newcomers(&self, queue: &str) -> Vec<String> {
+    /// What would become of those who come to a queue, whose setting says what is `meant`. Empty: nothing else than now.
+    pub(super) fn newcomers(&self, queue: &str, meant: Option<&Overflow>) -> Vec<String> {
         let there = self.newcomers.iter().filter(|it| it.queue == queue);
-        there.map(|it| named_newcomers(None, it)).collect()
+        there.map(|it| named_newcomers(None, it, meant)).collect()
     }
 
     /// The same of all other queues, which are named.
     pub(super) fn newcomers_beside(&self, queue: &str) -> impl Iterator<Item = String> {
         let others = self.newcomers.iter().filter(move |it| it.queue != queue);
-        others.map(|it| named_newcomers(Some(&it.queue), it))
+        others.map(|it| named_newcomers(Some(&it.queue), it, None))
     }
 
     /// The number of customers who would be offered to agents at once.
@@ -164,15 +164,24 @@ impl Forecast {
 /// What becomes of those who come to a queue, in the words of the page of supervisors (`gateway/pages/closing.js`).
 pub(super) fn newcomers_words(fate: Option<&Overflow>) -> String {
     match fate {
-        Some(Overflow::Queue(queue)) => tr!("new contacts wait in {queue}", queue),
+        Some(Overflow::Queue(queue)) => {
+            tr!("new contacts wait in {queue} as long as it takes them", queue)
+        }
         Some(Overflow::Callback(_)) => tr!("new callers are called back in their order").into(),
         Some(Overflow::Reject(_)) | None => tr!("new contacts are TURNED AWAY").into(),
     }
 }
 
-/// The same after the queue and the channels that it is about: `sales, chat: new contacts are TURNED AWAY`.
-fn named_newcomers(queue: Option<&str>, newcomers: &Newcomers) -> String {
-    let words = newcomers_words(newcomers.fate.as_ref().and_then(|fate| fate.outcome.as_ref()));
+/// The same after the queue and the channels that it is about: `sales, chat: new contacts are TURNED AWAY, for now`. What is not
+/// `meant` by a setting comes of how queues are now, and may end with the next contact or hour.
+fn named_newcomers(queue: Option<&str>, newcomers: &Newcomers, meant: Option<&Overflow>) -> String {
+    let fate = newcomers.fate.as_ref().and_then(|fate| fate.outcome.as_ref());
+    let words = match fate {
+        Some(Overflow::Queue(own)) if *own == newcomers.queue => tr!("takes contacts again").into(),
+        Some(Overflow::Queue(_)) => newcomers_words(fate),
+        _ if fate == meant => newcomers_words(fate),
+        _ => tr!("{what}, for now", what = newcomers_words(fate)),
+    };
     let channels = newcomers.channels().map(|channel| fixed(labels::channel(channel)));
     let about: Vec<&str> = channels.collect();
     let about = [queue.as_slice(), &about].concat();

@@ -2915,7 +2915,7 @@ pub struct PreviewResponse {
     /// What would become of the agents of whom all these events tell, by id.
     #[prost(message, repeated, tag = "7")]
     pub agents: ::prost::alloc::vec::Vec<preview_response::AgentFate>,
-    /// What would become of those who come next, by queue: where a queue closes, and where it is not as before.
+    /// What would become of those who come right then, by queue: where a queue closes, and where it is not as before.
     #[prost(message, repeated, tag = "8")]
     pub newcomers: ::prost::alloc::vec::Vec<preview_response::Newcomers>,
 }
@@ -2926,7 +2926,7 @@ pub mod preview_response {
     pub struct Newcomers {
         #[prost(string, tag = "1")]
         pub queue: ::prost::alloc::string::String,
-        /// The channels by which they come. Empty: it is the same for all.
+        /// The channels by which they come. Empty: it is the same for all. Callbacks count only where a queue takes nothing else.
         #[prost(
             enumeration = "super::super::super::stored::v1::Channel",
             repeated,

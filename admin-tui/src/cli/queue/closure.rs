@@ -9,7 +9,6 @@ use acd::time::LogTime;
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
-use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
 
 use super::QueueRow;
@@ -159,7 +158,7 @@ impl QueuePlan {
                 let until = tr!("closed until {time}", time = time(closing.until.0));
                 let mut then = vec![until];
                 // If no node can tell, the queue's setting says what is meant.
-                let told = forecast.map(|told| told.newcomers(&config.id));
+                let told = forecast.map(|told| told.newcomers(&config.id, closed.as_ref()));
                 let told = told.filter(|told| !told.is_empty());
                 then.extend(told.unwrap_or_else(|| vec![newcomers_words(closed.as_ref())]));
                 then.extend(
@@ -231,12 +230,7 @@ impl QueueRow {
 
     /// What its setting means for those who come while it is closed.
     pub(crate) fn newcomers(&self) -> String {
-        match &self.closed {
-            Some(Overflow::Queue(queue)) => {
-                tr!("new contacts wait in {queue} if it takes them", queue)
-            }
-            closed => newcomers_words(closed.as_ref()),
-        }
+        newcomers_words(self.closed.as_ref())
     }
 }
 
