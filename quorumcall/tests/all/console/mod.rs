@@ -241,7 +241,7 @@ fn a_night_at_the_console() {
     pane.until(&["DRILL 1: lviv"]);
     operator.until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
     pane.press("6");
-    pane.until(&["lviv", " ago"]);
+    pane.until(&["operations  1 of ", "lviv", " ago"]);
     // What is over is found where it ran, and its report says what was seen here.
     pane.press("f");
     pane.until(&["the drill is over"]);

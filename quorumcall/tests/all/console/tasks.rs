@@ -75,7 +75,8 @@ fn five_tasks_of_a_shift_take_few_keys() {
     operator.until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
 
     let move_and_back = [
-        ("4", "agent-5"),
+        // The list comes a moment later. The first screen has ids of agents, too, but no names.
+        ("4", "Agent 5"),
         ("*mb\t2h\r", "Move 6 agents to billing for 2h?"),
         ("y\r", "in 1h 59m"),
         ("b", "Move 6 agents back?"),
