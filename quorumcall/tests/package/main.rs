@@ -78,7 +78,9 @@ fn empty_debian() -> PathBuf {
     if !archive.exists() {
         fs::create_dir_all(&folder).unwrap();
         let unfinished = folder.join(format!("debian-{release}.{}.tar", std::process::id()));
-        run(Command::new("mmdebstrap")
+        // It fails if it inherits many open files: it tells sh the number of one of its own, and sh knows none above 9.
+        run(Command::new("sh")
+            .args(["-c", r#"exec "$0" "$@" 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-"#, "mmdebstrap"])
             .args(["--quiet", "--variant=apt", "--include=systemd-sysv,openssh-server"])
             .args(["--dpkgopt=force-unsafe-io", release])
             .arg(&unfinished)
