@@ -38,7 +38,7 @@ pub(super) fn address(listen: &str, address: Option<&String>) -> Result<String, 
     }
 }
 
-pub(super) fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
+fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
     let InitArguments { cluster, site, listen, data, address: told, admin, profile, replay } =
         arguments;
     check_owner(data)?;

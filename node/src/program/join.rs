@@ -57,7 +57,7 @@ fn read_token(argument: &str) -> Result<Token, JoinError> {
     Token::parse(&text)
 }
 
-pub(super) fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
+fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     check_owner(&arguments.data)?;
     start_logging(&arguments.run)?;
     end_at_faults();

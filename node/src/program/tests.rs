@@ -1,5 +1,7 @@
 //! Failures are made here as the daemon makes them, by what goes wrong. A part that stays English for readers of another
 //! language is found.
+//!
+//! What can start a node is tested in `tests/all`: from here, all of the daemon would be compiled once more.
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
@@ -8,15 +10,13 @@ use std::os::unix::fs::{PermissionsExt, chown};
 use std::path::Path;
 
 use acd::ids::{NodeId, PrincipalId, SiteId};
-use clap::Parser as _;
 use language::{Language, received, tr};
 use proto::backup::BadBackup;
 use rustix::io::Errno;
 
 use super::exit_codes::EXIT_CODES;
 use super::{
-    Arguments, Command, Failure, IssueArguments, LogFormat, RunOptions, erased_list, init, issue,
-    join, logging, owner,
+    Failure, IssueArguments, LogFormat, RunOptions, erased_list, init, issue, logging, owner,
 };
 use crate::StartError;
 use crate::backup::{BackupError, Passphrase};
@@ -323,25 +323,6 @@ fn foreign(own: &Path) -> &Path {
         }
         false => Path::new("/"),
     }
-}
-
-#[test]
-fn no_node_is_made_in_a_folder_of_another_user() {
-    let own = tempfile::tempdir().unwrap();
-    let data = foreign(own.path()).to_str().unwrap();
-    let at = ["--listen", "127.0.0.1:7400", "--data", data];
-    let refused = |command: &[&str]| {
-        let line = ["quorumcall-node"].iter().chain(command).chain(&at);
-        let refused = match Arguments::try_parse_from(line).unwrap().command {
-            Command::Init(init) => init::try_init(&init),
-            Command::Join(join) => join::try_join(&join),
-            _ => Ok(()),
-        };
-        refused.err().map(|failure| failure.explanation.code)
-    };
-    let code = Some("E-FOLDER-OWNER");
-    assert_eq!(refused(&["init", "--cluster", "One city", "--site", "kyiv"]), code);
-    assert_eq!(refused(&["join", "--token", "of no matter"]), code);
 }
 
 /// What goes wrong before there is a node.

@@ -3,6 +3,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::chown;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 use std::time::Instant;
@@ -255,6 +256,19 @@ fn wrong_use_and_refusals_have_their_own_exit_codes() {
     assert!(text(&filter.stderr).contains("E-LOG-FILTER"), "{}", text(&filter.stderr));
 
     assert_eq!(daemon().arg("dance").output().unwrap().status.code(), Some(2));
+}
+
+#[test]
+fn no_node_is_made_in_a_folder_of_another_user() {
+    let folder = tempfile::tempdir().unwrap();
+    // Only root can give a folder away, and other users do not own the root folder.
+    let data = chown(folder.path(), Some(1), None).map_or(Path::new("/"), |()| folder.path());
+    let init = ["init", "--cluster", "One city", "--site", "kyiv"];
+    for command in [&init[..], &["join", "--token", "of no matter"]] {
+        let at = ["--listen", "127.0.0.1:7400", "--data"];
+        let said = text(&daemon().args(command).args(at).arg(data).output().unwrap().stderr);
+        assert!(said.starts_with("error E-FOLDER-OWNER: "), "{command:?}: {said}");
+    }
 }
 
 #[test]
