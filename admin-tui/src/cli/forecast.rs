@@ -81,7 +81,8 @@ impl Forecast {
             tr!("queue {queue}, agents logged in: {before} → {after}", queue, before, after)
         });
         let offered = offered_words(self.offered()).into_iter();
-        offered.chain(staffing).chain(self.newcomers_beside("")).collect()
+        let newcomers = self.newcomers.iter().map(|it| named_newcomers(Some(&it.queue), it, None));
+        offered.chain(staffing).chain(newcomers).collect()
     }
 
     /// What would become of those who come to a queue, whose setting says what is `meant`. Empty: nothing else than now.

@@ -1,0 +1,88 @@
+//! What would become of customers who are not there yet: each queue is asked whom it admits, before the commands and after
+//! them.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::Preview;
+use crate::apply::admission::Admission;
+use crate::centre::Centre;
+use crate::channel::Channel;
+use crate::config::Overflow;
+use crate::event::Event;
+use crate::ids::QueueId;
+
+/// For each queue, what becomes of a customer who comes by each of its channels.
+pub(super) type Doors = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
+
+/// What would become of customers who come to a queue.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Newcomers {
+    /// The queue.
+    pub queue: QueueId,
+    /// The channels by which they come. Empty: it is the same for all. Callbacks count only where a queue takes nothing else.
+    pub channels: Vec<Channel>,
+    /// What becomes of them. The queue in which they wait may be this one.
+    pub fate: Overflow,
+}
+
+impl Preview {
+    /// What would become of those who come next, by queue: where a queue closes, and where it is not as before. A queue
+    /// that closes also turns away those whom another one would send to it.
+    pub fn newcomers(&self) -> Vec<Newcomers> {
+        let closed = self.events.iter().filter_map(|event| match event {
+            Event::QueueClosed { queue, .. } => Some(queue),
+            _ => None,
+        });
+        let closed: BTreeSet<_> = closed.collect();
+        let mut all = Vec::new();
+        for (queue, door) in self.centre.doors() {
+            let mut before = self.doors_before.get(&queue).into_iter().flatten();
+            let differs = before.any(|was| door.iter().any(|is| was.0 == is.0 && was.1 != is.1));
+            if differs || closed.contains(&queue) {
+                all.extend(Newcomers::at(&queue, &door));
+            }
+        }
+        all
+    }
+}
+
+impl Centre {
+    pub(super) fn doors(&self) -> Doors {
+        let door = |slot| {
+            let queue = self.queues.get(slot);
+            let fate = |channel| match self.admit(slot, channel) {
+                Admission::Here if channel == Channel::Callback => Overflow::Callback,
+                Admission::Here => Overflow::Queue(queue.id().clone()),
+                Admission::Elsewhere(other, _) => {
+                    Overflow::Queue(self.queues.get(other).id().clone())
+                }
+                Admission::AsCallback(_) => Overflow::Callback,
+                Admission::Nowhere(_) => Overflow::Reject,
+            };
+            // Mostly callbacks are what callers become, and no way in of their own.
+            let all = queue.config.channels;
+            let ways = Some(all.without(Channel::Callback)).filter(|ways| !ways.is_empty());
+            (queue.id().clone(), ways.unwrap_or(all).iter().map(|it| (it, fate(it))).collect())
+        };
+        self.queues.slots().map(door).collect()
+    }
+}
+
+impl Newcomers {
+    /// One for each fate at a door.
+    fn at(queue: &QueueId, door: &[(Channel, Overflow)]) -> Vec<Self> {
+        let mut all: Vec<Self> = Vec::new();
+        for (channel, fate) in door.iter().cloned() {
+            match all.iter_mut().find(|alike| alike.fate == fate) {
+                Some(alike) => alike.channels.push(channel),
+                None => all.push(Self { queue: queue.clone(), channels: vec![channel], fate }),
+            }
+        }
+        if let [only] = &mut all[..] {
+            only.channels.clear();
+        }
+        all
+    }
+}
