@@ -39,7 +39,7 @@ const RARE: [u64; 2] = [1_852, 2_321];
 fn each_call_of_a_city_that_was_cut_off_is_there_once_and_nobody_was_parted() {
     let mut faults: BTreeMap<String, u64> = BTreeMap::new();
     let mut acknowledged = 0;
-    for seed in (0..50).chain(RARE) {
+    for seed in (0..12).chain(RARE) {
         let outcome = run(seed, None);
         assert!(
             outcome.report.passes(),

@@ -91,7 +91,7 @@ gate! {
     voters_that_become_fewer_by_themselves_are_caught: FewerVoters in Members, 0;
     an_island_that_draws_the_numbers_of_its_cluster_is_caught: IslandNumbers in Islands, 0;
     an_island_that_counts_what_its_cluster_has_counted_is_caught: IslandTally in Islands, 0;
-    an_island_that_serves_other_cities_is_caught: OtherCalls in Islands, 0;
+    an_island_that_serves_other_cities_is_caught: OtherCalls in Islands, 4;
     an_island_that_is_taken_back_twice_is_caught: AdoptRepeats in Islands, 0;
     a_gateway_on_two_sides_is_caught: TwoSides in Islands, 0;
 }

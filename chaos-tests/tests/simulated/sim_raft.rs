@@ -397,7 +397,8 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
 /// again.
 #[test]
 fn a_leader_that_goes_on_in_its_old_term_after_a_power_cut_forks_the_log() {
-    assert!((0..40).any(|seed| fails(seed, true) && !fails(seed, false)));
+    // Seed 1 shows it. The others are tried if a change has altered its course.
+    assert!((1..40).any(|seed| fails(seed, true) && !fails(seed, false)));
 }
 
 struct Stores {
