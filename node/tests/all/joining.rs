@@ -70,7 +70,7 @@ async fn a_second_and_third_node_join_and_vote_and_keep_the_key_of_the_authority
         behind.state().last_applied() > 0 && behind.freshness().applied == ahead.freshness().applied
     })
     .await;
-    // Raft tells its members a moment after it has applied them.
+    // Raft's metrics have the members a moment after they were applied.
     until("it knows all voters", || voters(&odesa.daemon).len() >= 3).await;
     assert_eq!(voters(&odesa.daemon), [1, 2, 3], "a learner stays one");
     for member in [lviv, dnipro, odesa] {
