@@ -13,6 +13,7 @@ const MINUTES = [15, 30, 60, 120, 240, 480, 1_440, 4_320]
 const WAITING = ['scheduled', 'queued', 'stranded']
 
 /** @typedef {import('./queue.js').Queue} Queue */
+/** @typedef {import('./propose.js').Newcomers} Newcomers */
 
 /**
  * Asks for the new state and the reason until it is done, or left.
@@ -39,8 +40,9 @@ export function closeOrOpen(queue, names) {
         showField(sure, state.value === 'emptied')
         sure.setCustomValidity(sure.value.trim() === queue.name ? '' : t('The queue has another name.'))
         const filled = new FormData(form)
-        // The same as long as nobody chooses another one, so that no node is asked again.
-        const until = new Date(opened + lasts(filled, centresZone(), opened)).toISOString()
+        // The same for a minute, so that no node is asked again for each key.
+        const minute = time() - (time() % MINUTE_MS)
+        const until = new Date(minute + lasts(filled, centresZone(), minute, opened)).toISOString()
         const isClosed = ['closed', 'emptied'].includes(state.value)
         const close = {queue: queue.queue, until, flush: state.value === 'emptied'}
         const isReopened = state.value === 'open' && queue.closed_until
@@ -82,11 +84,19 @@ export function closeOrOpen(queue, names) {
  */
 export function plan({queue, closed_until: before, when_closed: meant}, names, wanted, ms, forecast) {
   const {refusal, fates = [], newcomers = []} = forecast
-  const elsewhere = newcomers.filter(it => it.queue !== queue).map(it => newcomersWords(it, names))
+  const name = (/** @type {string} */ id) => names.get(id) ?? id
+  const told = newcomers.filter(it => it.queue === queue)
+  const others = newcomers.filter(it => it.queue !== queue)
+  const elsewhere = others.map(it =>
+    about(it, areTaken(it) ? t('takes contacts again') : newcomersWords(it.fate, name), name(it.queue)),
+  )
   const unknown = refusal ? [t('no city can tell now what follows')] : []
   if (wanted === 'open') {
     if (!before) return [t('nobody has closed it: its opening hours say when it is open')]
-    const all = [t('takes contacts again, as its opening hours say'), ...elsewhere]
+    // It is full, or outside its hours.
+    const keptOut = told.filter(it => !areTaken(it))
+    const here = keptOut.map(it => about(it, t('{what}, for now', {what: newcomersWords(it.fate, name)})))
+    const all = [t('takes contacts again, as its opening hours say'), ...here, ...elsewhere]
     // Callbacks that have waited for it.
     const count = fates.reduce((sum, {state, contacts}) => (state === 'offered' ? sum + contacts : sum), 0)
     if (count) {
@@ -101,9 +111,8 @@ export function plan({queue, closed_until: before, when_closed: meant}, names, w
   const there = inCentre(time() + ms, centresZone())
   if (there) all.push(t('that is {time} in the centre', {time: there}))
   // If no node can tell, the queue's setting says what is meant.
-  const told = newcomers.filter(it => it.queue === queue)
   const here = told.length ? told : [{queue, channels: [], fate: meant}]
-  all.push(...here.map(it => newcomersWords(it, names, meant)), ...elsewhere)
+  all.push(...here.map(it => about(it, newcomersWords(it.fate, name))), ...elsewhere)
   const count = (/** @type {(state: string) => boolean} */ is) =>
     fates.reduce((sum, fate) => (fate.queue === queue && is(fate.state) ? sum + fate.contacts : sum), 0)
   const gone = count(state => state === 'flushed')
@@ -120,20 +129,28 @@ export function plan({queue, closed_until: before, when_closed: meant}, names, w
 }
 
 /**
- * What becomes of those who come to a queue, after the queue and the channels that it is about. What is not meant by a setting
- * comes of how queues are now, and may end with the next contact or hour.
- * @param {import('./propose.js').Newcomers} newcomers
- * @param {Map<string, string>} names of queues
- * @param {Queue['when_closed']} [meant] by the queue that is closed; none: it is another one, which is named
+ * What becomes of those who come to a queue.
+ * @param {Newcomers['fate']} fate
+ * @param {(queue: string) => string} name
  */
-function newcomersWords({queue, channels, fate}, names, meant) {
-  const name = (/** @type {string} */ id) => names.get(id) ?? id
-  const about = [...(meant ? [] : [name(queue)]), ...channels.map(kind)].join(', ')
-  const after = (/** @type {string} */ words) => (about ? `${about}: ${words}` : words)
-  if (typeof fate === 'string') {
-    const what = fate === 'reject' ? t('new contacts are TURNED AWAY') : t('new callers are called back in their order')
-    return after(fate === meant ? what : t('{what}, for now', {what}))
-  }
-  if (fate.queue === queue) return after(t('takes contacts again'))
-  return after(t('new contacts wait in {queue} as long as it takes them', {queue: name(fate.queue)}))
+function newcomersWords(fate, name) {
+  if (fate === 'reject') return t('new contacts are TURNED AWAY')
+  if (typeof fate === 'string') return t('new callers are called back in their order')
+  return t('new contacts wait in {queue} while that queue accepts them', {queue: name(fate.queue)})
+}
+
+/** Whether they would wait in the queue that they come to. @param {Newcomers} newcomers */
+function areTaken({queue, fate}) {
+  return typeof fate !== 'string' && fate.queue === queue
+}
+
+/**
+ * Puts the queue and the channels that words are about before them.
+ * @param {Newcomers} newcomers
+ * @param {string} words
+ * @param {string} [queue] its name
+ */
+function about({channels}, words, queue) {
+  const all = [...(queue ? [queue] : []), ...channels.map(kind)]
+  return all.length ? `${all.join(', ')}: ${words}` : words
 }

@@ -28,19 +28,25 @@ pub struct Newcomers {
 }
 
 impl Preview {
-    /// What would become of those who come next, by queue: where a queue closes, and where it is not as before. A queue
-    /// that closes also turns away those whom another one would send to it.
+    /// What would become of those who come next, by queue: where a queue closes, where one that is reopened is
+    /// full or outside its hours, and where it is not as before. A queue that closes also turns away those whom another
+    /// one would send to it.
     pub fn newcomers(&self) -> Vec<Newcomers> {
-        let closed = self.events.iter().filter_map(|event| match event {
+        let stays_shut = |queue: &QueueId| {
+            let slot = self.centre.queues.find(queue.as_str());
+            slot.is_some_and(|slot| self.centre.obstacle(slot).is_some())
+        };
+        let shut = self.events.iter().filter_map(|event| match event {
             Event::QueueClosed { queue, .. } => Some(queue),
+            Event::QueueReopened { queue } if stays_shut(queue) => Some(queue),
             _ => None,
         });
-        let closed: BTreeSet<_> = closed.collect();
+        let shut: BTreeSet<_> = shut.collect();
         let mut all = Vec::new();
         for (queue, door) in self.centre.doors() {
             let mut before = self.doors_before.get(&queue).into_iter().flatten();
             let differs = before.any(|was| door.iter().any(|is| was.0 == is.0 && was.1 != is.1));
-            if differs || closed.contains(&queue) {
+            if differs || shut.contains(&queue) {
                 all.extend(Newcomers::at(&queue, &door));
             }
         }

@@ -120,6 +120,16 @@ fn a_preview_tells_what_becomes_of_those_who_come_next() {
         [at("billing", &[], Overflow::Reject), at("general", &[], Overflow::Callback)]
     );
     assert_eq!(preview(&s, "edge-kyiv", close("general")).newcomers(), []);
+
+    let reopened = |s: &Scene, id| {
+        let reopen = ConfigCommand::ReopenQueue { queue: queue(id), expected: None };
+        preview(s, "olena", reopen).newcomers()
+    };
+    assert_eq!(reopened(&s, "billing"), [at("billing", &[], to("billing"))]);
+    s.put_queue(QueueConfig { length_max: 1, ..config("loans", &[Voice], Overflow::Reject) });
+    s.call("c1", "loans", "kyiv");
+    s.must("olena", close("loans"));
+    assert_eq!(reopened(&s, "loans"), [at("loans", &[], Overflow::Reject)], "it is full");
 }
 
 #[test]

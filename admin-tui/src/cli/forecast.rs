@@ -81,20 +81,25 @@ impl Forecast {
             tr!("queue {queue}, agents logged in: {before} → {after}", queue, before, after)
         });
         let offered = offered_words(self.offered()).into_iter();
-        let newcomers = self.newcomers.iter().map(|it| named_newcomers(Some(&it.queue), it, None));
+        let newcomers = self.newcomers.iter().map(named_newcomers);
         offered.chain(staffing).chain(newcomers).collect()
     }
 
-    /// What would become of those who come to a queue, whose setting says what is `meant`. Empty: nothing else than now.
-    pub(super) fn newcomers(&self, queue: &str, meant: Option<&Overflow>) -> Vec<String> {
+    /// What would become of those who come to a queue. Empty: nothing else than now.
+    pub(super) fn newcomers(&self, queue: &str) -> Vec<String> {
         let there = self.newcomers.iter().filter(|it| it.queue == queue);
-        there.map(|it| named_newcomers(None, it, meant)).collect()
+        there.map(|it| about(None, it, newcomers_words(fate_of(it)))).collect()
+    }
+
+    /// The same of a queue that is reopened, if it is full or outside its hours.
+    pub(super) fn newcomers_kept_out(&self, queue: &str) -> impl Iterator<Item = String> {
+        let there = self.newcomers.iter().filter(move |it| it.queue == queue && !are_taken(it));
+        there.map(|it| about(None, it, tr!("{what}, for now", what = newcomers_words(fate_of(it)))))
     }
 
     /// The same of all other queues, which are named.
     pub(super) fn newcomers_beside(&self, queue: &str) -> impl Iterator<Item = String> {
-        let others = self.newcomers.iter().filter(move |it| it.queue != queue);
-        others.map(|it| named_newcomers(Some(&it.queue), it, None))
+        self.newcomers.iter().filter(move |it| it.queue != queue).map(named_newcomers)
     }
 
     /// The number of customers who would be offered to agents at once.
@@ -166,23 +171,33 @@ impl Forecast {
 pub(super) fn newcomers_words(fate: Option<&Overflow>) -> String {
     match fate {
         Some(Overflow::Queue(queue)) => {
-            tr!("new contacts wait in {queue} as long as it takes them", queue)
+            tr!("new contacts wait in {queue} while that queue accepts them", queue)
         }
         Some(Overflow::Callback(_)) => tr!("new callers are called back in their order").into(),
         Some(Overflow::Reject(_)) | None => tr!("new contacts are TURNED AWAY").into(),
     }
 }
 
-/// The same after the queue and the channels that it is about: `sales, chat: new contacts are TURNED AWAY, for now`. What is not
-/// `meant` by a setting comes of how queues are now, and may end with the next contact or hour.
-fn named_newcomers(queue: Option<&str>, newcomers: &Newcomers, meant: Option<&Overflow>) -> String {
-    let fate = newcomers.fate.as_ref().and_then(|fate| fate.outcome.as_ref());
-    let words = match fate {
-        Some(Overflow::Queue(own)) if *own == newcomers.queue => tr!("takes contacts again").into(),
-        Some(Overflow::Queue(_)) => newcomers_words(fate),
-        _ if fate == meant => newcomers_words(fate),
-        _ => tr!("{what}, for now", what = newcomers_words(fate)),
+fn fate_of(newcomers: &Newcomers) -> Option<&Overflow> {
+    newcomers.fate.as_ref()?.outcome.as_ref()
+}
+
+/// Whether they would wait in the queue that they come to.
+fn are_taken(newcomers: &Newcomers) -> bool {
+    matches!(fate_of(newcomers), Some(Overflow::Queue(queue)) if *queue == newcomers.queue)
+}
+
+/// `sales, chat: new contacts are TURNED AWAY`
+fn named_newcomers(newcomers: &Newcomers) -> String {
+    let words = match are_taken(newcomers) {
+        true => tr!("takes contacts again").into(),
+        false => newcomers_words(fate_of(newcomers)),
     };
+    about(Some(&newcomers.queue), newcomers, words)
+}
+
+/// Puts the queue and the channels that words are about before them.
+fn about(queue: Option<&str>, newcomers: &Newcomers, words: String) -> String {
     let channels = newcomers.channels().map(|channel| fixed(labels::channel(channel)));
     let about: Vec<&str> = channels.collect();
     let about = [queue.as_slice(), &about].concat();

@@ -2915,7 +2915,8 @@ pub struct PreviewResponse {
     /// What would become of the agents of whom all these events tell, by id.
     #[prost(message, repeated, tag = "7")]
     pub agents: ::prost::alloc::vec::Vec<preview_response::AgentFate>,
-    /// What would become of those who come right then, by queue: where a queue closes, and where it is not as before.
+    /// What would become of those who come right then, by queue: where a queue closes, where one that is reopened is full
+    /// or outside its hours, and where it is not as before.
     #[prost(message, repeated, tag = "8")]
     pub newcomers: ::prost::alloc::vec::Vec<preview_response::Newcomers>,
 }

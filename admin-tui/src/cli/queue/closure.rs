@@ -158,7 +158,7 @@ impl QueuePlan {
                 let until = tr!("closed until {time}", time = time(closing.until.0));
                 let mut then = vec![until];
                 // If no node can tell, the queue's setting says what is meant.
-                let told = forecast.map(|told| told.newcomers(&config.id, closed.as_ref()));
+                let told = forecast.map(|told| told.newcomers(&config.id));
                 let told = told.filter(|told| !told.is_empty());
                 then.extend(told.unwrap_or_else(|| vec![newcomers_words(closed.as_ref())]));
                 then.extend(
@@ -184,11 +184,12 @@ impl QueuePlan {
                 let mut then =
                     vec![tr!("takes contacts again, as its opening hours say").to_owned()];
                 if holds {
-                    then.extend(
-                        forecast.into_iter().flat_map(|told| told.newcomers_beside(&config.id)),
-                    );
-                    // Callbacks that have waited for it.
-                    then.extend(forecast.and_then(|told| offered_words(told.offered())));
+                    if let Some(told) = forecast {
+                        then.extend(told.newcomers_kept_out(&config.id));
+                        then.extend(told.newcomers_beside(&config.id));
+                        // Callbacks that have waited for it.
+                        then.extend(offered_words(told.offered()));
+                    }
                     then.extend(uncertain(forecast));
                 }
                 (vec![Precondition { holds, text }], then)

@@ -46,7 +46,7 @@ fn a_plan_tells_of_a_queue_that_would_take_nobody_any_more() {
     let short = FILE.replace("name = \"Billing\"", "name = \"Billing\"\nlength_max = 1");
     let short = short.replace("voice = 2", "chat = 1");
     let plan = diff_file(&node, &short, &[]).ok().out;
-    assert!(plan.contains("billing: new contacts are TURNED AWAY, for now"), "{plan}");
+    assert!(plan.contains("billing: new contacts are TURNED AWAY"), "{plan}");
 }
 
 #[test]

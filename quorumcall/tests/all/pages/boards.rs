@@ -168,8 +168,8 @@ fn what_a_supervisor_pressed_while_no_gateway_answered_is_not_done_later() {
     polina.click("button", "Example ferries");
     polina.click("radio", "closed for new contacts");
     polina.until(&[
-        "Chat: new contacts are TURNED AWAY, for now.",
-        "E-mail: new contacts wait in Example visits as long",
+        "Chat: new contacts are TURNED AWAY.",
+        "E-mail: new contacts wait in Example visits while",
     ]);
     polina.fill("textbox", "Reason", "a storm");
     kill_process(kyiv.id(), Signal::STOP).expect("it runs");

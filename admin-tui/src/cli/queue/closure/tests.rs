@@ -69,7 +69,7 @@ fn who_closes_two_queues_is_told_that_the_first_one_can_send_nobody_to_the_secon
     let close_sales = [&["queue", "close", "sales", "--for", "1h"][..], &AGREED].concat();
     tells(&close_sales, "new contacts wait in billing");
     tells(&[&CLOSE[..], &AGREED].concat(), "sales: new contacts are TURNED AWAY");
-    tells(&close_sales, "new contacts are TURNED AWAY, for now");
+    tells(&close_sales, "new contacts are TURNED AWAY");
     tells(&["queue", "reopen", "billing", "--yes"], "sales: new contacts wait in billing");
 }
 
