@@ -156,6 +156,8 @@ fn a_phone_rings_no_longer_for_a_caller_or_to_listen_when_its_user_calls_somebod
         annas.hang_up();
         anna.until_rings().await.answer();
         anns.until_hears("anna").await;
+        // The cluster is told a moment later.
+        centre.until_stage(&centre.contact(), "connected");
 
         centre.must(&["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"]);
         let ear = vira.until_rings().await;

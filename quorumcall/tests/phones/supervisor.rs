@@ -20,6 +20,8 @@ fn a_supervisor_listens_whispers_and_barges_in_from_a_phone() {
         let annas = anna.until_rings().await;
         annas.answer();
         call.until_hears("anna").await;
+        // The cluster is told a moment later.
+        centre.until_stage(&centre.contact(), "connected");
 
         let listen = ["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"];
         for (how, agent_hears, caller_hears) in [
