@@ -103,4 +103,6 @@ pub enum Alarm {
     Refused(u64),
     /// The cluster should have said what follows the end of a conversation.
     Parted,
+    /// Music should have ended for somebody in a conversation.
+    Music,
 }

@@ -203,6 +203,9 @@ impl Call {
             }
             (Sound::Music | Sound::HoldMusic | Sound::Unknown, _) => {
                 self.ask(Request::stop_music(line));
+                if !self.there.is_alone(line) {
+                    self.end_music_again_soon();
+                }
             }
         }
         self.there.line(line).sound = Sound::Silence;

@@ -8,12 +8,18 @@
 //!
 //! If the desktop does it, the customer leaves the bridge, because the agent must not hear them.
 
+use std::time::Duration;
+
 use proto::stored::v1::work_command as work;
 
 use super::comparison::With;
 use super::leg::{Leg, Stage};
 use super::there::Sound;
-use super::{Act, Call};
+use super::{Act, Alarm, Call};
+use crate::ari::Request;
+
+/// By then even a busy Asterisk has sent the piece of music that it was at.
+const MUSIC_ENDS_AGAIN_AFTER: Duration = Duration::from_millis(250);
 
 /// A hold of the customer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,6 +75,25 @@ impl Call {
             None if self.there.are_together(phone, line) => None,
             Some(true) if self.needs_hold_music() => Some(Sound::HoldMusic),
             _ => Some(Sound::Silence),
+        }
+    }
+
+    /// Asterisk ignores the end of music that comes just while it sends a piece of it (`generator_force` in its
+    /// `channel.c`), and says nothing. That can happen only to a line in a bridge, which has a thread of its own.
+    pub(super) fn end_music_again_soon(&mut self) {
+        self.wake(MUSIC_ENDS_AGAIN_AFTER, Alarm::Music);
+    }
+
+    /// Ends the music of customer and agent once more, unless one of them is on hold by now.
+    pub(super) fn end_music_again(&mut self) {
+        let (Some(customer), Some(leg)) = (self.line(), &self.leg) else { return };
+        let agent = leg.channel.clone();
+        for (line, other) in [(&customer, &agent), (&agent, &customer)] {
+            let talks =
+                self.there.are_together(line, other) && self.there.holds(other) != Some(true);
+            if talks && self.there.sound(line) == Sound::Silence {
+                self.ask(Request::stop_music(line));
+            }
         }
     }
 

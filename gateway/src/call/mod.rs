@@ -415,6 +415,7 @@ impl Call {
             Alarm::PassedOn(token) => self.not_passed_on(token),
             Alarm::Refused(token) => self.keeps_customer(token),
             Alarm::Parted => self.not_parted(),
+            Alarm::Music => self.end_music_again(),
         }
     }
 

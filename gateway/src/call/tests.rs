@@ -153,6 +153,8 @@ impl Story {
                 Some(match act {
                     // What follows without a connector is a story of its own.
                     Act::Ask(request, _) if limit(&request).is_some() => return None,
+                    // So is music that Asterisk does not end.
+                    Act::Wake(_, Alarm::Music) => return None,
                     Act::Ask(request, _) => {
                         let words = request.words();
                         let (method, path) = words.split_once(' ')?;

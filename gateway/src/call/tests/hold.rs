@@ -30,14 +30,31 @@ fn a_recorded_customer_hears_music_while_the_phone_has_them_on_hold() {
 }
 
 #[test]
+fn music_in_a_conversation_is_ended_twice_but_not_that_of_the_next_hold() {
+    let mut story = recorded();
+    story.call.phone_holds("qc-7", true);
+    story.wants();
+    story.call.phone_holds("qc-7", false);
+    assert!(story.call.acts().iter().any(|act| matches!(act, Act::Wake(_, Alarm::Music))));
+    story.call.handle_alarm(Alarm::Music);
+    assert_eq!(story.wants(), ["DELETE moh", "DELETE moh"], "for customer and agent");
+
+    story.call.phone_holds("qc-7", true);
+    story.wants();
+    story.call.handle_alarm(Alarm::Music);
+    assert_eq!(story.call.acts(), [Act::Ask(Request::stop_music("qc-7"), Asked::Nothing)]);
+}
+
+#[test]
 fn a_recorded_agent_hears_music_while_the_customers_phone_has_them_on_hold() {
-    let asks = |request| [Act::Ask(request, Asked::Nothing)];
     let (begins, ends) = (Request::music("qc-7", ""), Request::stop_music("qc-7"));
     let mut story = recorded();
     for (holds, request) in [(true, begins.clone()), (false, ends.clone())] {
         story.call.phone_holds(CALLER, holds);
         story.call.phone_holds(CALLER, holds);
-        assert_eq!(story.call.acts(), asks(request));
+        let mut acts = story.call.acts();
+        acts.retain(|act| !matches!(act, Act::Wake(_, Alarm::Music)));
+        assert_eq!(acts, [Act::Ask(request, Asked::Nothing)]);
     }
     // It ends while the agent has the customer on hold at the desktop, and goes on afterwards.
     story.call.phone_holds(CALLER, true);
