@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -180,16 +181,21 @@ impl Gateway {
 
     /// Starts that of a city, with the identity in `gateway.identity`, and with more settings.
     pub fn serve(world: &World, city: &str, address: &str, more: &str) -> Self {
+        Self::run(Path::new(env!("CARGO_BIN_EXE_quorumcall")), &world.data(""), city, address, more)
+    }
+
+    /// The same with any program, in any folder.
+    pub fn run(program: &Path, folder: &Path, city: &str, address: &str, more: &str) -> Self {
         // Several may be in one folder.
         let file =
-            |kind: &str| world.data(&format!("gateway-{}.{kind}", address.replace(':', "-")));
+            |kind: &str| folder.join(format!("gateway-{}.{kind}", address.replace(':', "-")));
         let config = file("toml");
         let text = format!(
             "identity = \"gateway.identity\"\nsite = \"{city}\"\n[http]\nlisten = \"{address}\"\n{more}"
         );
         fs::write(&config, text).expect("writable");
         let log = fs::File::create(file("err")).expect("writable");
-        let process = Command::new(env!("CARGO_BIN_EXE_quorumcall"))
+        let process = Command::new(program)
             .args(["gateway", "run", "--config"])
             .arg(config)
             .stdin(Stdio::null())

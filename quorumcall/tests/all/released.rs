@@ -7,13 +7,16 @@
 //!   these answers.
 //! - 5d74c742, by version 3: the answers to `lines-5d74c742`, without what ends some day, such as an agent's move; `ask-again`
 //!   adds more. The cluster has what is new in these rules: whole ways of contacts, phones, teams, limits, breaks, dispositions, a provider,
-//!   keys, an invitation, a webhook, a drill that is over, and an erased customer.
+//!   keys, an invitation, a webhook, a drill that is over, and an erased customer. [`http`] asks its gateway.
 //!
 //! These centres keep records for 400 days. From the end of January 2028 on, run this with an earlier clock (`faketime`).
 
+mod askers;
 mod backup;
 mod files;
+mod http;
 mod printed;
+mod steady;
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
@@ -22,8 +25,10 @@ use serde_json::Value;
 use test_support::Turn;
 
 use crate::cities::{Operator, text};
+use crate::world::AUTHORITIES;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
+const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
 
 /// Ends of places in an answer that depend on when and where it is asked, on who leads or is connected, and on the
 /// program, and texts for people. There must be a value of the same kind.
@@ -138,11 +143,16 @@ fn unpack(archive: &str) -> PathBuf {
     tar.arg("-xf").arg(format!("{FOLDER}/{archive}")).arg("-C").arg(&folder);
     assert!(tar.status().expect("tar").success());
     for number in 1..=3 {
-        let path = folder.join(format!("cluster/node-{number}/node.toml"));
+        let path = data(&folder, number).join("node.toml");
         let settings = std::fs::read_to_string(&path).expect("the node's settings");
         std::fs::write(&path, settings.replace("\"city\"", "\"wan\"")).expect("a file");
     }
     folder
+}
+
+/// The folder of a node.
+fn data(folder: &Path, number: u64) -> PathBuf {
+    folder.join(format!("cluster/node-{number}"))
 }
 
 fn said(folder: &Path, name: &str) -> String {
@@ -150,8 +160,8 @@ fn said(folder: &Path, name: &str) -> String {
 }
 
 /// A command of the daemon for a folder.
-fn daemon(verb: &str, data: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+fn daemon(program: &Path, verb: &str, data: &Path) -> Command {
+    let mut command = Command::new(program);
     command.args(["node", verb, "--data"]).arg(data);
     command
 }
@@ -297,11 +307,10 @@ struct Opened {
 impl Opened {
     /// Checks the folders of all nodes, and starts them.
     fn new(archive: &str) -> Self {
-        let folder = unpack(archive);
-        let data = |number: u64| folder.join(format!("cluster/node-{number}"));
+        let (program, folder) = (Path::new(PROGRAM), unpack(archive));
         for number in 1..=3 {
-            let checked =
-                daemon("check", &data(number)).args(["-o", "json"]).output().expect("it runs");
+            let mut check = daemon(program, "check", &data(&folder, number));
+            let checked = check.args(["-o", "json"]).output().expect("it runs");
             assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stderr));
             let new: Value = serde_json::from_slice(&checked.stdout).expect("JSON");
             let mut old: Value =
@@ -309,9 +318,15 @@ impl Opened {
             old["folder"] = new["folder"].clone();
             assert_eq!(old, new, "the same entries, state, records and members");
         }
+        Self::start(program, folder)
+    }
+
+    /// Starts the nodes in a folder.
+    fn start(program: &Path, folder: PathBuf) -> Self {
         let index = index(&folder);
         let start = |number| {
-            let mut run = daemon("run", &data(number));
+            let mut run = daemon(program, "run", &data(&folder, number));
+            run.env("SSL_CERT_FILE", folder.join(AUTHORITIES));
             run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
             run.spawn().expect("the program starts")
         };

@@ -23,7 +23,7 @@ mod leads;
 mod names;
 mod odd_texts;
 mod page;
-mod provider;
+pub mod provider;
 mod screens;
 mod slow_line;
 mod telephones;

@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
+use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -18,10 +19,11 @@ const RENEWED: &str = "localStorage.getItem('quorumcall.renewed') !== null";
 /// A contact centre has one provider.
 static ONLY: Mutex<()> = Mutex::new(());
 
-struct Provider {
+pub struct Provider {
+    pub address: String,
     process: Child,
     says: BufReader<ChildStdout>,
-    _only: MutexGuard<'static, ()>,
+    _only: Option<MutexGuard<'static, ()>>,
 }
 
 impl Drop for Provider {
@@ -33,36 +35,43 @@ impl Drop for Provider {
 }
 
 impl Provider {
-    /// Starts one by which people sign in at the centre. None: it is not on this machine.
-    fn start(centre: &Centre) -> Option<Self> {
+    /// Starts one for the pages of a gateway. Its certificate is in `AUTHORITIES` of the folder. None: it is not on this machine.
+    pub fn listen(folder: &Path, gateway: &str) -> Option<Self> {
         let library = test_support::cache().join("clients/node_modules/oidc-provider/lib/index.js");
         if !library.is_file() {
             let library = library.display();
             test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
             return None;
         }
-        // A test that failed has ended its provider all the same.
-        let only = ONLY.lock().unwrap_or_else(PoisonError::into_inner);
         let address = address();
         let (host, _) = address.rsplit_once(':').expect("a port");
         let made = generate_simple_self_signed(vec![host.to_owned()]).expect("a certificate");
         let CertifiedKey { cert, signing_key } = made;
-        let file = |name: &str| centre.world.data(name);
+        let file = |name: &str| folder.join(name);
         fs::write(file(AUTHORITIES), cert.pem()).expect("writable");
         fs::write(file("provider.key"), signing_key.serialize_pem()).expect("writable");
         let mut process = Command::new("node")
             .arg(format!("{}/tests/all/pages/provider.mjs", env!("CARGO_MANIFEST_DIR")))
             .args([&library, &file(AUTHORITIES), &file("provider.key")])
-            .args([&address, &format!("http://{}", centre.gateway.address)])
+            .args([&address, &format!("http://{gateway}")])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(File::create(file("provider.err")).expect("writable"))
             .spawn()
             .expect("it starts");
         let says = BufReader::new(process.stdout.take().expect("a pipe"));
-        let mut provider = Self { process, says, _only: only };
+        let mut provider = Self { address, process, says, _only: None };
         provider.until_done();
+        Some(provider)
+    }
 
+    /// Starts one by which people sign in at the centre. None: it is not on this machine.
+    fn start(centre: &Centre) -> Option<Self> {
+        // A test that failed has ended its provider all the same.
+        let only = ONLY.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut provider = Self::listen(&centre.world.data(""), &centre.gateway.address)?;
+        provider._only = Some(only);
+        let (address, file) = (&provider.address, |name: &str| centre.world.data(name));
         // A file names only what it has.
         let all = fs::read_to_string(file("centre.toml")).expect("the centre's file");
         let settings = format!(

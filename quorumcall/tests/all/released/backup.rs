@@ -14,7 +14,7 @@ use node::storage::records::{LoggedRecord, MemoryIndex};
 use node::storage::{RecordStore, SnapshotStore, StorageError};
 use serde_json::{Map, Value, json};
 
-use super::{FOLDER, daemon};
+use super::{FOLDER, PROGRAM, daemon};
 use crate::cities::text;
 
 /// The names of the backups, and the number of calls that each cluster had. Those that are over have a record each.
@@ -74,7 +74,7 @@ fn facts(centre: &Centre, records: &[LoggedRecord]) -> Value {
 
 fn is_restored_whole(name: &str, calls: usize) {
     let data = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{name}"));
-    let mut restore = daemon("restore", &data);
+    let mut restore = daemon(PROGRAM.as_ref(), "restore", &data);
     restore.arg(format!("{FOLDER}/{name}.qc")).arg("--new-authority");
     // Nobody listens there: the node is not started.
     restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
@@ -83,7 +83,7 @@ fn is_restored_whole(name: &str, calls: usize) {
     let warning = text(&restored.stderr);
     assert!(warning.contains("--erased FILE"), "no list of erased customers is given: {warning}");
 
-    let checked = daemon("check", &data).output().expect("the program starts");
+    let checked = daemon(PROGRAM.as_ref(), "check", &data).output().expect("the program starts");
     assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stdout));
     let disk = RealDisk::new(&data);
     let records = records(&disk);

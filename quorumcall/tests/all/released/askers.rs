@@ -1,0 +1,155 @@
+//! Programs and browsers that ask a gateway what the lines of `tests/released/http` say.
+
+use std::collections::BTreeMap;
+use std::io::{BufRead, Read};
+use std::path::Path;
+use std::process::Command;
+use std::time::Instant;
+
+use serde_json::{Value, json};
+
+use crate::cities::text;
+use crate::http::{Answer, send};
+use crate::world::{AUTHORITIES, PATIENCE};
+
+/// A program or a browser.
+#[derive(Default)]
+pub struct Asker {
+    /// That of a program.
+    pub key: Option<String>,
+    /// The latest value of each field that it got, for `$name`.
+    pub known: BTreeMap<String, String>,
+    cookies: BTreeMap<String, String>,
+    stream: Option<Answer>,
+}
+
+impl Asker {
+    /// Does what a line says, and returns the answer. `folder` has the provider's certificate.
+    pub fn ask(&mut self, line: &str, gateway: &str, folder: &Path) -> Value {
+        if let Some((request, wanted)) = line.split_once(" until ") {
+            let begun = Instant::now();
+            loop {
+                let answer = self.ask(request, gateway, folder);
+                if answer.to_string().contains(wanted) || begun.elapsed() > PATIENCE {
+                    return answer;
+                }
+                test_support::back_off(begun);
+            }
+        }
+        let line = self.filled(line);
+        let answer = match line.split_once(' ') {
+            Some(("sees", wanted)) => self.next_event(wanted),
+            Some((method, rest)) => self.request(gateway, method, rest),
+            None => self.visit_provider(gateway, folder),
+        };
+        self.learn(&answer);
+        answer
+    }
+
+    fn filled(&self, line: &str) -> String {
+        let mut parts = line.split('$');
+        let first = parts.next().unwrap_or_default().to_owned();
+        parts.fold(first, |filled, part| {
+            let end = part.find(|c: char| !c.is_ascii_lowercase()).unwrap_or(part.len());
+            let (name, rest) = part.split_at(end);
+            let value = self.known.get(name).unwrap_or_else(|| panic!("{line}: no ${name}"));
+            filled + value + rest
+        })
+    }
+
+    /// Notes the fields of an answer. Outer ones count more than those in them.
+    fn learn(&mut self, answer: &Value) {
+        match answer {
+            Value::Array(all) => all.iter().for_each(|one| self.learn(one)),
+            Value::Object(fields) => {
+                fields.values().for_each(|value| self.learn(value));
+                for (name, value) in fields {
+                    let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                    self.known.insert(name.clone(), value);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn request(&mut self, gateway: &str, method: &str, rest: &str) -> Value {
+        let (head, body) = rest.split_at(rest.find('{').unwrap_or(rest.len()));
+        let (path, header) = head.split_once(' ').unwrap_or((head, ""));
+        let cookies = self.cookies.iter().map(|(name, value)| format!("{name}={value}"));
+        let mut headers = match &self.key {
+            Some(key) => format!("Authorization: Bearer {key}\r\n"),
+            None => format!(
+                "Origin: http://{gateway}\r\nContent-Type: application/json\r\nCookie: {}\r\n",
+                cookies.collect::<Vec<_>>().join("; ")
+            ),
+        };
+        if !header.is_empty() {
+            headers += &format!("{}\r\n", header.trim_end());
+        }
+        let mut answer = send(gateway, &format!("{method} {path}"), &headers, body);
+        for cookie in answer.headers.get("set-cookie").into_iter().flat_map(|all| all.lines()) {
+            let mut parts = cookie.split(['=', ';']).map(str::to_owned);
+            self.cookies.extend(parts.next().zip(parts.next()));
+        }
+        let mut told = json!({ "status": answer.status, "headers": answer.headers });
+        let kind = answer.headers.get("content-type").map_or("", String::as_str);
+        if kind == "text/event-stream" {
+            self.stream = Some(answer);
+        } else if kind.ends_with("json") {
+            told["body"] = serde_json::from_slice(&body_of(&mut answer)).expect("JSON");
+        }
+        told
+    }
+
+    /// The next event of the stream that has this text. Events are chunks of their own, so none begins within a line.
+    fn next_event(&mut self, wanted: &str) -> Value {
+        let stream = &mut self.stream.as_mut().expect("a stream").body;
+        let (begun, mut name) = (Instant::now(), None);
+        // Signs of life keep coming.
+        for line in stream.lines().take_while(|_| begun.elapsed() < PATIENCE) {
+            let line = line.unwrap_or_else(|error| panic!("no event with {wanted}: {error}"));
+            match line.split_once(": ") {
+                Some(("event", event)) => name = Some(event.to_owned()),
+                Some(("data", data)) if data.contains(wanted) => {
+                    let data: Value = serde_json::from_str(data).expect("JSON");
+                    return json!({ "event": name, "body": data });
+                }
+                _ => {}
+            }
+        }
+        panic!("no event with {wanted}")
+    }
+
+    /// Follows the last redirect through the provider's own, until that sends the browser back.
+    fn visit_provider(&self, gateway: &str, folder: &Path) -> Value {
+        let mut address = self.known["location"].clone();
+        while address.starts_with("https://127.") {
+            let mut curl = Command::new("curl");
+            curl.args(["-sS", "--noproxy", "*", "--cacert", AUTHORITIES]);
+            curl.args(["-b", "cookies", "-c", "cookies", "-o", "page", "-w", "%{redirect_url}"]);
+            let output = curl.arg(&address).current_dir(folder).output().expect("curl");
+            assert!(output.status.success(), "{address}: {}", text(&output.stderr));
+            address = text(&output.stdout).to_owned();
+        }
+        json!({ "back": address.strip_prefix(&format!("http://{gateway}")).expect("the way back") })
+    }
+}
+
+/// A whole body, also one that comes in chunks (RFC 9112, section 7.1).
+fn body_of(answer: &mut Answer) -> Vec<u8> {
+    let mut body = Vec::new();
+    if !answer.headers.contains_key("transfer-encoding") {
+        answer.body.read_to_end(&mut body).expect("a body");
+        return body;
+    }
+    loop {
+        let mut size = String::new();
+        answer.body.read_line(&mut size).expect("a chunk");
+        let size = u64::from_str_radix(size.trim_end(), 16).expect("its size");
+        if size == 0 {
+            return body;
+        }
+        answer.body.by_ref().take(size).read_to_end(&mut body).expect("a chunk");
+        answer.body.skip_until(b'\n').expect("its end");
+    }
+}

@@ -1,0 +1,169 @@
+//! What the gateway of 5d74c742 answered on every route, asked again: status, headers and body.
+//!
+//! `tests/released/http` has the requests. After a change of them, this records the answers of the release again:
+//!
+//! ```text
+//! RECORD_RELEASED=PROGRAM cargo test -p quorumcall --test all released::http
+//! ```
+//! PROGRAM is the released `quorumcall`, with its `quorumcall-node` in the same folder.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use jiff::Timestamp;
+use serde_json::{Value, json};
+use test_support::Turn;
+
+use super::askers::Asker;
+use super::steady::{RELEASED_MS, Steady};
+use super::{FOLDER, Opened, PROGRAM, differences, kept, unpack};
+use crate::http::Gateway;
+use crate::pages::provider::Provider;
+use crate::receiver::receiver;
+use crate::world::{PATIENCE, address};
+
+const ANSWERS: &str = "http-5d74c742";
+/// How long the release gets to come to rest before each request. No answer tells that it has.
+const REST: Duration = Duration::from_millis(300);
+
+/// Texts that say more than in the release, before and now.
+const GROWN: [(&str, &str); 3] = [
+    ("GET, DELETE", "GET, HEAD, DELETE"),
+    ("gateway; anna", "gateway, wallboard; anna"),
+    ("missing field `contact`", "missing field `contact` at line 1 column 14"),
+];
+
+/// A gateway before the released cluster, and all who ask it.
+struct Story {
+    askers: BTreeMap<String, Asker>,
+    steady: Steady,
+    gateway: Gateway,
+    _provider: Provider,
+    opened: Opened,
+}
+
+impl Story {
+    /// Adds what the requests need, and puts servers of this test in the place of those that the centre names. None: there is
+    /// no provider on this machine.
+    fn begin(program: &Path) -> Option<Self> {
+        let opened = Opened::start(program, unpack("5d74c742.tar.xz"));
+        let Opened { folder, operator, .. } = &opened;
+        let (here, (receiver, _events)) = (address(), receiver());
+        let provider = Provider::listen(folder, &here)?;
+        let centre = kept("http.toml").replace("PROVIDER", &provider.address);
+        let file = |name: &str| folder.join(name).display().to_string();
+        fs::write(file("more.toml"), centre).expect("writable");
+        let must =
+            |line: &str| operator.must(&line.split(' ').collect::<Vec<_>>()).trim().to_owned();
+        opened.until_agents_are_lost();
+        // Log time goes on where the release stopped, until the nodes have compared their clocks.
+        operator.until(&["agent", "list", "--linearizable"], |json| {
+            json["freshness"]["now_ms"].as_i64() > Some(RELEASED_MS)
+        });
+        fs::copy(file("cluster/operator.identity"), file("gateway.identity")).expect("writable");
+        must("webhook remove crm --yes --reason test");
+        // They would go offline by themselves, at some point of the story.
+        must("agent log-out anna oksana petro --yes --reason test");
+        operator.must(&["apply", "-f", &file("more.toml"), "--yes", "--reason", "test"]);
+        // His move may have ended by itself.
+        operator.run(&["agent", "end-move", "petro", "--yes", "--reason", "test"]);
+
+        let mut askers = BTreeMap::<String, Asker>::new();
+        let mut tell = |who: &str, name: &str, value: String| {
+            askers.entry(who.to_owned()).or_default().known.insert(name.to_owned(), value);
+        };
+        for person in ["operator", "anna"] {
+            let link = must(&format!("identity invite {person} --address http://{here}"));
+            tell(person, "invitation", link.rsplit('=').next().expect("a secret").to_owned());
+        }
+        tell("operator", "soon", (Timestamp::now() + Duration::from_secs(3_600)).to_string());
+        tell("admin", "receiver", receiver.clone());
+        tell("screen", "key", must("identity key add crm --name screen"));
+        for (program, principal) in [("crm", "crm"), ("admin", "operator")] {
+            let key = must(&format!("identity key add {principal} --name {program}"));
+            askers.entry(program.to_owned()).or_default().key = Some(key);
+        }
+        let pages = format!("[pages]\naddress = \"http://{here}\"\n");
+        let gateway = Gateway::run(program, folder, "kyiv", &here, &pages);
+        let addresses =
+            [(here, "GATEWAY"), (provider.address.clone(), "PROVIDER"), (receiver, "RECEIVER")];
+        let steady = Steady { addresses, has_acted: false };
+        Some(Self { askers, steady, gateway, _provider: provider, opened })
+    }
+
+    /// The answer to a line, as it is recorded.
+    fn ask(&mut self, line: &str) -> Value {
+        let (who, what) = line.split_once(' ').expect("who asks");
+        let asker = self.askers.entry(who.to_owned()).or_default();
+        let mut answer = asker.ask(what, &self.gateway.address, &self.opened.folder);
+        if what.ends_with("openapi.json") {
+            // The gateway's own test compares it with that of the release.
+            answer["body"] = Value::Null;
+        }
+        if let Some(Value::Object(curves)) = answer.pointer_mut("/body/queues") {
+            // That of a new queue begins within ten seconds.
+            curves.remove("help");
+        }
+        self.steady.has_acted |= what.starts_with("PUT ");
+        self.steady.make(&mut answer, "");
+        answer["asked"] = json!(line);
+        answer
+    }
+
+    /// What a program would miss of an old answer. A read is repeated until the gateway's node has caught up.
+    fn compare(&mut self, old: &Value, patience: Duration) -> Vec<String> {
+        let line = old["asked"].as_str().expect("a line");
+        let begun = Instant::now();
+        loop {
+            let mut found = Vec::new();
+            differences(old, &self.ask(line), line, &|_, _| false, &mut found);
+            if found.is_empty() || !line.contains(" GET /") || begun.elapsed() > patience {
+                return found;
+            }
+            test_support::back_off(begun);
+        }
+    }
+}
+
+fn requests() -> Vec<String> {
+    let is_request = |line: &&str| !line.is_empty() && !line.starts_with('#');
+    kept("http").lines().filter(is_request).map(str::to_owned).collect()
+}
+
+fn record(program: &Path) {
+    let mut story = Story::begin(program).expect("a provider");
+    let mut file = File::create(format!("{FOLDER}/{ANSWERS}")).expect("writable");
+    for line in requests() {
+        std::thread::sleep(REST);
+        writeln!(file, "{}", story.ask(&line)).expect("writable");
+    }
+}
+
+#[test]
+fn every_route_answers_as_in_the_release_before_and_after_the_upgrade_is_finalized() {
+    let _addresses = test_support::claim("released");
+    let _turn = Turn::quiet();
+    if let Some(program) = std::env::var_os("RECORD_RELEASED") {
+        return record(Path::new(&program));
+    }
+    let answers = GROWN.iter().fold(kept(ANSWERS), |all, (before, now)| all.replace(before, now));
+    let answers: Vec<_> = answers.lines().map(crate::world::json).collect();
+    let asked: Vec<_> = answers.iter().filter_map(|answer| answer["asked"].as_str()).collect();
+    assert_eq!(asked, requests(), "these were recorded");
+    for is_finalized in [false, true] {
+        let Some(mut story) = Story::begin(Path::new(PROGRAM)) else { return };
+        if is_finalized {
+            let finalize = ["cluster", "finalize-upgrade", "--yes", "--reason", "test"];
+            story.opened.operator.until_answered(&finalize, |output| output.status.success());
+        }
+        let mut found = Vec::new();
+        for old in &answers {
+            let patience = if found.is_empty() { PATIENCE } else { Duration::ZERO };
+            found.extend(story.compare(old, patience));
+        }
+        assert!(found.is_empty(), "finalized: {is_finalized}\n{}", found.join("\n"));
+    }
+}
