@@ -34,6 +34,7 @@ fn every_invariant_holds_while_what_happens_to_cities_happens_to_that_of_the_lea
 /// The goal is 15 s. For 8 s, desktops wait for the nodes of their city. The rest is work, and takes longer on a machine that
 /// was slow to log all agents in before. What else the machine does only adds to the time, so the shortest of three counts.
 #[test]
+#[ignore = "it measures a time: `chaos-tests/before-release` runs it"]
 fn the_agents_of_a_city_whose_nodes_all_stand_still_have_calls_in_others_within_15_s() {
     let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
     let _turn = Turn::loaded();

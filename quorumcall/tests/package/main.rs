@@ -318,6 +318,7 @@ systemctl restart quorumcall-gateway",
 }
 
 #[test]
+#[ignore = "slow: `chaos-tests/before-release` runs it"]
 fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_deletes_its_data() {
     if let Some(obstacle) = obstacle() {
         return test_support::skip(obstacle);
