@@ -145,8 +145,8 @@ pub(crate) struct Stream {
     source: u32,
     number: u16,
     time: u32,
-    /// Keys that are not pressed yet, the current one first.
-    to_press: VecDeque<u8>,
+    /// Keys that are not pressed yet, the current one first, each with the packets for which it is held down.
+    to_press: VecDeque<(u8, u16)>,
     step: u16,
 }
 
@@ -172,37 +172,36 @@ impl Stream {
         }
     }
 
-    /// Presses keys in sequence.
-    pub fn press(&mut self, keys: &str) {
+    /// Presses keys in sequence, each for so many packets.
+    pub fn press(&mut self, keys: &str, down: u16) {
         let code = |key| KEYS.iter().position(|&known| known == key).expect("a key of a phone");
-        self.to_press.extend(keys.bytes().map(|key| code(key) as u8));
+        self.to_press.extend(keys.bytes().map(|key| (code(key) as u8, down)));
     }
 
     /// The packet to send in these 20 ms.
     pub fn next(&mut self) -> Option<Vec<u8>> {
-        /// Packets of a key that is held down; then the total with those that report its release.
-        const DOWN: u16 = 5;
-        const ALL: u16 = DOWN + 3;
+        /// Packets that report the release of a key.
+        const RELEASE: u16 = 3;
         /// Packets between two keys.
         const PAUSE: u16 = 4;
 
-        if let Some(&key) = self.to_press.front() {
-            let step = self.step;
+        if let Some(&(key, down)) = self.to_press.front() {
+            let (step, all) = (self.step, down + RELEASE);
             self.step += 1;
-            if step < ALL {
+            if step < all {
                 let mut packet = self.header(TELEPHONE_EVENT | if step == 0 { 0x80 } else { 0 });
-                let released = if step < DOWN { 0 } else { 0x80 };
-                let duration = (step + 1).min(DOWN) * SAMPLES as u16;
+                let released = if step < down { 0 } else { 0x80 };
+                let duration = (step + 1).min(down) * SAMPLES as u16;
                 packet.extend([key, released | 10]);
                 packet.extend(duration.to_be_bytes());
                 return Some(packet);
             }
-            if step == ALL + PAUSE {
+            if step == all + PAUSE {
                 self.to_press.pop_front();
                 self.step = 0;
             }
             self.time =
-                self.time.wrapping_add(SAMPLES as u32 * if step == ALL { ALL.into() } else { 1 });
+                self.time.wrapping_add(SAMPLES as u32 * if step == all { all.into() } else { 1 });
             return None;
         }
         self.time = self.time.wrapping_add(SAMPLES as u32);

@@ -366,9 +366,14 @@ impl Call {
         self.until("has an answer", at, move |state, id| state.line(id).answers.remove(&sequence))
     }
 
-    /// Presses keys in sequence (RFC 4733).
+    /// Presses keys in sequence (RFC 4733), each for 100 ms.
     pub fn press(&self, keys: &str) {
-        self.device.state().stream(&self.id).expect("a call with sound").press(keys);
+        self.device.state().stream(&self.id).expect("a call with sound").press(keys, 5);
+    }
+
+    /// The same for 40 ms, as quick fingers do. Asterisk makes such keys longer before it passes them on.
+    pub fn tap(&self, keys: &str) {
+        self.device.state().stream(&self.id).expect("a call with sound").press(keys, 2);
     }
 
     /// Switches the microphone off, or on again. The other side gets no message.

@@ -7,15 +7,20 @@
 //! A variable of the agent's phone keeps the name of the last part and the agent's choices:
 //! `2026-12-21/pbx1-1797746878.0-2@support,paused`. A restarted connector reads it.
 
+use std::time::Duration;
+
 use proto::stored::v1::contact_command::{Command, SetRecording};
 
-use super::{Act, Asked, Call};
+use super::{Act, Alarm, Asked, Call};
 use crate::ari::Request;
 
 /// The number of an agent's last keys that are kept. Key sequences are shorter.
 const KEYS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
+/// Asterisk tells of a short key at once, but passes its end on only when it has lasted 80 ms (`__ast_read` in its
+/// `channel.c`). A sound for the agent would swallow that end, and the customer would get the key instead of a voice for good.
+const BEEP_AFTER: Duration = Duration::from_millis(200);
 /// The agent's choices in the variable.
 const WANTED: &str = "wanted";
 const PAUSED: &str = "paused";
@@ -291,10 +296,17 @@ impl Call {
 
     /// Confirms what the agent asked for, if anything.
     fn beep(&mut self, is_recorded: bool) {
-        if !std::mem::take(&mut self.recording.awaits_beep) {
-            return;
+        if std::mem::take(&mut self.recording.awaits_beep)
+            && let Some(token) = self.leg.as_ref().map(|leg| leg.token)
+        {
+            self.wake(BEEP_AFTER, Alarm::Beep { token, is_recorded });
         }
-        let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
+    }
+
+    /// Plays the beeps, if the agent of this offer still has the customer.
+    pub(super) fn beep_now(&mut self, token: u64, is_recorded: bool) {
+        let leg = self.leg.as_ref().filter(|leg| leg.token == token && !leg.is_over());
+        let Some(phone) = leg.map(|leg| leg.channel.clone()) else { return };
         let beeps = vec![BEEP.to_owned(); if is_recorded { 1 } else { 2 }];
         let playback = self.new_id("say");
         self.ask(Request::play(&phone, &playback, &beeps));

@@ -171,7 +171,7 @@ impl Story {
                     Act::Work(command) => format!("work {}", worked(&command)),
                     Act::Wake(_, alarm) => {
                         let alarm = format!("{alarm:?}").to_lowercase();
-                        format!("wake {}", alarm.split('(').next()?)
+                        format!("wake {}", alarm.split(['(', ' ']).next()?)
                     }
                     Act::Own(_) | Act::OwnContact(_) | Act::Record(_) | Act::Recorded(_) => {
                         return None;

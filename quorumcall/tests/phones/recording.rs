@@ -75,9 +75,9 @@ impl Talk {
         self.annas.until_hears("ann").await;
     }
 
-    /// Anna presses keys, and hears that they have done something.
+    /// Anna presses keys in haste, and hears that they have done something. Her beep must not leave Ann with an endless key.
     async fn press(&self, keys: &str) {
-        self.annas.press(keys);
+        self.annas.tap(keys);
         self.annas.until_hears("beep").await;
     }
 

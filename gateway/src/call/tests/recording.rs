@@ -12,11 +12,11 @@ fn an_agent_has_a_conversation_recorded_and_pauses_it() {
     story.call.ruled(part, place());
     assert_eq!(story.wants(), ["POST record", "POST variable"]);
     story.call.answered(Asked::Recording, 201);
-    assert_eq!(story.wants(), ["POST play", "tell set-recording"]);
+    assert_eq!(story.wants(), ["tell set-recording", "wake beep"]);
     story.press("*3");
-    assert_eq!(story.wants(), ["POST mute", "POST variable", "POST play"]);
+    assert_eq!(story.wants(), ["POST mute", "POST variable", "wake beep"]);
     story.press("*3");
-    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "POST play"]);
+    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "wake beep"]);
     // On hold the agent is alone. Then recording continues in another file, unless it is paused.
     for is_paused in [false, true] {
         story.happens(Happened::Held(nothing()));
@@ -46,14 +46,14 @@ fn an_agent_has_a_conversation_recorded_from_the_page() {
     story.call.ruled(part, Some("2026-12-21/pbx1-1.0".to_owned()));
     story.wants();
     story.call.answered(Asked::Recording, 201);
-    assert_eq!(story.wants(), ["POST play", "tell set-recording"]);
+    assert_eq!(story.wants(), ["tell set-recording", "wake beep"]);
     story.happens(Happened::RecordingAsked(false));
-    assert_eq!(story.wants(), ["POST mute", "POST variable", "POST play"]);
+    assert_eq!(story.wants(), ["POST mute", "POST variable", "wake beep"]);
     // The phone and the page have the same pause.
     story.press("*3");
-    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "POST play"]);
+    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "wake beep"]);
     story.happens(Happened::RecordingAsked(true));
-    assert_eq!(story.wants(), ["POST variable", "POST play"], "it is on already");
+    assert_eq!(story.wants(), ["POST variable", "wake beep"], "it is on already");
 }
 
 #[test]
@@ -67,6 +67,20 @@ fn who_may_not_record_hears_so_and_others_hear_nothing() {
     story.call.ruled(Part { is_wanted: false, ..wanted.clone() }, None);
     assert!(story.wants().is_empty(), "that was asked before");
     story.call.ruled(wanted, None);
-    assert_eq!(story.wants(), ["POST play"]);
+    assert_eq!(story.wants(), ["wake beep"]);
     assert_eq!(part(&mut story, "2*"), None);
+}
+
+#[test]
+fn beeps_come_after_the_key_has_ended_and_only_for_the_agent_who_pressed_it() {
+    let mut story = Story::talking();
+    story.press("*3");
+    let beep = Alarm::Beep { token: 7, is_recorded: false };
+    let acts = story.call.acts();
+    let is_later = |act: &Act| matches!(act, Act::Wake(after, alarm) if *alarm == beep && after.as_millis() > 100);
+    assert!(acts.iter().any(is_later), "{acts:?}");
+    story.call.handle_alarm(Alarm::Beep { token: 6, is_recorded: false });
+    assert!(story.wants().is_empty());
+    story.call.handle_alarm(beep);
+    assert_eq!(story.wants(), ["POST play"]);
 }
