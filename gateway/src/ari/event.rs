@@ -54,6 +54,9 @@ pub enum Event {
         channel: Channel,
         /// The key.
         digit: String,
+        /// For how long, as the phone says.
+        #[serde(default)]
+        duration_ms: u64,
     },
     /// A phone transfers its call (REFER). Asterisk leaves the transfer to the application.
     ChannelTransfer {

@@ -105,6 +105,6 @@ pub enum Alarm {
     Parted,
     /// Music should have ended for somebody in a conversation.
     Music,
-    /// The last key of the phone with this offer should have ended, so that it may hear whether it is recorded.
-    Beep { token: u64, is_recorded: bool },
+    /// The agent's key should have ended, so that beeps may follow. The count of keys identifies it.
+    Beep(u32),
 }

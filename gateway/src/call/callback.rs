@@ -1,5 +1,7 @@
 //! Callbacks: the agent's phone is picked up first, then the customer's rings.
 
+use std::time::Duration;
+
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, RequestCallback, WithdrawCallback};
 
@@ -14,9 +16,9 @@ use crate::numbers::is_customers;
 
 impl Call {
     /// Handles a key that a caller or an agent pressed.
-    pub fn key(&mut self, channel: &str, key: &str) {
+    pub fn key(&mut self, channel: &str, key: &str, lasts: Duration) {
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
-            return self.agent_presses(key);
+            return self.agent_presses(key, lasts);
         }
         let asks = self.shared.config.waiting.callback_key.as_deref() == Some(key);
         if asks && self.has_line(channel) && self.is_unanswered() && self.can_be_called() {

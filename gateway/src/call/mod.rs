@@ -416,7 +416,7 @@ impl Call {
             Alarm::Refused(token) => self.keeps_customer(token),
             Alarm::Parted => self.not_parted(),
             Alarm::Music => self.end_music_again(),
-            Alarm::Beep { token, is_recorded } => self.beep_now(token, is_recorded),
+            Alarm::Beep(count) => self.beep_now(count),
         }
     }
 

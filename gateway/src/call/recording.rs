@@ -18,9 +18,13 @@ use crate::ari::Request;
 const KEYS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
-/// Asterisk tells of a short key at once, but passes its end on only when it has lasted 80 ms (`__ast_read` in its
-/// `channel.c`). A sound for the agent would swallow that end, and the customer would get the key instead of a voice for good.
-const BEEP_AFTER: Duration = Duration::from_millis(200);
+/// Asterisk may tell of a key before it has passed its end on: it stretches short keys to 80 ms, and plays those from the start
+/// that came in one message (`__ast_read` in its `channel.c`). A sound for the agent would swallow that end, and the customer
+/// would hear the key instead of a voice for good. So beeps wait as long as the last key lasts, within these limits.
+const KEY_LASTS_MIN: Duration = Duration::from_millis(80);
+const KEY_LASTS_MAX: Duration = Duration::from_secs(2);
+/// And this much longer, for a busy Asterisk.
+const BEEP_AFTER_KEY: Duration = Duration::from_millis(70);
 /// The agent's choices in the variable.
 const WANTED: &str = "wanted";
 const PAUSED: &str = "paused";
@@ -40,6 +44,12 @@ pub(super) struct Recording {
     awaits_beep: bool,
     /// The last keys that the agent has pressed.
     keys: String,
+    /// How many keys the agent has pressed in all.
+    pressed: u32,
+    /// How long the last one lasts.
+    key_lasts: Duration,
+    /// Beeps that wait for its end.
+    beeps: usize,
 }
 
 impl Recording {
@@ -244,7 +254,10 @@ impl Call {
     }
 
     /// Handles a key of the agent who has the customer.
-    pub(super) fn agent_presses(&mut self, key: &str) {
+    pub(super) fn agent_presses(&mut self, key: &str, lasts: Duration) {
+        self.recording.pressed = self.recording.pressed.wrapping_add(1);
+        self.recording.key_lasts = lasts;
+        self.beep_after_key();
         if self.recording.keys.len() >= KEYS_MAX {
             self.recording.keys.remove(0);
         }
@@ -296,18 +309,27 @@ impl Call {
 
     /// Confirms what the agent asked for, if anything.
     fn beep(&mut self, is_recorded: bool) {
-        if std::mem::take(&mut self.recording.awaits_beep)
-            && let Some(token) = self.leg.as_ref().map(|leg| leg.token)
-        {
-            self.wake(BEEP_AFTER, Alarm::Beep { token, is_recorded });
+        if std::mem::take(&mut self.recording.awaits_beep) {
+            self.recording.beeps = if is_recorded { 1 } else { 2 };
+            self.beep_after_key();
         }
     }
 
-    /// Plays the beeps, if the agent of this offer still has the customer.
-    pub(super) fn beep_now(&mut self, token: u64, is_recorded: bool) {
-        let leg = self.leg.as_ref().filter(|leg| leg.token == token && !leg.is_over());
-        let Some(phone) = leg.map(|leg| leg.channel.clone()) else { return };
-        let beeps = vec![BEEP.to_owned(); if is_recorded { 1 } else { 2 }];
+    fn beep_after_key(&mut self) {
+        let Recording { beeps, key_lasts, pressed, .. } = self.recording;
+        if beeps > 0 {
+            let after = key_lasts.clamp(KEY_LASTS_MIN, KEY_LASTS_MAX) + BEEP_AFTER_KEY;
+            self.wake(after, Alarm::Beep(pressed));
+        }
+    }
+
+    /// Plays the beeps that wait, unless the agent has pressed more keys than these.
+    pub(super) fn beep_now(&mut self, pressed: u32) {
+        if pressed != self.recording.pressed || self.recording.beeps == 0 {
+            return;
+        }
+        let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
+        let beeps = vec![BEEP.to_owned(); std::mem::take(&mut self.recording.beeps)];
         let playback = self.new_id("say");
         self.ask(Request::play(&phone, &playback, &beeps));
     }

@@ -122,7 +122,7 @@ impl Story {
 
     /// The agent presses keys.
     fn press(&mut self, keys: &str) {
-        keys.chars().for_each(|key| self.call.key("qc-7", &key.to_string()));
+        keys.chars().for_each(|key| self.call.key("qc-7", &key.to_string(), Duration::ZERO));
     }
 
     /// The part of the conversation that begins, if it may be recorded.
@@ -169,9 +169,15 @@ impl Story {
                     }
                     Act::Tell(command) => format!("tell {}", told(&command)),
                     Act::Work(command) => format!("work {}", worked(&command)),
+                    // Stories go on when it is over.
+                    Act::Wake(_, alarm @ Alarm::Beep(_)) => {
+                        self.call.handle_alarm(alarm);
+                        assert_eq!(self.wants(), ["POST play"]);
+                        "beep".to_owned()
+                    }
                     Act::Wake(_, alarm) => {
                         let alarm = format!("{alarm:?}").to_lowercase();
-                        format!("wake {}", alarm.split(['(', ' ']).next()?)
+                        format!("wake {}", alarm.split('(').next()?)
                     }
                     Act::Own(_) | Act::OwnContact(_) | Act::Record(_) | Act::Recorded(_) => {
                         return None;

@@ -207,8 +207,9 @@ impl Connector {
                 self.is_off_hold(&channel);
                 self.with_owner(&channel.id, |call, id| call.phone_holds(id, false));
             }
-            Event::ChannelDtmfReceived { channel, digit } => {
-                self.with_owner(&channel.id, |call, id| call.key(id, &digit));
+            Event::ChannelDtmfReceived { channel, digit, duration_ms } => {
+                let lasts = Duration::from_millis(duration_ms);
+                self.with_owner(&channel.id, |call, id| call.key(id, &digit, lasts));
             }
             Event::ChannelTransfer { refer_to, referred_by, state } => {
                 let transfer = crate::ari::Transfer::new(*refer_to, *referred_by);

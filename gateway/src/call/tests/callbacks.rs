@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn a_customer_is_called_back_after_the_agent_picked_up() {
     let mut story = Story::waiting();
-    story.call.key(CALLER, "1");
+    story.call.key(CALLER, "1", Duration::ZERO);
     assert_eq!(story.wants(), ["tell request-callback"]);
     story.happens(Happened::BecameCallback(event::BecameCallback::default()));
     assert_eq!(story.wants(), ["DELETE moh", "POST variable", "POST continue"]);
@@ -200,7 +200,7 @@ fn a_caller_may_ask_to_be_called_back_while_a_phone_rings() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     story.wants();
-    story.call.key(CALLER, "1");
+    story.call.key(CALLER, "1", Duration::ZERO);
     assert_eq!(story.wants(), ["tell request-callback"]);
     let request = stored::contact_command::RequestCallback::default();
     story.call.handle_answer(Command::RequestCallback(request), Err(away()));
@@ -208,7 +208,7 @@ fn a_caller_may_ask_to_be_called_back_while_a_phone_rings() {
     story.happens(Happened::BecameCallback(event::BecameCallback::default()));
     assert_eq!(story.wants(), ["DELETE qc-7", "DELETE moh", "POST variable", "POST continue"]);
     let mut story = Story::talking();
-    story.call.key(CALLER, "1");
+    story.call.key(CALLER, "1", Duration::ZERO);
     assert!(story.wants().is_empty(), "they talk");
 }
 

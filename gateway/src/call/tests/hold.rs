@@ -79,7 +79,7 @@ fn a_recorded_agent_hears_a_customer_who_had_the_queue_on_hold_before_the_callba
     story.calls_back();
     story.reaches_customer();
     begin_recording(&mut story);
-    assert_eq!(story.wants(), ["tell set-recording", "wake beep"]);
+    assert_eq!(story.wants(), ["tell set-recording", "beep"]);
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn the_music_of_a_hold_goes_on_when_recording_begins() {
     story.call.phone_holds("qc-7", true);
     assert_eq!(story.wants(), ["work hold"], "Asterisk plays it");
     begin_recording(&mut story);
-    assert_eq!(story.wants(), ["POST moh", "tell set-recording", "wake beep"]);
+    assert_eq!(story.wants(), ["POST moh", "tell set-recording", "beep"]);
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn a_recorded_customer_on_hold_hears_a_supervisor_who_joins_instead_of_music() {
     let phone = Some(stored::Phone { name: "202".into(), site: "lviv".into() });
     let how = stored::Overhearing::Barge.into();
     story.happens(Happened::Overheard(event::Overheard { principal: "boss".into(), phone, how }));
-    let boss = "qc-boss-pbx1-1.0-3";
+    let boss = "qc-boss-pbx1-1.0-4";
     story.call.started(boss);
     story.call.changed(boss, false);
     story.wants();
@@ -132,7 +132,7 @@ fn a_recorded_customer_on_hold_hears_a_supervisor_who_joins_instead_of_music() {
     story.call.gone(boss, 16);
     assert_eq!(
         story.wants(),
-        ["DELETE qc-boss-pbx1-1.0-3", "POST moh"],
+        ["DELETE qc-boss-pbx1-1.0-4", "POST moh"],
         "nobody is left to talk to"
     );
 }

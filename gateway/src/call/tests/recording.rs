@@ -12,11 +12,11 @@ fn an_agent_has_a_conversation_recorded_and_pauses_it() {
     story.call.ruled(part, place());
     assert_eq!(story.wants(), ["POST record", "POST variable"]);
     story.call.answered(Asked::Recording, 201);
-    assert_eq!(story.wants(), ["tell set-recording", "wake beep"]);
+    assert_eq!(story.wants(), ["tell set-recording", "beep"]);
     story.press("*3");
-    assert_eq!(story.wants(), ["POST mute", "POST variable", "wake beep"]);
+    assert_eq!(story.wants(), ["POST mute", "POST variable", "beep"]);
     story.press("*3");
-    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "wake beep"]);
+    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
     // On hold the agent is alone. Then recording continues in another file, unless it is paused.
     for is_paused in [false, true] {
         story.happens(Happened::Held(nothing()));
@@ -46,14 +46,14 @@ fn an_agent_has_a_conversation_recorded_from_the_page() {
     story.call.ruled(part, Some("2026-12-21/pbx1-1.0".to_owned()));
     story.wants();
     story.call.answered(Asked::Recording, 201);
-    assert_eq!(story.wants(), ["tell set-recording", "wake beep"]);
+    assert_eq!(story.wants(), ["tell set-recording", "beep"]);
     story.happens(Happened::RecordingAsked(false));
-    assert_eq!(story.wants(), ["POST mute", "POST variable", "wake beep"]);
+    assert_eq!(story.wants(), ["POST mute", "POST variable", "beep"]);
     // The phone and the page have the same pause.
     story.press("*3");
-    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "wake beep"]);
+    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
     story.happens(Happened::RecordingAsked(true));
-    assert_eq!(story.wants(), ["POST variable", "wake beep"], "it is on already");
+    assert_eq!(story.wants(), ["POST variable", "beep"], "it is on already");
 }
 
 #[test]
@@ -67,20 +67,20 @@ fn who_may_not_record_hears_so_and_others_hear_nothing() {
     story.call.ruled(Part { is_wanted: false, ..wanted.clone() }, None);
     assert!(story.wants().is_empty(), "that was asked before");
     story.call.ruled(wanted, None);
-    assert_eq!(story.wants(), ["wake beep"]);
+    assert_eq!(story.wants(), ["beep"]);
     assert_eq!(part(&mut story, "2*"), None);
 }
 
 #[test]
-fn beeps_come_after_the_key_has_ended_and_only_for_the_agent_who_pressed_it() {
+fn beeps_wait_for_the_end_of_the_last_key() {
     let mut story = Story::talking();
+    let wake = |ms, count| Act::Wake(Duration::from_millis(ms), Alarm::Beep(count));
     story.press("*3");
-    let beep = Alarm::Beep { token: 7, is_recorded: false };
-    let acts = story.call.acts();
-    let is_later = |act: &Act| matches!(act, Act::Wake(after, alarm) if *alarm == beep && after.as_millis() > 100);
-    assert!(acts.iter().any(is_later), "{acts:?}");
-    story.call.handle_alarm(Alarm::Beep { token: 6, is_recorded: false });
-    assert!(story.wants().is_empty());
-    story.call.handle_alarm(beep);
-    assert_eq!(story.wants(), ["POST play"]);
+    assert!(story.call.acts().contains(&wake(150, 2)));
+    story.call.key("qc-7", "5", Duration::from_millis(250));
+    assert_eq!(story.call.acts(), [wake(320, 3)]);
+    for (count, wanted) in [(2, &[][..]), (3, &["POST play"]), (3, &[])] {
+        story.call.handle_alarm(Alarm::Beep(count));
+        assert_eq!(story.wants(), wanted, "after key {count}");
+    }
 }
