@@ -78,13 +78,14 @@ impl Asker {
         let cookies = self.cookies.iter().map(|(name, value)| format!("{name}={value}"));
         let mut headers = match &self.key {
             Some(key) => format!("Authorization: Bearer {key}\r\n"),
+            None if header.starts_with("Origin") => String::new(),
             None => format!(
                 "Origin: http://{gateway}\r\nContent-Type: application/json\r\nCookie: {}\r\n",
                 cookies.collect::<Vec<_>>().join("; ")
             ),
         };
-        if !header.is_empty() {
-            headers += &format!("{}\r\n", header.trim_end());
+        for header in header.split('|').map(str::trim).filter(|header| !header.is_empty()) {
+            headers += &format!("{header}\r\n");
         }
         let mut answer = send(gateway, &format!("{method} {path}"), &headers, body);
         for cookie in answer.headers.get("set-cookie").into_iter().flat_map(|all| all.lines()) {
@@ -110,6 +111,7 @@ impl Asker {
             let line = line.unwrap_or_else(|error| panic!("no event with {wanted}: {error}"));
             match line.split_once(": ") {
                 Some(("event", event)) => name = Some(event.to_owned()),
+                Some(("id", place)) => drop(self.known.insert("place".into(), place.into())),
                 Some(("data", data)) if data.contains(wanted) => {
                     let data: Value = serde_json::from_str(data).expect("JSON");
                     return json!({ "event": name, "body": data });

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
+use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 use jiff::Timestamp;
@@ -20,10 +21,11 @@ use test_support::Turn;
 use super::askers::Asker;
 use super::steady::{RELEASED_MS, Steady};
 use super::{FOLDER, Opened, PROGRAM, differences, kept, unpack};
+use crate::cities::text;
 use crate::http::Gateway;
 use crate::pages::provider::Provider;
-use crate::receiver::receiver;
-use crate::world::{PATIENCE, address};
+use crate::receiver::{Delivery, receiver};
+use crate::world::{PATIENCE, address, host};
 
 const ANSWERS: &str = "http-5d74c742";
 /// How long the release gets to come to rest before each request. No answer tells that it has.
@@ -39,6 +41,8 @@ const GROWN: [(&str, &str); 3] = [
 /// A gateway before the released cluster, and all who ask it.
 struct Story {
     askers: BTreeMap<String, Asker>,
+    /// What the webhook is sent.
+    deliveries: Receiver<Delivery>,
     steady: Steady,
     gateway: Gateway,
     _provider: Provider,
@@ -51,7 +55,7 @@ impl Story {
     fn begin(program: &Path) -> Option<Self> {
         let opened = Opened::start(program, unpack("5d74c742.tar.xz"));
         let Opened { folder, operator, .. } = &opened;
-        let (here, (receiver, _events)) = (address(), receiver());
+        let (here, (receiver, deliveries)) = (address(), receiver());
         let provider = Provider::listen(folder, &here)?;
         let centre = kept("http.toml").replace("PROVIDER", &provider.address);
         let file = |name: &str| folder.join(name).display().to_string();
@@ -75,30 +79,47 @@ impl Story {
         let mut tell = |who: &str, name: &str, value: String| {
             askers.entry(who.to_owned()).or_default().known.insert(name.to_owned(), value);
         };
-        for person in ["operator", "anna"] {
+        for person in ["operator", "anna", "oksana"] {
             let link = must(&format!("identity invite {person} --address http://{here}"));
             tell(person, "invitation", link.rsplit('=').next().expect("a secret").to_owned());
         }
-        tell("operator", "soon", (Timestamp::now() + Duration::from_secs(3_600)).to_string());
+        for person in ["operator", "anna"] {
+            tell(person, "soon", (Timestamp::now() + Duration::from_secs(3_600)).to_string());
+        }
+        // The pages of another city. Nobody goes there.
+        let other = format!("{}:1", host());
+        tell("nobody", "other", format!("http://{other}"));
         tell("admin", "receiver", receiver.clone());
         tell("screen", "key", must("identity key add crm --name screen"));
         for (program, principal) in [("crm", "crm"), ("admin", "operator")] {
             let key = must(&format!("identity key add {principal} --name {program}"));
             askers.entry(program.to_owned()).or_default().key = Some(key);
         }
-        let pages = format!("[pages]\naddress = \"http://{here}\"\n");
+        let pages =
+            format!("[pages]\naddress = \"http://{here}\"\nothers = [\"http://{other}\"]\n");
         let gateway = Gateway::run(program, folder, "kyiv", &here, &pages);
-        let addresses =
-            [(here, "GATEWAY"), (provider.address.clone(), "PROVIDER"), (receiver, "RECEIVER")];
+        let addresses = [
+            (here, "GATEWAY"),
+            (provider.address.clone(), "PROVIDER"),
+            (receiver, "RECEIVER"),
+            (other, "OTHER"),
+        ];
         let steady = Steady { addresses, has_acted: false };
-        Some(Self { askers, steady, gateway, _provider: provider, opened })
+        Some(Self { askers, deliveries, steady, gateway, _provider: provider, opened })
     }
 
     /// The answer to a line, as it is recorded.
     fn ask(&mut self, line: &str) -> Value {
         let (who, what) = line.split_once(' ').expect("who asks");
         let asker = self.askers.entry(who.to_owned()).or_default();
-        let mut answer = asker.ask(what, &self.gateway.address, &self.opened.folder);
+        let mut answer = match line.strip_prefix("hook gets ") {
+            Some(wanted) => {
+                let mut sent = std::iter::from_fn(|| self.deliveries.recv_timeout(PATIENCE).ok());
+                let sent = sent.find(|sent| text(&sent.body).contains(wanted)).expect(line);
+                json!({ "headers": sent.headers, "body": sent.event() })
+            }
+            None => asker.ask(what, &self.gateway.address, &self.opened.folder),
+        };
         if what.ends_with("openapi.json") {
             // The gateway's own test compares it with that of the release.
             answer["body"] = Value::Null;
@@ -106,6 +127,10 @@ impl Story {
         if let Some(Value::Object(curves)) = answer.pointer_mut("/body/queues") {
             // That of a new queue begins within ten seconds.
             curves.remove("help");
+        }
+        if let Some(Value::String(vary)) = answer.pointer_mut("/headers/vary") {
+            // Files are compressed by now, for browsers that ask for it.
+            *vary = vary.replace("accept-encoding\n", "");
         }
         self.steady.has_acted |= what.starts_with("PUT ");
         self.steady.make(&mut answer, "");

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 /// 2026-12-25. All that the release stored is older, and later times are those of the run.
 pub const RELEASED_MS: i64 = 1_798_156_800_000;
 
-/// Ends of places whose values are drawn anew, or depend on the length of the log or of a text. Their kind is kept.
-const MOMENTARY: [&str; 11] = [
+/// Ends of places whose values are drawn anew, or depend on the version, or on the length of the log or of a text. Their kind is kept.
+const MOMENTARY: [&str; 15] = [
     "/back",
     "/body/id",
     "/content-length",
@@ -18,13 +18,18 @@ const MOMENTARY: [&str; 11] = [
     "/sent_by",
     "/session",
     "/token",
+    "/user-agent",
+    "/webhook-id",
+    "/webhook-signature",
+    "/webhook-timestamp",
     "_wait_ms",
 ];
 /// The same for durations of what happens in the run.
-const DURATIONS: [&str; 7] =
-    ["/after_ms", "/average_ms", "/breaks_ms", "/hold_ms", "/talk_ms", "/waited_ms", "/wrap_up_ms"];
-/// Figures of the last minute or quarter of an hour, which are null when another one has just begun.
-const OF_AN_INTERVAL: [&str; 2] = ["/level", "/service_level"];
+const DURATIONS: [&str; 6] =
+    ["/after_ms", "/breaks_ms", "/hold_ms", "/talk_ms", "/waited_ms", "/wrap_up_ms"];
+/// Figures of the present minute, quarter of an hour or day. They are null or 0 when another one has just begun.
+const OF_THE_PRESENT: [&str; 5] =
+    ["/average_ms", "/body/service_level", "/own/handled", "/level", "/queues/service_level"];
 /// Texts in which some words are drawn anew: secrets, and ids that nobody chose.
 const PARTLY_DRAWN: [&str; 5] = ["/contact", "/location", "/secret", "/set-cookie", "/subject"];
 /// Those words have at least so many letters. Of the others only addresses do.
@@ -32,7 +37,7 @@ const DRAWN_LETTERS_MIN: usize = 32;
 
 pub struct Steady {
     /// Addresses that are drawn for each run, with their names in the answers.
-    pub addresses: [(String, &'static str); 3],
+    pub addresses: [(String, &'static str); 4],
     /// Until somebody has, all durations are those that the release stored.
     pub has_acted: bool,
 }
@@ -46,7 +51,7 @@ impl Steady {
             || self.has_acted && is_among(&DURATIONS)
             || time.or(value.as_i64()) > Some(RELEASED_MS);
         match value {
-            _ if is_among(&OF_AN_INTERVAL) => *value = json!("ANY"),
+            Value::Null | Value::Number(_) if is_among(&OF_THE_PRESENT) => *value = json!("FIGURE"),
             Value::Object(fields) => {
                 for (name, value) in fields {
                     self.make(value, &format!("{place}/{name}"));
