@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 /// 2026-12-25. All that the release stored is older, and later times are those of the run.
 pub const RELEASED_MS: i64 = 1_798_156_800_000;
 
-/// Ends of places whose values are drawn anew, or depend on the version, or on the length of the log or of a text. Their kind is kept.
+/// Ends of places whose values are drawn anew, or depend on the version, the log or the length of a text. Their kind is kept.
 const MOMENTARY: [&str; 15] = [
     "/back",
     "/body/id",
