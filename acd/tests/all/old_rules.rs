@@ -10,6 +10,7 @@
 use acd::Centre;
 use acd::codec;
 use acd::event::Event;
+use acd::record;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use bytes::Bytes;
@@ -47,6 +48,12 @@ fn a_log_of_version_2_means_what_it_meant() {
 #[test]
 fn a_log_of_version_3_means_what_it_meant() {
     check(3);
+}
+
+/// Randomised command sequences, and scenarios for islands, busy lines, alarms, credentials, erasure and the audit chain.
+#[test]
+fn level_4_logs_replay_as_released() {
+    check(4);
 }
 
 fn check(version: u32) {
@@ -109,6 +116,11 @@ fn play(log: &[Bytes], version: u32) -> String {
         }
         for event in &events {
             said.update(&codec::event_to_stored(event).encode_to_vec());
+        }
+        if version >= 4 {
+            for record in record::of_entry(&centre, &events) {
+                said.update(&codec::encode_record(&record));
+            }
         }
         if index % 40 == 0 || index == log.len() as u64 {
             let (state, said) = (centre.state_hash(), said.digest());

@@ -116,15 +116,18 @@ fn find_later(message: &str, way: &[u32], releases: [&Contract; 2], found: &mut 
 /// Otherwise a node of that release and one of this come to different states while a cluster is upgraded.
 #[test]
 fn what_a_release_does_not_know_in_the_log_is_skipped_until_its_rules_hold() {
-    // The last release, and the version of the rules that it knows.
-    let (release, rules) = (released(&Path::new(FOLDER).join("5d74c742")), 3);
-    let mut found = Vec::new();
-    find_later("quorumcall.stored.v1.Submission", &[], [&today(), &release], &mut found);
-    found.sort();
-    let later = older::LATER.iter().filter(|(_, since)| *since > rules);
-    let mut later: Vec<_> = later.map(|(field, _)| field.to_vec()).collect();
-    later.sort();
-    assert_eq!(found, later);
+    for (release, level) in [("5d74c742", 3), ("092e8bd4", 4)] {
+        let contract = released(&Path::new(FOLDER).join(release));
+        let mut found = Vec::new();
+        find_later("quorumcall.stored.v1.Submission", &[], [&today(), &contract], &mut found);
+        found.sort();
+        let later = older::LATER.iter().filter(|(_, since)| *since > level);
+        let mut later: Vec<_> = later.map(|(field, _)| field.to_vec()).collect();
+        later.sort();
+        // Skipping a field also skips the fields inside it.
+        later.dedup_by(|inner, outer| inner.starts_with(outer));
+        assert_eq!(found, later, "{release}");
+    }
 }
 
 /// A program that does not know a word refuses the command. So the command's row in `acd/src/command/terms.rs` has to say that

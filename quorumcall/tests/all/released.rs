@@ -1,6 +1,6 @@
 //! What releases stored, opened by this program, and what their command lines gave, asked again.
 //!
-//! `tests/released` has the folders of clusters of three nodes as the programs of two releases left them, named after their
+//! `tests/released` has the folders of clusters of three nodes as the programs of three releases left them, named after their
 //! commits, with what command lines printed there just before.
 //! - 32a586f, by version 2 of the rules: the answers to `lines`. `make` in that folder made it. `tables` has the columns
 //!   that the same programs write into a pipe. `keys` has, by the source of that commit, the keys of JSON that is not among
@@ -8,6 +8,9 @@
 //! - 5d74c742, by version 3: the answers to `lines-5d74c742`, without what ends some day, such as an agent's move; `ask-again`
 //!   adds more. The cluster has what is new in these rules: whole ways of contacts, phones, teams, limits, breaks, dispositions, a provider,
 //!   keys, an invitation, a webhook, a drill that is over, and an erased customer. [`http`] asks its gateway.
+//! - 092e8bd4, at feature level 4: the answers to `lines-092e8bd4`. The cluster adds a numbering plan, queue and agent options, a
+//!   wallboard key, an audit chain, an acknowledged alarm and a merged island. `092e8bd4-island` is the same cluster, stopped during
+//!   a second island.
 //!
 //! These centres keep records for 400 days. From the end of January 2028 on, run this with an earlier clock (`faketime`).
 
@@ -145,7 +148,8 @@ fn unpack(archive: &str) -> PathBuf {
     for number in 1..=3 {
         let path = data(&folder, number).join("node.toml");
         let settings = std::fs::read_to_string(&path).expect("the node's settings");
-        std::fs::write(&path, settings.replace("\"city\"", "\"wan\"")).expect("a file");
+        let settings = settings.replace("\"city\"", "\"wan\"").replace("\"metro\"", "\"wan\"");
+        std::fs::write(&path, settings).expect("a file");
     }
     folder
 }
@@ -463,4 +467,28 @@ fn what_releases_stored_opens_whole_and_their_command_lines_give_the_same() {
     assert!(opened.index.is_some(), "the released program's");
     let is_left = index(&opened.folder) == opened.index;
     assert!(is_left, "it is left to the released program, which may be put back");
+}
+
+#[test]
+fn level_4_data_opens_with_the_same_state_and_answers() {
+    let _addresses = test_support::claim("released");
+    let _turn = Turn::quiet();
+    let opened = Opened::new("092e8bd4.tar.xz");
+    opened.until_agents_are_lost();
+    let found = opened.compare("lines-092e8bd4", "");
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn unmerged_level_4_island_is_merged() {
+    let _addresses = test_support::claim("released");
+    let _turn = Turn::quiet();
+    let opened = Opened::start(Path::new(PROGRAM), unpack("092e8bd4-island.tar.xz"));
+    // Without a gateway, the node would end the island only after three minutes.
+    let end = "node island end 1 --endpoint 127.66.90.1:7800 --yes --reason upgrade";
+    opened.operator.must(&end.split(' ').collect::<Vec<_>>());
+    for contact in ["unmerged-0", "unmerged-1", "unmerged-2"] {
+        let at_another_site = ["contact", "show", contact, "--endpoint", "127.66.90.2:7800"];
+        opened.operator.until_answered(&at_another_site, |shown| shown.status.success());
+    }
 }

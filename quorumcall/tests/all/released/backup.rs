@@ -2,7 +2,7 @@
 //!
 //! `tests/released/backup.qc` is one of a cluster of three nodes, without the authority's key, by the programs of 32a586f;
 //! `backup.json` has what the release's command line told of that cluster: revisions of queues, the queues that agents serve
-//! with their grades, numbers of live contacts, and acts of administration. `backup-5d74c742` are the same of the next one.
+//! with their grades, numbers of live contacts, and acts of administration. The files named after later releases have the same.
 
 use std::sync::Arc;
 
@@ -18,7 +18,8 @@ use super::{FOLDER, PROGRAM, daemon};
 use crate::cities::text;
 
 /// The names of the backups, and the number of calls that each cluster had. Those that are over have a record each.
-const BACKUPS: [(&str, usize); 2] = [("backup", 1_600), ("backup-5d74c742", 600)];
+const BACKUPS: [(&str, usize); 3] =
+    [("backup", 1_600), ("backup-5d74c742", 600), ("backup-092e8bd4", 605)];
 
 /// The state in the snapshot of a node's folder. It is checked against the hash that is written with it.
 fn centre(disk: &RealDisk) -> Centre {
