@@ -318,7 +318,7 @@ pub const REQUEST_WINDOW: Millis = Millis::minutes(10);
 
 /// The latest version of the rules that this program knows ([`crate::rules`]). A new cluster begins
 /// with it; one whose first command names none, with 1.
-pub const CLUSTER_VERSION_MAX: u32 = 4;
+pub const CLUSTER_VERSION_MAX: u32 = crate::rules::LEVEL_5;
 
 // -- Time -------------------------------------------------------------------------------------
 

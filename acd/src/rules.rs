@@ -65,6 +65,9 @@ use alloc::vec::Vec;
 
 use crate::ids::NodeId;
 
+/// Feature level 5, which gates every change to replicated state since release 092e8bd4.
+pub const LEVEL_5: u32 = 5;
+
 /// The version of the rules that a member's program knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Knows {

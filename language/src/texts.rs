@@ -6,8 +6,9 @@ use crate::Language;
 macro_rules! messages {
     ($language:literal) => {
         messages! { $language:
-            "agents" "alarms" "cities" "commands" "common" "console" "contacts" "daemon" "faults" "files" "identities"
-            "lab" "nodes" "refusals" "replay" "reports" "usage" "views"
+            "agents" "alarms" "availability" "backups" "cities" "commands" "common" "console" "contacts" "credentials"
+            "daemon" "faults" "files" "health" "identities" "islands" "lab" "membership" "nodes" "refusals" "replay"
+            "reports" "settings" "usage" "views"
         }
     };
     ($language:literal: $($file:literal)+) => {

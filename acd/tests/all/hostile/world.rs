@@ -45,7 +45,7 @@ pub fn found(dice: &mut Dice) -> Result<Driver, String> {
         site: configs::site("kyiv"),
         admin: principal(OPERATOR),
         replay,
-        rules: *dice.of(&[None, Some(2), Some(3), Some(4), Some(4)]),
+        rules: *dice.of(&[None, Some(2), Some(3), Some(4), Some(5)]),
     };
     world.entry(vec![by("node-1", ClusterCommand::Tick)])?;
     world.entry(vec![by("anybody", init)])?;

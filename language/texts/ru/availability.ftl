@@ -1,0 +1,1 @@
+# Site availability.

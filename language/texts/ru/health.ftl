@@ -1,0 +1,1 @@
+# Quorum, load and completeness of results.

@@ -1,0 +1,1 @@
+# Island mode and drills.
