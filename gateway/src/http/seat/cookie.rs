@@ -38,6 +38,11 @@ const SCREEN: Kind = Kind {
 /// The refresh token of the OpenID provider.
 const RENEWAL: Kind =
     Kind { name: "qc_renewal", path: "/seat", same_site: "Strict", is_common: true, kept_s: None };
+/// The cookies for a refresh token. A long token continues in the second and the third.
+const RENEWAL_PARTS: [Kind; 3] =
+    [RENEWAL, Kind { name: "qc_renewal_2", ..RENEWAL }, Kind { name: "qc_renewal_3", ..RENEWAL }];
+/// Ends each part of a refresh token but the last. Within a token, this character is percent-encoded.
+const CONTINUED: &str = "~";
 /// The secret of a browser that is at the provider, and comes back from there: from another site.
 const VISIT: Kind = Kind {
     name: "qc_oidc",
@@ -94,24 +99,46 @@ pub(super) fn take_key_back(pages: &Pages, headers: &mut HeaderMap) {
     write(pages, &SCREEN, None, headers);
 }
 
-/// The refresh token that a browser sends.
+/// Returns the refresh token in a request's cookies, or `None` if it or one of its parts is missing.
 pub(super) fn renewal(pages: &Pages, headers: &HeaderMap) -> Option<String> {
-    text(pages, headers, &RENEWAL)
+    let mut token = String::new();
+    for kind in &RENEWAL_PARTS {
+        let part = value(pages, headers, kind)?;
+        let continued = part.strip_suffix(CONTINUED);
+        token.push_str(continued.unwrap_or(part));
+        if continued.is_none() {
+            return decode(&token);
+        }
+    }
+    None
 }
 
-/// Gives a browser the refresh token. False: it is too long.
+/// Sets the cookies for a refresh token. Returns `false`, and sets none, if the token is too long.
 pub(super) fn give_renewal(pages: &Pages, token: &str, headers: &mut HeaderMap) -> bool {
     let token = utf8_percent_encode(token, RESERVED).to_string();
-    let fits = token.len() <= VALUE_BYTES_MAX;
-    if fits {
-        write(pages, &RENEWAL, Some(&token), headers);
+    if token.len() > RENEWAL_PARTS.len() * VALUE_BYTES_MAX {
+        return false;
     }
-    fits
+    let mut rest = token.as_str();
+    for kind in &RENEWAL_PARTS {
+        // The encoded token is ASCII, so every index is a character boundary.
+        let (part, remainder) = rest.split_at(rest.len().min(VALUE_BYTES_MAX));
+        if remainder.is_empty() {
+            write(pages, kind, Some(part), headers);
+            break;
+        }
+        write(pages, kind, Some(&format!("{part}{CONTINUED}")), headers);
+        rest = remainder;
+    }
+    true
 }
 
-/// Takes the refresh token from a browser.
-pub(super) fn end_renewal(pages: &Pages, headers: &mut HeaderMap) {
-    write(pages, &RENEWAL, None, headers);
+/// Expires the cookies for the refresh token, with the further parts that `request` carries.
+pub(super) fn end_renewal(pages: &Pages, request: &HeaderMap, response: &mut HeaderMap) {
+    let further = RENEWAL_PARTS[1..].iter().filter(|kind| value(pages, request, kind).is_some());
+    for kind in [&RENEWAL].into_iter().chain(further) {
+        write(pages, kind, None, response);
+    }
 }
 
 /// The secret of a browser that comes back from the provider.
@@ -162,9 +189,16 @@ fn all<'a>(headers: &'a HeaderMap, name: &str) -> impl DoubleEndedIterator<Item 
     cookies.filter(move |(known, _)| known.trim() == name).map(|(_, value)| value.trim())
 }
 
+fn value<'a>(pages: &Pages, headers: &'a HeaderMap, kind: &Kind) -> Option<&'a str> {
+    all(headers, &name(pages, kind)).rfind(|value| !value.is_empty())
+}
+
+fn decode(value: &str) -> Option<String> {
+    percent_decode_str(value).decode_utf8().ok().map(Cow::into_owned)
+}
+
 fn text(pages: &Pages, headers: &HeaderMap, kind: &Kind) -> Option<String> {
-    let last = all(headers, &name(pages, kind)).rfind(|value| !value.is_empty())?;
-    percent_decode_str(last).decode_utf8().ok().map(Cow::into_owned)
+    decode(value(pages, headers, kind)?)
 }
 
 /// Gives a browser a cookie, or takes it back if there is no value.
@@ -295,8 +329,35 @@ mod tests {
         assert!(visit_given.ends_with("; Path=/seat/oidc; HttpOnly; SameSite=Lax; Secure"));
         assert_eq!(visit(&pages, &sent(&visit_given)).as_deref(), Some("s.v./floor#now"));
         assert_eq!(visit(&pages, &sent(&renewal_given)), None);
-        let long = "a".repeat(VALUE_BYTES_MAX + 1);
-        assert!(!give_renewal(&pages, &long, &mut HeaderMap::new()), "browsers would refuse it");
+    }
+
+    #[test]
+    fn long_refresh_token_is_split_across_cookies() {
+        let pages = cities();
+        let store = |token: &str, jar: &mut HeaderMap| {
+            let mut response = HeaderMap::new();
+            assert!(give_renewal(&pages, token, &mut response));
+            for cookie in response.get_all(SET_COOKIE) {
+                let pair = cookie.to_str().unwrap().split(';').next().unwrap();
+                assert!(pair.len() <= 4_096, "browsers would drop it");
+                jar.append(COOKIE, HeaderValue::try_from(pair).unwrap());
+            }
+        };
+        // Each token is shorter than the one before, whose further parts stay in the browser.
+        let mut jar = HeaderMap::new();
+        for token in ["a".repeat(12_000), "b~/".repeat(700), "c".repeat(4_001), "d".repeat(4_000)] {
+            store(&token, &mut jar);
+            assert_eq!(renewal(&pages, &jar), Some(token));
+        }
+        let mut response = HeaderMap::new();
+        end_renewal(&pages, &jar, &mut response);
+        assert_eq!(
+            response.get_all(SET_COOKIE).iter().count(),
+            6,
+            "three, with and without Domain"
+        );
+        assert_eq!(renewal(&pages, &sent("__Secure-qc_renewal=abc~")), None, "a part is missing");
+        assert!(!give_renewal(&pages, &"a".repeat(12_001), &mut HeaderMap::new()));
     }
 
     proptest! {

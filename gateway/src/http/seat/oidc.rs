@@ -182,7 +182,7 @@ impl Server {
         };
         let way_out = timeout(WAY_OUT_WITHIN, way_out).await.ok().flatten();
         let mut response = go(way_out.as_deref().unwrap_or(PAGES[0]))?;
-        cookie::end_renewal(pages, response.headers_mut());
+        cookie::end_renewal(pages, headers, response.headers_mut());
         Ok(response)
     }
 

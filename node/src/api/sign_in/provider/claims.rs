@@ -62,7 +62,15 @@ impl Claims {
         if nonce.is_some() && is_by_address && !is_managed {
             return Err("no company manages this Google account".to_owned());
         }
-        Self::of(&claims, provider)
+        let person = Self::of(&claims, provider)?;
+        if nonce.is_some() && has_group_overage(&claims, provider.groups.as_str()) {
+            tracing::warn!(
+                principal = %person.principal,
+                "the ID token omits the user's groups because there are too many, so no roles are granted by \
+                 group; have the provider send only the groups assigned to the application"
+            );
+        }
+        Ok(person)
     }
 
     /// Reads the answer of the UserInfo endpoint (section 5.3), and whether it has the person's groups: some providers tell them
@@ -95,6 +103,13 @@ impl Claims {
             limits: provider.limits_of(&groups),
         })
     }
+}
+
+/// Returns whether the token refers to the groups instead of listing them, as Entra ID's does above 200 groups.
+fn has_group_overage(claims: &Value, groups_claim: &str) -> bool {
+    let is_referenced =
+        claims.get("_claim_names").is_some_and(|names| names.get(groups_claim).is_some());
+    is_referenced || claims.get("hasgroups") == Some(&Value::Bool(true))
 }
 
 fn is_gmail(address: &str) -> bool {
@@ -272,5 +287,14 @@ pub(super) mod tests {
         };
         assert!(read(json!(false)).is_err());
         assert!(read(json!(true)).is_ok());
+    }
+
+    #[test]
+    fn group_overage_is_detected() {
+        let overage =
+            |claims: &str| has_group_overage(&serde_json::from_str(claims).unwrap(), "groups");
+        assert!(overage(r#"{"_claim_names":{"groups":"src1"}}"#));
+        assert!(overage(r#"{"hasgroups":true}"#));
+        assert!(!overage(r#"{"groups":["leads"],"_claim_names":{"address":"src1"}}"#));
     }
 }

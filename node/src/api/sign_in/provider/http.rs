@@ -8,7 +8,7 @@ use bytes::Bytes;
 use futures::{Stream, future};
 use http_body_util::{BodyExt, Limited};
 use hyper::client::conn::http1;
-use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, HOST};
+use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::http::uri::PathAndQuery;
 use hyper::{Method, Request, StatusCode, Uri};
 use hyper_util::rt::TokioIo;
@@ -56,6 +56,8 @@ where
         .method(if form.is_some() { Method::POST } else { Method::GET })
         .uri(uri.path_and_query().map_or("/", PathAndQuery::as_str))
         .header(HOST, named)
+        // Web application firewalls reject requests without one.
+        .header(USER_AGENT, concat!("quorumcall/", env!("CARGO_PKG_VERSION")))
         .header(ACCEPT, "application/json");
     if form.is_some() {
         request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
@@ -202,6 +204,7 @@ mod tests {
             for header in [
                 "host: id.example:8443\r\n",
                 "content-type: application/x-www-form-urlencoded\r\n",
+                "user-agent: quorumcall/",
                 "content-length: 6\r\n",
                 "authorization: Basic eA==\r\n",
             ] {

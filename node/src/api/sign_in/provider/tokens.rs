@@ -21,6 +21,9 @@ const NO: [&str; 6] = [
 const DECIDED: [StatusCode; 3] =
     [StatusCode::BAD_REQUEST, StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN];
 
+/// Entra ID's code for a throttled client, which it reports as `invalid_grant` with status 400.
+const ENTRA_THROTTLED: &str = "AADSTS50196";
+
 /// Reason, for people, for which there are no tokens.
 #[derive(Debug, PartialEq)]
 pub(super) enum Failure {
@@ -81,7 +84,10 @@ impl Tokens {
         let Ok(Refusal { error, error_description }) = serde_json::from_slice(body) else {
             return Err(Failure::Other(format!("it answers {status}")));
         };
-        let is_no = DECIDED.contains(&status) && NO.contains(&error.as_str());
+        let is_throttled = error_description.as_deref().is_some_and(|description| {
+            description.split(|c: char| !c.is_alphanumeric()).any(|word| word == ENTRA_THROTTLED)
+        });
+        let is_no = DECIDED.contains(&status) && NO.contains(&error.as_str()) && !is_throttled;
         let why = error_description.map_or(error.clone(), |more| format!("{error}: {more}"));
         Err(if is_no { Failure::No(why) } else { Failure::Other(why) })
     }
@@ -136,6 +142,10 @@ mod tests {
             (StatusCode::NOT_FOUND, "<h1>We are moving</h1>"),
             (StatusCode::SERVICE_UNAVAILABLE, disabled),
             (StatusCode::TOO_MANY_REQUESTS, r#"{"error":"invalid_request"}"#),
+            (
+                StatusCode::BAD_REQUEST,
+                r#"{"error":"invalid_grant","error_description":"AADSTS50196: request loop"}"#,
+            ),
             (StatusCode::OK, "<h1>Welcome</h1>"),
         ] {
             assert!(matches!(read(status, body), Some(Failure::Other(_))), "{status} {body}");
