@@ -99,7 +99,7 @@ pub(super) struct PutIn {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(required)]
     queue_is: Option<&'static str>,
-    /// The contact was in before and is over: this is the first answer again, and nobody gets anything new.
+    /// The request repeats one whose contact has closed since. Nothing was enqueued.
     #[serde(skip_serializing_if = "Not::not")]
     over: bool,
 }
@@ -110,6 +110,7 @@ pub(super) struct PutIn {
 enum Became {
     Queued,
     TurnedAway,
+    Closed,
 }
 
 impl PutIn {
@@ -127,7 +128,8 @@ impl PutIn {
             }
             Reply::Enqueued { arrived, .. } => {
                 let arrived_at = views::time(arrived.0);
-                Self { state: Some(Became::Queued), arrived_at, ..put_in }
+                let state = if over { Became::Closed } else { Became::Queued };
+                Self { state: Some(state), arrived_at, ..put_in }
             }
             _ => put_in,
         }

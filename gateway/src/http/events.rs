@@ -188,11 +188,30 @@ pub(super) fn cloud_events<'a>(
     events.collect()
 }
 
-/// The events of a log entry as text, or the place alone of an entry that has none. None: none of its events is for programs.
+/// Formats a `checkpoint` message, which advances the client's `Last-Event-ID` while no event concerns it.
+///
+/// Some libraries, such as Node's `eventsource`, ignore an `id` without data. The event name keeps the message from
+/// `onmessage` handlers, and the data is a CloudEvent for clients that decode every message. No space follows `data:`,
+/// so scripts that select the lines beginning with `data: ` see only contacts' and agents' events.
+pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
+    let position = id(token);
+    let event = serde_json::json!({
+        "specversion": "1.0",
+        "id": format!("{position}-stream.checkpoint"),
+        "source": source,
+        "type": "quorumcall.stream.checkpoint",
+        "subject": "stream",
+        "datacontenttype": "application/json",
+        "data": {},
+    });
+    format!("event: checkpoint\nid: {position}\ndata:{event}\n\n")
+}
+
+/// The events of a log entry as text, or a checkpoint for an entry that has none. None: none of its events is for programs.
 pub(super) fn written(happened: &Happened, token: api::Token, source: &str) -> Option<String> {
     let place = id(token);
     if happened.events.is_empty() {
-        return Some(format!("id: {place}\n\n"));
+        return Some(checkpoint(token, source));
     }
     let events = cloud_events(happened, token, source);
     // JSON has no line breaks of its own.
@@ -323,7 +342,12 @@ mod tests {
     fn an_entry_without_events_moves_the_place_to_go_on_from() {
         let happened = Happened { index: 41, stamp_ms: 1_797_877_800_123, events: Vec::new() };
         let text = written(&happened, api::Token { epoch: 5, index: 41 }, "//c");
-        assert_eq!(text.as_deref(), Some("id: 5-41\n\n"));
+        let text = text.expect("a checkpoint");
+        let data =
+            text.strip_prefix("event: checkpoint\nid: 5-41\ndata:").expect("an id with data");
+        let event: serde_json::Value = serde_json::from_str(data).expect("a CloudEvent");
+        assert_eq!(event["type"], "quorumcall.stream.checkpoint");
+        assert!(text.ends_with("}\n\n"));
     }
 
     #[test]

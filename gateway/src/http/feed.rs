@@ -22,7 +22,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::answer::{Body, event_stream};
-use super::events::{Wanted, id, written};
+use super::events::{Wanted, checkpoint, written};
 use super::nodes::Nodes;
 use super::permits::Permit;
 use super::problem::Problem;
@@ -63,7 +63,7 @@ pub(super) async fn open(
     let source = Source { nodes, owner: Some(key), kinds };
     let watch = begin(&source, after).await?;
     // A program that loses the connection before the first event has a position to continue from.
-    let first = format!("id: {}\nretry: 1000\n\n", id(watch.token()));
+    let first = format!("retry: 1000\n{}", checkpoint(watch.token(), source.nodes.source()));
     let (program, texts) = mpsc::channel(WAITING_MAX);
     let now = Instant::now();
     let (sign_at, ends) = (now + SIGN_EVERY, now + LASTS);

@@ -286,7 +286,9 @@ fn a_program_puts_a_contact_in_follows_it_and_is_out_when_its_key_is_revoked() {
         [("PUT /v1/contacts/t-1", "", 200), ("POST /v1/contacts", once, 201)]
     {
         let over = gateway.ask(&key, request, once, &mail);
-        assert_eq!((over.status, &over.json()["over"]), (status, &json!(true)), "{request}");
+        assert_eq!(over.status, status, "{request}");
+        let body = over.json();
+        assert_eq!((&body["over"], &body["state"]), (&json!(true), &json!("closed")), "{request}");
     }
     let last = format!("Last-Event-ID: {place}\r\n");
     let mut events = gateway.ask(&key, "GET /v1/events", &last, "");
