@@ -163,7 +163,8 @@ fn send(program: &Path, message: &str) -> Result<(), Failure> {
         )
     };
     let mut child = Command::new(program)
-        .args(["-i", "-t"])
+        // `-odi` makes Exim deliver before it exits. Otherwise systemd kills its delivery process with the service.
+        .args(["-odi", "-i", "-t"])
         .stdin(Stdio::piped())
         .stdout(Stdio::null())
         .spawn()
@@ -223,7 +224,8 @@ mod tests {
     fn sendmail_gets_the_message_with_its_files() {
         let folder = tempfile::tempdir().unwrap();
         let (program, got) = (folder.path().join("sendmail"), folder.path().join("got"));
-        let script = format!("#!/bin/sh\n[ \"$*\" = \"-i -t\" ] && cat >'{}'\n", got.display());
+        let script =
+            format!("#!/bin/sh\n[ \"$*\" = \"-odi -i -t\" ] && cat >'{}'\n", got.display());
         fs::write(&program, script).unwrap();
         fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).unwrap();
         let file = folder.path().join("queues.csv");
