@@ -78,7 +78,7 @@ pub(crate) fn json(answer: &impl Serialize) -> Result<String, Failure> {
             tr!("report this with the command that led to it"),
         )
     })?;
-    Ok(text + "\n")
+    Ok(text::escape_json_controls(&text) + "\n")
 }
 
 /// Writes an answer. A reader that closes early (`| head`) is no failure.

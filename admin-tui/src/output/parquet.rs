@@ -66,7 +66,7 @@ fn write<'a, T: DataType>(
 }
 
 fn text(cell: &Cell) -> Option<ByteArray> {
-    let Cell::Text(text) = cell else { return None };
+    let (Cell::Text(text) | Cell::Id(text)) = cell else { return None };
     Some(text.as_str().into())
 }
 

@@ -9,6 +9,8 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use rust_xlsxwriter::{DocProperties, ExcelDateTime, Format, Workbook, XlsxError};
 
+use super::text::without_escapes;
+
 const TIME: &str = "%Y-%m-%d %H:%M:%S";
 /// The comment on a workbook that may lack something.
 const INCOMPLETE: &str = "Incomplete: the node that answered lacks some records.";
@@ -17,6 +19,8 @@ const INCOMPLETE: &str = "Incomplete: the node that answered lacks some records.
 pub(crate) enum Cell {
     Nothing,
     Text(String),
+    /// A contact id: text that must not be read as a number or a date, such as Asterisk's `1798296540.10`.
+    Id(String),
     Count(u64),
     /// Milliseconds; written as seconds.
     Duration(u64),
@@ -143,7 +147,10 @@ impl Sheet {
         };
         match cell {
             Cell::Nothing => String::new(),
-            Cell::Text(text) => harmless(text),
+            Cell::Id(id) if resembles_value(id) && !id.starts_with(['+', '-']) => {
+                format!("'{}", harmless(id))
+            }
+            Cell::Text(text) | Cell::Id(text) => harmless(text),
             Cell::Count(count) => count.to_string(),
             Cell::Duration(ms) => decimal(seconds(*ms).to_string()),
             Cell::Share(share) => decimal(share.to_string()),
@@ -176,7 +183,7 @@ impl Sheet {
             for (column, cell) in (0..).zip(cells) {
                 match cell {
                     Cell::Nothing => continue,
-                    Cell::Text(text) => sheet.write_string(row, column, text)?,
+                    Cell::Text(text) | Cell::Id(text) => sheet.write_string(row, column, text)?,
                     Cell::Count(count) => sheet.write_number(row, column, *count as f64)?,
                     Cell::Duration(ms) => sheet.write_number(row, column, seconds(*ms))?,
                     Cell::Share(part) => {
@@ -207,7 +214,10 @@ impl Sheet {
 
 /// Text that no spreadsheet reads as a formula: an apostrophe precedes what would begin one. A
 /// spreadsheet that expects another separator begins a field in the middle of a text.
+///
+/// Escape sequences are disarmed, too, because CSV is also read in terminals.
 fn harmless(text: &str) -> String {
+    let text = without_escapes(text);
     let mut harmless = String::with_capacity(text.len() + 1);
     let mut begins = true;
     for char in text.chars() {
@@ -227,6 +237,36 @@ fn harmless(text: &str) -> String {
         };
     }
     harmless
+}
+
+/// Returns whether a spreadsheet may convert `text` to a number, date, time or truth value.
+fn resembles_value(text: &str) -> bool {
+    const MONTHS: [&str; 12] = [
+        "january",
+        "february",
+        "march",
+        "april",
+        "may",
+        "june",
+        "july",
+        "august",
+        "september",
+        "october",
+        "november",
+        "december",
+    ];
+    let text = text.to_ascii_lowercase();
+    let is_part_of_value = |word: &str| {
+        matches!(word, "" | "e" | "t" | "a" | "p" | "am" | "pm")
+            || word.len() >= 3 && MONTHS.iter().any(|month| month.starts_with(word))
+    };
+    let mut words = text.split(|c: char| !c.is_alphabetic());
+    // A letter in front, as in `t-1`, keeps it text unless it begins a month.
+    let is_prefixed = words.clone().next().is_some_and(|word| (1..3).contains(&word.len()));
+    matches!(text.as_str(), "true" | "false")
+        || text.contains(|c: char| c.is_ascii_digit())
+            && !is_prefixed
+            && words.all(is_part_of_value)
 }
 
 fn excel(at: DateTime) -> Result<ExcelDateTime, XlsxError> {
@@ -299,6 +339,36 @@ mod tests {
     }
 
     #[test]
+    fn contact_ids_stay_text() {
+        let field = |id: &str| csv(vec![Cell::Id(id.into())], CsvStyle::default());
+        for id in [
+            "1798296540.10",
+            "007",
+            "12e5",
+            "+38044",
+            "-1",
+            ".5",
+            "1-2",
+            "12:30",
+            "MAR-1",
+            "1dec",
+            "true",
+        ] {
+            assert_eq!(field(id), format!("a\r\n'{id}\r\n"));
+        }
+        for id in ["call-1", "t-1", "e5", "kyiv-1798296540.10", "12ab", "may"] {
+            assert_eq!(field(id), format!("a\r\n{id}\r\n"));
+        }
+    }
+
+    #[test]
+    fn csv_has_no_escape_sequences() {
+        let text = Cell::Text("a\u{1b}[2J\u{9b}31m\u{7}b\rc\r\nd".into());
+        let expected = "a\r\n\"a\u{fffd}[2J\u{fffd}31m\u{fffd}b\u{fffd}c\r\nd\"\r\n";
+        assert_eq!(csv(vec![text], CsvStyle::default()), expected);
+    }
+
+    #[test]
     fn no_heading_becomes_a_formula() {
         let mut sheet = sheet(vec![Cell::Duration(0)]);
         // A column of a report, for a reason that an agent wrote.
@@ -325,7 +395,7 @@ mod tests {
             let mut rows = csv::Reader::from_reader(table.as_bytes());
             let row = rows.records().next().expect("a row").expect("UTF-8");
             prop_assert_eq!((row.len(), &row[1]), (2, "7"));
-            prop_assert_eq!(row[0].replace('\'', ""), text.replace('\'', ""));
+            prop_assert_eq!(row[0].replace('\'', ""), without_escapes(&text).replace('\'', ""));
             let first = row[0].trim_start_matches([' ', '"']).chars().next();
             prop_assert!(!first.is_some_and(|first| "=+-@\t\r\n".contains(first)), "{table:?}");
 

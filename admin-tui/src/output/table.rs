@@ -96,7 +96,7 @@ impl<const N: usize> Table<N> {
         self.rows.push(cells.map(|cell| {
             let is_whole = columns.next().is_some_and(|column| column.whole);
             let cell = plain(&cell);
-            if is_whole { cell.into_owned() } else { cut(&cell) }
+            if is_whole || are_tables_for_programs() { cell.into_owned() } else { cut(&cell) }
         }));
     }
 

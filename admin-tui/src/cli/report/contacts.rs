@@ -338,7 +338,7 @@ impl Records {
             let mut cells = vec![
                 Cell::Time(record.arrived_ms),
                 Cell::Time(record.closed_ms),
-                Cell::Text(recorded.contact.clone()),
+                Cell::Id(recorded.contact.clone()),
                 Cell::Text(channel.0.clone()),
                 Cell::Text(queue.clone()),
                 Cell::Text(site.clone()),
