@@ -22,4 +22,4 @@ pub use event::{
 };
 pub use link::{Heard, Link, Login};
 pub use request::{Request, addresses, bridges, channels, lamps, phone, phones, system};
-pub use version::has_transfer_fix;
+pub use version::{has_transfer_fix, is_unsupported};

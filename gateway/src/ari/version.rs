@@ -13,6 +13,19 @@ pub fn has_transfer_fix(version: &str) -> bool {
     }
 }
 
+/// Returns whether `version` is known to be older than the first supported release of its branch.
+pub fn is_unsupported(version: &str) -> bool {
+    match release(version) {
+        // Certified releases are numbered independently.
+        _ if version.contains("cert") => false,
+        Some((20, minor)) => minor < 20,
+        Some((22, minor)) => minor < 10,
+        Some((23, minor)) => minor < 4,
+        Some((major, _)) => major < 24,
+        None => false,
+    }
+}
+
 /// The branch and the number in it: the first two numbers with a dot between them.
 fn release(version: &str) -> Option<(u32, u32)> {
     version.split(|c: char| !c.is_ascii_digit() && c != '.').find_map(|part| {
@@ -50,6 +63,18 @@ mod tests {
         ] {
             assert_eq!(release(version), release_is, "{version}");
             assert_eq!(has_transfer_fix(version), is_fixed, "{version}");
+        }
+    }
+
+    #[test]
+    fn support_begins_at_a_release_of_each_branch() {
+        for version in ["18.26.4", "20.19.0", "21.12.0", "22.9.0", "23.0.0", "23.3.1"] {
+            assert!(is_unsupported(version), "{version}");
+        }
+        for version in
+            ["20.20.1", "22.10.1+dfsg", "23.4.0", "24.0.0", "certified-22.8-cert1", "GIT-master"]
+        {
+            assert!(!is_unsupported(version), "{version}");
         }
     }
 }

@@ -20,7 +20,9 @@ use tokio::time::Instant;
 
 use super::transfers::HANGS_UP_WITHIN;
 use super::{Connector, Due};
-use crate::ari::{Channel, Request, Transfer, has_transfer_fix, is_customers, system};
+use crate::ari::{
+    Channel, Request, Transfer, has_transfer_fix, is_customers, is_unsupported, system,
+};
 
 /// The global variable of the dial plan with the handling of transfers.
 const HANDLING: &str = "QC_TRANSFERS";
@@ -65,6 +67,12 @@ impl Connector {
         }
         let version = serde_json::from_str::<Info>(body).map(|info| info.system.version);
         let version = version.unwrap_or_else(|_| "unknown".to_owned());
+        if is_unsupported(&version) {
+            tracing::warn!(
+                version,
+                "unsupported Asterisk version; upgrade to 20.20, 22.10, 23.4 or a later release of these branches"
+            );
+        }
         let is_fixed = self.shared.config.has_transfer_fix || has_transfer_fix(&version);
         self.asterisk.transfer_fault =
             if is_fixed { TransferFault::Absent } else { TransferFault::Found };
