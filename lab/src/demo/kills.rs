@@ -29,10 +29,10 @@ const CALLERS_WITHIN: Duration = Duration::from_secs(10);
 /// Interval at which the story of a loss goes on.
 const TELL_EVERY: Duration = Duration::from_millis(500);
 /// Time after which a city that was killed by a key is started again.
-const BACK_AFTER: Duration = Duration::from_secs(20);
+pub(super) const BACK_AFTER: Duration = Duration::from_secs(20);
 /// More time for that, if no call was routed without the city yet.
 const BACK_LATER: Duration = Duration::from_secs(60);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+pub(super) const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// The cluster's processes, and which of them were killed on purpose.
 #[derive(Clone)]
@@ -86,9 +86,23 @@ impl Machines {
     fn fallen(&self) -> Option<u64> {
         // Locked first, so that a node that is just being started does not count as lost.
         let down = lock(&self.down);
-        let running = self.running();
-        let mut nodes = self.cluster().nodes();
-        nodes.find(|node| !running.contains(node) && !down.contains(node))
+        let mut cluster = self.cluster();
+        cluster.nodes().find(|node| {
+            !cluster.is_running(*node)
+                && !down.contains(node)
+                && !cluster.was_stopped_externally(*node)
+        })
+    }
+
+    /// Marks the nodes that were stopped from outside the demo since the last call as down, and returns them with their sites.
+    pub fn take_manual_kills(&self) -> Vec<(u64, String)> {
+        let mut down = lock(&self.down);
+        let nodes = CITIES
+            .into_iter()
+            .flat_map(|site| self.nodes_at(site).into_iter().map(move |node| (node, site)));
+        let stopped = nodes
+            .filter(|(node, _)| self.cluster().was_stopped_externally(*node) && down.insert(*node));
+        stopped.map(|(node, site)| (node, site.to_owned())).collect()
     }
 
     fn kill(&self, city: &str) {
@@ -101,10 +115,12 @@ impl Machines {
     }
 
     fn start(&self, city: &str) -> Result<(), LocalError> {
-        for node in self.nodes_at(city) {
-            self.cluster().start(node)?;
-            lock(&self.down).remove(&node);
-        }
+        self.nodes_at(city).into_iter().try_for_each(|node| self.start_node(node))
+    }
+
+    pub fn start_node(&self, node: u64) -> Result<(), LocalError> {
+        self.cluster().start(node)?;
+        lock(&self.down).remove(&node);
         Ok(())
     }
 }

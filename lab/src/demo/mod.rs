@@ -32,6 +32,7 @@ mod folder;
 mod guard;
 mod kills;
 mod ledger;
+mod manual_kills;
 mod pages;
 mod plan;
 mod progress;

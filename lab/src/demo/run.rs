@@ -109,6 +109,9 @@ impl Run<'_> {
         };
         let mut killing = JoinSet::new();
         killing.spawn(killer.clone().kill_on_schedule(deeds));
+        // Separate, because it runs until the demo closes.
+        let mut watching = JoinSet::new();
+        watching.spawn(killer.clone().watch_manual_kills());
         killing.spawn(killer.lose_by_key(keys));
         match self.is_headless {
             true => pages.words.iter().for_each(|words| progress.say(words)),
@@ -155,6 +158,7 @@ impl Run<'_> {
         }
         // The kills end with the phase; processes that they restarted keep running.
         all_done(&mut killing).await?;
+        all_done(&mut watching).await?;
         if !floor.leave().await {
             progress.say(tr!("some commands have no outcome yet"));
         }
@@ -253,7 +257,7 @@ impl Run<'_> {
         Ok(true)
     }
 
-    /// Shows events until the run is over. Fails if a node ends by itself.
+    /// Shows events until the run is over. Fails if a node crashes.
     async fn watch(
         &self,
         floor: &Floor,

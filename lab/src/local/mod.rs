@@ -7,12 +7,13 @@
 
 mod ports;
 
+use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
-use std::os::unix::process::CommandExt;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use acd::ids::{PrincipalId, SiteId};
@@ -86,6 +87,8 @@ pub struct LocalCluster {
     endpoints: Vec<String>,
     _ports: Vec<Port>,
     processes: Vec<Option<Child>>,
+    /// Exit statuses of the nodes that ended without this cluster stopping them, until they are restarted.
+    exits: BTreeMap<u64, ExitStatus>,
 }
 
 impl LocalCluster {
@@ -119,6 +122,7 @@ impl LocalCluster {
             folder: folder.to_owned(),
             sites: plan.nodes.clone(),
             processes: endpoints.iter().map(|_| None).collect(),
+            exits: BTreeMap::new(),
             endpoints,
             _ports: ports,
         };
@@ -210,6 +214,7 @@ impl LocalCluster {
         if let Some(place) = self.process(node) {
             *place = Some(child);
         }
+        self.exits.remove(&node);
         Ok(())
     }
 
@@ -248,12 +253,25 @@ impl LocalCluster {
         match place.as_mut().map(Child::try_wait) {
             // If the system cannot say, the process is taken as running.
             Some(Ok(None) | Err(_)) => true,
-            Some(Ok(Some(_))) => {
+            Some(Ok(Some(status))) => {
                 *place = None;
+                self.exits.insert(node, status);
                 false
             }
             None => false,
         }
+    }
+
+    /// Returns whether the node ended because of a signal from elsewhere, such as `kill`, rather than a crash.
+    pub fn was_stopped_externally(&mut self, node: u64) -> bool {
+        const SIGINT: i32 = 2;
+        const SIGKILL: i32 = 9;
+        const SIGTERM: i32 = 15;
+        // Once it has started, a node handles SIGINT and SIGTERM and exits with 0.
+        !self.is_running(node)
+            && self.exits.get(&node).is_some_and(|status| {
+                status.success() || matches!(status.signal(), Some(SIGINT | SIGKILL | SIGTERM))
+            })
     }
 
     /// The processes of all started nodes that have not been found ended.

@@ -39,14 +39,20 @@ fn text(bytes: &[u8]) -> &str {
 
 /// Processes of nodes that use a folder.
 fn nodes_in(folder: &Path) -> usize {
+    node_processes(folder).len()
+}
+
+fn node_processes(folder: &Path) -> Vec<Pid> {
     let folder = folder.to_str().expect("UTF-8");
     let processes = std::fs::read_dir("/proc").expect("a system with /proc");
     let lines = processes.filter_map(|entry| {
         // Those that end meanwhile cannot be read.
-        let line = std::fs::read(entry.ok()?.path().join("cmdline")).ok()?;
-        String::from_utf8(line).ok()
+        let entry = entry.ok()?;
+        let pid = Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?;
+        Some((pid, std::fs::read_to_string(entry.path().join("cmdline")).ok()?))
     });
-    lines.filter(|line| line.contains("\0node\0run\0") && line.contains(folder)).count()
+    let nodes = lines.filter(|(_, line)| line.contains("\0node\0run\0") && line.contains(folder));
+    nodes.map(|(pid, _)| pid).collect()
 }
 
 fn folder(name: &str) -> PathBuf {
@@ -144,6 +150,39 @@ fn a_city_is_killed_and_restored_and_nothing_is_lost_or_offered_twice() {
 
     assert_eq!(nodes_in(&folder), 0, "everything is ended");
     assert!(folder.join("node-1.log").exists() && folder.join("cluster/node-1").exists());
+    std::fs::remove_dir_all(folder).expect("ours");
+}
+
+#[test]
+fn manually_killed_node_fails_over_and_the_demo_continues() {
+    let _turn = Turn::loaded();
+    let folder = folder("demo-manual-kill");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    command.args(["demo", "--headless", "--duration", "5m", "-o", "json", "--data"]).arg(&folder);
+    let demo = command.args(FEW).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let mut demo = demo.expect("the program starts");
+    let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
+    let mut log = String::new();
+    let mut wait_for = |words: &str| {
+        while !log.contains(words) {
+            assert!(stderr.read_line(&mut log).expect("UTF-8") > 0, "the demo ended: {log}");
+        }
+    };
+    wait_for("Wallboard: http://");
+    let operator = Operator::at(folder.join("cluster/operator.identity"));
+    let status = operator.until(&["cluster", "status"], |json| json["leader"].is_u64());
+    let leader = node_processes(&folder.join(format!("cluster/node-{}", status["leader"])));
+    kill_process(leader[0], Signal::KILL).expect("it runs");
+    wait_for("was stopped externally");
+    wait_for("restarting node");
+    kill_process(Pid::from_child(&demo), Signal::INT).expect("it runs");
+    stderr.read_to_string(&mut log).expect("UTF-8");
+    let output = demo.wait_with_output().expect("it ends");
+    assert_eq!(output.status.code(), Some(0), "{log}");
+    let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    assert_eq!(report["contacts"]["lost"], 0);
+    assert!(report["raft"]["leader_changes"].as_u64() >= Some(1), "{report}");
+    assert_eq!(report["failover"].as_array().map(Vec::len), Some(1), "{report}");
     std::fs::remove_dir_all(folder).expect("ours");
 }
 

@@ -1,0 +1,63 @@
+//! Handles nodes that the user stops from outside the demo, for example with `kill -9`: reports the failover, and
+//! restarts the node later.
+
+use std::time::Duration;
+
+use language::tr;
+use tokio::task::{JoinSet, spawn_blocking};
+use tokio::time::sleep;
+
+use super::kills::{BACK_AFTER, Killer, LOOK_EVERY};
+use super::shared_state::{Phase, reached};
+use crate::local::LocalError;
+
+/// How long to wait for the first offer after a kill before the node's restart is scheduled regardless.
+const REROUTING_TIMEOUT: Duration = Duration::from_secs(60);
+
+impl Killer {
+    /// Watches for manually stopped nodes until the demo closes.
+    pub async fn watch_manual_kills(mut self) -> Result<(), LocalError> {
+        let mut outages = JoinSet::new();
+        loop {
+            tokio::select! {
+                () = sleep(LOOK_EVERY) => {}
+                () = reached(&mut self.phase, Phase::Closing) => return Ok(()),
+            }
+            for (node, site) in self.machines.take_manual_kills() {
+                outages.spawn(self.clone().on_manual_kill(node, site));
+            }
+            while let Some(restarted) = outages.try_join_next() {
+                // After a panic the node stays down, which the summary shows.
+                restarted.unwrap_or(Ok(()))?;
+            }
+        }
+    }
+
+    async fn on_manual_kill(self, node: u64, site: String) -> Result<(), LocalError> {
+        let shared = &self.shared;
+        let was_leader = self.board.borrow().leader().is_some_and(|(leader, _)| leader == node);
+        shared.failovers.killed(&site, was_leader);
+        shared.tell(match was_leader {
+            true => tr!("node {node} in {site}, the leader, was stopped externally", node, site),
+            false => tr!("node {node} in {site} was stopped externally", node, site),
+        });
+        let rerouted = async {
+            loop {
+                match shared.failovers.routed_again(&site) {
+                    Some(after) => return after.as_millis(),
+                    None => sleep(LOOK_EVERY).await,
+                }
+            }
+        };
+        let report = async {
+            if let Ok(ms) = tokio::time::timeout(REROUTING_TIMEOUT, rerouted).await {
+                shared.tell(tr!("contacts were routed again after {ms} ms", ms));
+            }
+        };
+        tokio::join!(report, sleep(BACK_AFTER));
+        shared.tell(tr!("restarting node {node} in {site}", node, site));
+        shared.failovers.restored(&site);
+        let machines = self.machines.clone();
+        spawn_blocking(move || machines.start_node(node)).await.unwrap_or(Ok(()))
+    }
+}
