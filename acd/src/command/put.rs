@@ -3,7 +3,6 @@
 use super::{Command, ConfigCommand, SiteCommand};
 use crate::config::{Choice, Object};
 use crate::ids::Revision;
-use crate::limits;
 
 /// Creates or changes an object with all its fields.
 ///
@@ -23,9 +22,13 @@ impl Put {
     /// The first version of the rules that has this command.
     pub const SINCE: u32 = 4;
 
+    /// The latest feature level that added a field to an object. Naming a later one would make clusters at this level reject
+    /// commands that they can apply.
+    const NEWEST_FIELDS: u32 = 4;
+
     /// Sets all fields that this program knows, whatever revision is there.
     pub fn new(object: impl Into<Object>) -> Self {
-        Self { rules: limits::CLUSTER_VERSION_MAX, object: object.into(), expected: None }
+        Self { rules: Self::NEWEST_FIELDS, object: object.into(), expected: None }
     }
 
     /// For a cluster that goes by a version of the rules. If it does not have a field that is set here, it refuses the
