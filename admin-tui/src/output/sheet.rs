@@ -222,6 +222,7 @@ fn harmless(text: &str) -> String {
     let mut begins = true;
     for char in text.chars() {
         if begins
+            && !harmless.ends_with('\r')
             && matches!(
                 char,
                 '=' | '+' | '-' | '@' | '\t' | '\r' | '\n' | '＝' | '＋' | '－' | '＠'
