@@ -178,7 +178,10 @@ fn place(path: &str) -> String {
 
 fn is_momentary(place: &str) -> bool {
     // Metrics are of today, and of the last interval.
-    place.contains("/metrics/") || MOMENTARY.iter().any(|end| place.ends_with(end))
+    // The state remembers a closed contact for five minutes.
+    place.contains("/metrics/")
+        || place == "/closed"
+        || MOMENTARY.iter().any(|end| place.ends_with(end))
 }
 
 /// What a program that reads the old answer would miss in the new one. `is_open`: whether another value may be at a

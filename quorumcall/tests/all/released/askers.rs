@@ -116,6 +116,7 @@ impl Asker {
                     let data: Value = serde_json::from_str(data).expect("JSON");
                     return json!({ "event": name, "body": data });
                 }
+                None if line.is_empty() => name = None,
                 _ => {}
             }
         }
