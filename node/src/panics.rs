@@ -41,7 +41,7 @@ pub fn contain<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
 
 /// Makes all later panics that are not contained end the process: after `end_log`, their message and
 /// these last words on standard error, or in a moment if nobody reads them.
-pub fn end_the_process(end_log: fn(), last_words: String) {
+pub fn end_the_process(end_log: fn(), last_words: impl Fn() -> String + Send + Sync + 'static) {
     let tell = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
         if is_contained() {
@@ -50,7 +50,7 @@ pub fn end_the_process(end_log: fn(), last_words: String) {
         end_soon(EXIT_CODE);
         end_log();
         tell(panic);
-        eprintln!("{last_words}");
+        eprintln!("{}", last_words());
         std::process::exit(EXIT_CODE);
     }));
 }

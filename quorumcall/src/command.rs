@@ -225,7 +225,17 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
     let done = match command {
         // It shows what happens while it goes on, and chooses the exit code.
         Command::Demo(args) => return lab::demo::run(&args, out, err),
-        Command::Gateway(verb) => verb.run(),
+        Command::Gateway(verb) => {
+            let done = verb.run();
+            if let Err(failure) = &done
+                && let Some(event) = verb.json_error(failure)
+            {
+                // This fails only if stderr is closed. The exit code still reports the failure.
+                let _ = writeln!(err, "{event}");
+                return ExitCode::from(failure.code.exit_code());
+            }
+            done
+        }
         Command::Ssh(verb) => Ok(verb.answer()),
         Command::Replay(args) => lab::replay::run(&args, err),
         Command::Bench(args) => lab::bench::run(&args, err),

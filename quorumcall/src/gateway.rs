@@ -32,6 +32,14 @@ impl std::fmt::Debug for GatewayVerb {
 }
 
 impl GatewayVerb {
+    /// Renders the error that ends the gateway as a log event, if `--log-format json` was given.
+    pub fn json_error(&self, failure: &Failure) -> Option<String> {
+        let Self::Run { run, .. } = self;
+        let Failure { code, what, why, remedy, .. } = failure;
+        let is_json = run.log_format == node::program::LogFormat::Json;
+        is_json.then(|| node::program::json_error(code.as_str(), what, why, remedy))
+    }
+
     /// Does it. After a failure the process ends even if nobody reads why.
     pub fn run(&self) -> Result<Answer, Failure> {
         let ended = self.try_run();

@@ -17,6 +17,7 @@ use crate::storage::StorageError;
 use language::{quoted, received, tr};
 
 use super::exit_codes::{REFUSED, UNAVAILABLE, WRONG_USE, exit_code};
+use super::json_output::{self, json_error};
 use super::logging::end_log;
 use super::name::as_called;
 
@@ -30,7 +31,7 @@ pub struct Failure {
 /// Makes a fault of the program end the process, with an explanation like that of any failure.
 pub(super) fn end_at_faults() {
     // Translated beforehand: whatever does that may be what failed.
-    panics::end_the_process(end_log, Failure::fault().text());
+    panics::end_the_process(end_log, Failure::fault().renderer());
 }
 
 impl Failure {
@@ -49,9 +50,21 @@ impl Failure {
         as_called(&format!("{what}\n  {why}\n  {remedy}"))
     }
 
+    /// Translates the explanation now, and returns a function that renders it in the log format of this process.
+    fn renderer(&self) -> impl Fn() -> String + Send + Sync + use<> {
+        let Explanation { code, what, why, remedy } = &self.explanation;
+        let (code, text) = (*code, self.text());
+        let (what, why) = (as_called(&received(what)), as_called(&quoted(why)));
+        let remedy = as_called(&received(remedy));
+        move || match json_output::is_selected() {
+            true => json_error(code, &what, &why, &remedy),
+            false => text.clone(),
+        }
+    }
+
     /// Prints the explanation to standard error.
     pub fn report(&self) -> ExitCode {
-        eprintln!("{}", self.text());
+        eprintln!("{}", self.renderer()());
         ExitCode::from(self.code)
     }
 

@@ -21,7 +21,9 @@ use crate::explain::Explanation;
 use crate::panics::contain;
 
 use super::failure::Failure;
+use super::json_output;
 use super::log_filter::log_filter;
+use super::log_throttle::RaftLogThrottle;
 use super::{LogFormat, RunOptions};
 
 /// Lines that wait for their reader: an incident makes some hundred a second.
@@ -43,6 +45,7 @@ struct Thread {
 
 /// Starts the log of this process. The process must call [`end_log`] before it ends.
 pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
+    json_output::select(options.log_format);
     let filter = log_filter(&options.log).map_err(|error| {
         Explanation::new(
             "E-LOG-FILTER",
@@ -54,7 +57,8 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
     })?;
     let (writer, thread) = write_elsewhere(io::stderr(), options.log_format, WAITING_MAX);
     *THREAD.lock().unwrap_or_else(PoisonError::into_inner) = Some(thread);
-    let log = tracing_subscriber::registry().with(filter);
+    let throttle = RaftLogThrottle::new(&filter);
+    let log = tracing_subscriber::registry().with(filter).with(throttle);
     let lines = tracing_subscriber::fmt::layer().with_writer(writer);
     let is_dumb = std::env::var_os("TERM").is_some_and(|term| term == "dumb");
     match options.log_format {

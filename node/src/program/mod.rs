@@ -12,7 +12,9 @@ mod huge_pages;
 mod init;
 mod issue;
 mod join;
+mod json_output;
 mod log_filter;
+mod log_throttle;
 mod logging;
 mod name;
 mod owner;
@@ -37,6 +39,7 @@ use crate::config::{Profile, is_address};
 use crate::folder;
 pub use exit_codes::exit_code;
 pub use failure::Failure;
+pub use json_output::json_error;
 pub use name::{ALONE, is_called_alone};
 pub use run::{end_foreground, in_foreground};
 

@@ -2,12 +2,15 @@
 
 use std::io::{self, Write};
 
+use super::json_output::{self, json_progress};
 use super::name::as_called;
 
 /// Prints a line to standard output. If that is closed, the command continues without it.
 pub fn say(line: &str) {
+    let line = as_called(line);
+    let line = if json_output::is_selected() { json_progress(&line) } else { line };
     let mut out = io::stdout().lock();
-    let _ = writeln!(out, "{}", as_called(line)).and_then(|()| out.flush());
+    let _ = writeln!(out, "{line}").and_then(|()| out.flush());
 }
 
 /// Prints more about the line before.

@@ -1,0 +1,49 @@
+//! With `--log-format json`, renders everything that bypasses the logger as log events: progress messages, the fatal error
+//! and panics. A log collector can then parse every line of the process.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use serde_json::{Value, json};
+use tracing_subscriber::fmt::format::Writer;
+use tracing_subscriber::fmt::time::{FormatTime, SystemTime};
+
+use super::LogFormat;
+
+static IS_SELECTED: AtomicBool = AtomicBool::new(false);
+
+/// Applies the log format to this process's other output.
+pub(super) fn select(format: LogFormat) {
+    if format != LogFormat::Json {
+        return;
+    }
+    IS_SELECTED.store(true, Ordering::Relaxed);
+    std::panic::set_hook(Box::new(|panic| {
+        let thread = std::thread::current();
+        let backtrace = std::backtrace::Backtrace::capture().to_string();
+        let fields = json!({ "message": panic.to_string(), "thread": thread.name(), "backtrace": backtrace });
+        eprintln!("{}", event("ERROR", &fields));
+    }));
+}
+
+pub(super) fn is_selected() -> bool {
+    IS_SELECTED.load(Ordering::Relaxed)
+}
+
+/// Renders a progress message as a log event.
+pub(super) fn json_progress(message: &str) -> String {
+    event("INFO", &json!({ "message": message.trim_start() }))
+}
+
+/// Renders the error that ends the process as a log event.
+pub fn json_error(code: &str, what: &str, why: &str, remedy: &str) -> String {
+    event("ERROR", &json!({ "message": what, "code": code, "why": why, "remedy": remedy }))
+}
+
+/// Renders one line in the shape of the logger's own.
+fn event(level: &str, fields: &Value) -> String {
+    let mut time = String::new();
+    // Writing to a string cannot fail.
+    let _ = SystemTime.format_time(&mut Writer::new(&mut time));
+    json!({ "timestamp": time, "level": level, "fields": fields, "target": "node::program" })
+        .to_string()
+}
