@@ -27,7 +27,7 @@ use crate::ids::{
 use crate::island::{GivenBack, OwnIsland};
 use crate::lines::{Calls, Phones};
 use crate::matching::{Matcher, View, view};
-use crate::members::{JoinToken, Recovery};
+use crate::members::{IssuedToken, JoinToken, Recovery};
 use crate::open_lines::OpenLines;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
@@ -71,7 +71,7 @@ pub struct Centre {
     /// Revision of who is a member and as what.
     pub(crate) members_revision: Revision,
     /// Tokens to join by: those that are open, and those that ended lately.
-    pub(crate) tokens: BTreeMap<Seq, JoinToken>,
+    pub(crate) tokens: BTreeMap<Seq, IssuedToken>,
     /// The last new beginning; none: the cluster lives its first life.
     pub(crate) recovery: Option<Recovery>,
     pub(crate) settings: Settings,
@@ -282,7 +282,7 @@ impl Centre {
     /// Tokens to join by, in the order in which they were issued: those that are open, and those
     /// that ended lately.
     pub fn tokens(&self) -> impl Iterator<Item = &JoinToken> {
-        self.tokens.values()
+        self.tokens.values().map(|issued| &issued.token)
     }
 
     /// The last drills, by number.

@@ -17,6 +17,7 @@ use crate::limits;
 use crate::record::{Outcome, TurnedAway};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
 use crate::time::LogTime;
 
 /// A closed contact, as it is remembered.
@@ -188,9 +189,18 @@ pub struct FirstAnswer {
     pub answer: Result<Reply, Rejection>,
 }
 
-impl FirstAnswer {
+/// An entry of the table of first answers.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct AnsweredRequest {
+    pub(crate) first: FirstAnswer,
+    /// The quota that it counts against. `None` before feature level 5.
+    pub(crate) charge: Option<RequestCharge>,
+}
+
+impl AnsweredRequest {
     fn hash(&self, out: &mut Digest) -> u128 {
-        let Self { request: Request { id, issued_at, elevation }, fingerprint, answer } = self;
+        let Self { first: FirstAnswer { request, fingerprint, answer }, charge } = self;
+        let Request { id, issued_at, elevation } = request;
         out.start(9);
         out.u64(id.0 as u64).u64((id.0 >> 64) as u64).u64(issued_at.0).u64(*fingerprint);
         match answer {
@@ -221,6 +231,10 @@ impl FirstAnswer {
         if let Some(elevation) = elevation {
             out.u64(elevation.0);
         }
+        if let Some(RequestCharge { account, evictable }) = charge {
+            out.str(account.principal.as_str());
+            out.u8s([u8::from(account.urgent), u8::from(*evictable)]);
+        }
         out.finish()
     }
 }
@@ -229,20 +243,24 @@ impl FirstAnswer {
 /// a duplicate must not succeed after its sender was told that the request was refused.
 #[derive(Clone, Default)]
 pub(crate) struct Requests {
-    by_id: BTreeMap<RequestId, Arc<FirstAnswer>>,
+    by_id: BTreeMap<RequestId, Arc<AnsweredRequest>>,
     by_age: BTreeSet<(LogTime, RequestId)>,
+    quotas: RequestQuotas,
     sum: u128,
 }
 
 impl Requests {
     /// The first answer, if this request was asked before; a refusal, if it cannot be told.
+    ///
+    /// A new request must fit the quota of `account`, or, without one, the limit of the whole table.
     pub(crate) fn look_up(
         &self,
         request: &Request,
         fingerprint: u64,
+        account: Option<&RequestAccount>,
         now: LogTime,
     ) -> Result<Option<Result<Reply, Rejection>>, Rejection> {
-        if let Some(first) = self.by_id.get(&request.id) {
+        if let Some(first) = self.find(request.id) {
             return match &first.answer {
                 _ if first.fingerprint != fingerprint => Err(Rejection::RequestReused),
                 Ok(reply) => Ok(Some(Ok(reply.clone()))),
@@ -255,18 +273,47 @@ impl Requests {
         if request.issued_at.since(now) > limits::REQUEST_WINDOW {
             return Err(Rejection::RequestFromFuture);
         }
-        if self.by_id.len() >= limits::REQUESTS_MAX {
-            let max = limits::REQUESTS_MAX as u64;
-            return Err(Rejection::LimitReached { what: "requests in ten minutes", max });
+        let exhausted = match account {
+            Some(account) => self.quotas.exhausted(account, self.len()),
+            None => (self.len() >= limits::REQUESTS_MAX).then_some(limits::REQUESTS_MAX),
+        };
+        if let Some(max) = exhausted {
+            return Err(Rejection::LimitReached {
+                what: "requests in ten minutes",
+                max: max as u64,
+            });
         }
         Ok(None)
     }
 
-    pub(crate) fn remember(&mut self, first: FirstAnswer, digest: &mut Digest) {
-        let Request { id, issued_at, .. } = first.request;
-        self.sum = self.sum.wrapping_add(first.hash(digest));
-        self.by_age.insert((issued_at, id));
-        self.by_id.insert(id, Arc::new(first));
+    /// Stores the answer to a new request, evicting an older one of the same account if its quota requires that.
+    pub(crate) fn remember(&mut self, answered: AnsweredRequest, digest: &mut Digest) {
+        let charge = answered.charge.as_ref();
+        if let Some(victim) = charge.and_then(|charge| self.quotas.victim(charge, self.len())) {
+            self.remove(victim, digest);
+        }
+        self.insert(answered, digest);
+    }
+
+    /// Stores an answer without eviction, as restoring a snapshot must.
+    pub(crate) fn insert(&mut self, answered: AnsweredRequest, digest: &mut Digest) {
+        let request = answered.first.request;
+        self.sum = self.sum.wrapping_add(answered.hash(digest));
+        if let Some(charge) = &answered.charge {
+            self.quotas.add(charge, &request);
+        }
+        self.by_age.insert((request.issued_at, request.id));
+        self.by_id.insert(request.id, Arc::new(answered));
+    }
+
+    fn remove(&mut self, id: RequestId, digest: &mut Digest) {
+        let Some(answered) = self.by_id.remove(&id) else { return };
+        let request = &answered.first.request;
+        self.sum = self.sum.wrapping_sub(answered.hash(digest));
+        if let Some(charge) = &answered.charge {
+            self.quotas.remove(charge, request);
+        }
+        self.by_age.remove(&(request.issued_at, id));
     }
 
     /// Forgets what is older than the window. A request that old is
@@ -277,15 +324,13 @@ impl Requests {
                 break;
             }
             self.by_age.pop_first();
-            if let Some(first) = self.by_id.remove(&id) {
-                self.sum = self.sum.wrapping_sub(first.hash(digest));
-            }
+            self.remove(id, digest);
         }
     }
 
     /// The first answer to a request.
     pub(crate) fn find(&self, id: RequestId) -> Option<&FirstAnswer> {
-        self.by_id.get(&id).map(|first| &**first)
+        self.by_id.get(&id).map(|answered| &answered.first)
     }
 
     pub(crate) fn sum(&self) -> u128 {
@@ -294,11 +339,7 @@ impl Requests {
 
     /// The sum computed from nothing.
     pub(crate) fn recompute_sum(&self, digest: &mut Digest) -> u128 {
-        self.iter().fold(0, |sum: u128, first| sum.wrapping_add(first.hash(digest)))
-    }
-
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &FirstAnswer> {
-        self.by_id.values().map(|first| &**first)
+        self.by_id.values().fold(0, |sum: u128, answered| sum.wrapping_add(answered.hash(digest)))
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -306,7 +347,7 @@ impl Requests {
     }
 
     /// All answers as they are now, by request id.
-    pub(crate) fn fork(&self) -> Vec<Arc<FirstAnswer>> {
+    pub(crate) fn fork(&self) -> Vec<Arc<AnsweredRequest>> {
         self.by_id.values().cloned().collect()
     }
 }

@@ -141,6 +141,7 @@ pub mod record;
 pub mod rejection;
 pub mod reply;
 pub mod report;
+mod request_quota;
 pub mod roles;
 mod roster;
 pub mod rules;

@@ -292,6 +292,8 @@ pub const GIVEN_BACK_MAX: usize = 1_000;
 
 /// Elevations that are good at one time: of a few consoles a city. At 100 B each 26 KB.
 pub const ELEVATIONS_MAX: usize = 256;
+/// Elevations of one principal, from feature level 5, so that one client cannot use up [`ELEVATIONS_MAX`].
+pub const ELEVATIONS_PER_PRINCIPAL_MAX: usize = 32;
 /// The shortest elevation.
 pub const ELEVATION_MIN: Millis = Millis::minutes(1);
 /// The longest one: a shift.
@@ -309,8 +311,19 @@ pub const SHELVED_MAX: Millis = Millis::days(7);
 pub const REMEMBERED_MAX: usize = 100_000;
 /// Longest time for which a closed contact is remembered.
 pub const REMEMBERED_FOR: Millis = Millis::minutes(5);
-/// Administrative requests whose first answer is kept. Full refuses rather than forgets.
+/// First answers to administrative requests: in the whole cluster before feature level 5. From that level, the most urgent
+/// answers, and the most evictable answers, of one principal.
 pub const REQUESTS_MAX: usize = 10_000;
+/// First answers to one principal's routine requests: enough for one command per agent and principal.
+pub const ROUTINE_REQUESTS_MAX: usize = HOLDERS_MAX;
+/// First answers of all principals beyond which each quota shrinks to [`REQUESTS_RESERVED`].
+pub const REQUESTS_SHARED: usize = 300_000;
+/// First answers that a principal may still add to each of its quotas in a crowded table.
+pub const REQUESTS_RESERVED: usize = 64;
+/// First answers of all principals beyond which only urgent requests are admitted.
+pub const ROUTINE_REQUESTS_TOTAL_MAX: usize = 450_000;
+/// First answers of all principals: at 400 B each 200 MB. Only thousands of principals together can reach it.
+pub const REQUESTS_TOTAL_MAX: usize = 500_000;
 /// Time in which an administrative request may be retried.
 pub const REQUEST_WINDOW: Millis = Millis::minutes(10);
 

@@ -95,10 +95,21 @@ impl JoinToken {
             None => Ok(None),
         }
     }
+}
 
+/// A join token as the state keeps it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct IssuedToken {
+    pub(crate) token: JoinToken,
+    /// The member that is retired when the token is redeemed.
+    pub(crate) replaces: Option<NodeId>,
+}
+
+impl IssuedToken {
     /// Its part of the state hash.
     pub(crate) fn digest(&self, out: &mut Digest) {
-        let Self { id, hash, site, role, issued, expires, end } = self;
+        let Self { token: JoinToken { id, hash, site, role, issued, expires, end }, replaces } =
+            self;
         out.u64(id.0).u128(*hash).str(site.as_str()).u8(*role as u8);
         out.u64(issued.0).u64(expires.0);
         match end {
@@ -108,6 +119,10 @@ impl JoinToken {
             }
             Some(TokenEnd::Revoked { at }) => out.u8(2).u64(at.0),
         };
+        // Ordinary tokens hash as they did before feature level 5.
+        if let Some(node) = replaces {
+            out.str("replaces").u64(node.0);
+        }
     }
 }
 
@@ -139,8 +154,22 @@ pub struct Seat<'a> {
 /// first, then whoever has the lowest number. Otherwise, with one or two sites, the largest odd number
 /// such that the majority is at one of them: of the other a line may break and nothing stops.
 pub fn spread(seats: &[Seat<'_>]) -> Vec<NodeId> {
+    spread_replacing(seats, &[])
+}
+
+/// Chooses the voters like [`spread`] while some voters are being retired. `vacated` has the site of each of those.
+///
+/// A vacated vote stays at its site if possible: the site's newest node, which is the replacement machine, takes
+/// precedence over spares and witnesses elsewhere. The number of voters is the same as with [`spread`].
+pub fn spread_replacing(seats: &[Seat<'_>], vacated: &[&SiteId]) -> Vec<NodeId> {
+    let mut heirs = Vec::new();
+    for site in vacated {
+        let there = seats.iter().filter(|seat| seat.site == *site).map(|seat| seat.node);
+        let newest = there.filter(|node| !heirs.contains(node)).max();
+        heirs.extend(newest);
+    }
     let mut seats = seats.to_vec();
-    seats.sort_by_key(|seat| (!seat.votes, seat.node));
+    seats.sort_by_key(|seat| (!heirs.contains(&seat.node), !seat.votes, seat.node));
     let mut sites: BTreeMap<&SiteId, Vec<&Seat<'_>>> = BTreeMap::new();
     for seat in &seats {
         sites.entry(seat.site).or_default().push(seat);

@@ -19,6 +19,7 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[5, 17], 4),  // ContactCommand.listener_called
     (&[5, 18], 4),  // ContactCommand.on_the_line
     (&[8, 20], 4),  // SiteCommand.move_node
+    (&[8, 30], 5),  // SiteCommand.issue_replacement_token
     (&[9, 31], 4),  // ConfigCommand.put
     (&[12, 4], 4),  // DrillCommand.isolate
     (&[13, 10], 4), // DutyCommand.read

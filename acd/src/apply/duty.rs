@@ -86,6 +86,11 @@ impl Centre {
         let now = self.clocks.now;
         let good = self.elevations.values().filter(|known| known.is_good(now)).count();
         limit("elevations at one time", good + 1, limits::ELEVATIONS_MAX)?;
+        if self.goes_by(crate::rules::LEVEL_5) {
+            let own = self.elevations.values().filter(|known| known.principal == *principal);
+            let own = own.filter(|known| known.is_good(now)).count();
+            limit("elevations of one principal", own + 1, limits::ELEVATIONS_PER_PRINCIPAL_MAX)?;
+        }
         self.elevations.retain(|_, known| known.is_good(now));
         // `Centre::inverse` has said already that it is this one.
         let number = self.next_seq();

@@ -5,7 +5,7 @@ use crate::config::{SiteConfig, WholeSite};
 use crate::event::Event;
 use crate::ids::{NodeId, Seq, SiteId};
 use crate::limits;
-use crate::members::{JoinToken, TokenEnd};
+use crate::members::{IssuedToken, JoinToken, TokenEnd};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole, Site};
@@ -26,12 +26,39 @@ pub(super) struct Joiner {
 }
 
 impl Centre {
+    /// Returns the member that the node joining with `token` replaces, if it is a replacement token.
+    pub fn replaced_by_token(&self, token: Seq) -> Option<NodeId> {
+        self.tokens.get(&token)?.replaces
+    }
+
+    /// Returns the member that joined with a replacement token for `node`, unless it is being retired itself.
+    pub fn successor_of(&self, node: NodeId) -> Option<NodeId> {
+        let tokens = self.tokens.values().rev().filter(|issued| issued.replaces == Some(node));
+        let mut joined = tokens.filter_map(|issued| match issued.token.end {
+            Some(TokenEnd::Used { node, .. }) => self.nodes.get(&node),
+            _ => None,
+        });
+        joined.find(|member| !member.leaving).map(|member| member.id)
+    }
+
+    pub(super) fn issue_replacement_token(
+        &mut self,
+        hash: u128,
+        node: NodeId,
+        ttl: Millis,
+    ) -> Outcome {
+        let site = self.sites.get(self.find_node(node)?).id().clone();
+        let role = self.nodes[&node].role;
+        self.issue_token(hash, site, role, ttl, Some(node))
+    }
+
     pub(super) fn issue_token(
         &mut self,
         hash: u128,
         site: SiteId,
         role: NodeRole,
         ttl: Millis,
+        replaces: Option<NodeId>,
     ) -> Outcome {
         let max = limits::TOKEN_TTL_MAX.0;
         let least = Millis::seconds(1).0;
@@ -39,11 +66,11 @@ impl Centre {
             let what = "ms for which a token is good";
             return Err(Rejection::OutOfRange { what, value: ttl.0, min: least, max });
         }
-        if self.tokens.values().any(|token| token.hash == hash) {
+        if self.tokens().any(|token| token.hash == hash) {
             return Err(Rejection::TokenKnown);
         }
         let now = self.clocks.now;
-        let open = self.tokens.values().filter(|token| token.is_open(now)).count();
+        let open = self.tokens().filter(|token| token.is_open(now)).count();
         if open >= limits::TOKENS_OPEN_MAX {
             let max = limits::TOKENS_OPEN_MAX as u64;
             return Err(Rejection::LimitReached { what: "tokens that are open", max });
@@ -52,19 +79,19 @@ impl Centre {
         let id = self.next_seq();
         let expires = now.plus(ttl);
         let token = JoinToken { id, hash, site, role, issued: now, expires, end: None };
-        self.tokens.insert(id, token);
+        self.tokens.insert(id, IssuedToken { token, replaces });
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
     /// Those that ended long ago, and, of too many, those that were issued first.
     fn forget_tokens(&mut self) {
         let now = self.clocks.now;
-        self.tokens.retain(|_, token| {
+        self.tokens.retain(|_, IssuedToken { token, .. }| {
             token.is_open(now) || now.since(token.ended(now)) <= limits::TOKEN_KEPT
         });
-        let ended = self.tokens.values().filter(|token| !token.is_open(now)).count();
+        let ended = self.tokens().filter(|token| !token.is_open(now)).count();
         for _ in limits::TOKENS_ENDED_KEPT..ended {
-            let first = self.tokens.values().find(|token| !token.is_open(now)).map(|t| t.id);
+            let first = self.tokens().find(|token| !token.is_open(now)).map(|t| t.id);
             if let Some(first) = first {
                 self.tokens.remove(&first);
             }
@@ -73,7 +100,7 @@ impl Centre {
 
     pub(super) fn revoke_token(&mut self, id: Seq) -> Outcome {
         let at = self.clocks.now;
-        let Some(token) = self.tokens.get_mut(&id) else {
+        let Some(IssuedToken { token, .. }) = self.tokens.get_mut(&id) else {
             return Err(unknown("token", &alloc::format!("{}", id.0)));
         };
         match token.end {
@@ -90,7 +117,7 @@ impl Centre {
 
     pub(super) fn redeem_token(&mut self, hash: u128, joiner: Joiner) -> Outcome {
         let Joiner { key, incarnation, address } = joiner;
-        let token = self.tokens.values().find(|token| token.hash == hash);
+        let token = self.tokens().find(|token| token.hash == hash);
         let token = token.ok_or(Rejection::TokenUnknown)?;
         if let Some(node) = token.may_redeem(key, incarnation, self.clocks.now)? {
             // Its number is not given twice, not even to itself.
@@ -103,15 +130,23 @@ impl Centre {
             let max = limits::NODES_MAX as u64;
             return Err(Rejection::LimitReached { what: "nodes", max });
         }
-        if let Some(node) = self.node_at(&address) {
+        let replaced = self.replaced_by_token(token.id);
+        if let Some(node) = self.node_at(&address).filter(|node| Some(*node) != replaced) {
             return Err(Rejection::AddressTaken { node });
         }
-        let (id, site, role) = (token.id, token.site.clone(), token.role);
+        // The role may have changed since the token was issued. Taking the current one keeps the number of voters.
+        let replaced = replaced.and_then(|node| self.nodes.get(&node));
+        let role = replaced.map_or(token.role, |old| old.role);
+        let to_retire = replaced.filter(|old| !old.leaving).map(|old| old.id);
+        let (id, site) = (token.id, token.site.clone());
         let site = self.site_to_join(site, role)?;
+        if let Some(old) = to_retire {
+            self.begin_retirement(old);
+        }
         let joined = self.clocks.now;
         let home = NodeHome { address, incarnation, joined };
         let node = self.create_node(site, role, Some(home));
-        if let Some(token) = self.tokens.get_mut(&id) {
+        if let Some(IssuedToken { token, .. }) = self.tokens.get_mut(&id) {
             token.end = Some(TokenEnd::Used { node, key, incarnation, at: joined });
         }
         self.events.push(Event::TokenEnded { token: id });

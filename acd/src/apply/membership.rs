@@ -57,12 +57,17 @@ impl Centre {
             return Ok(Reply::Revised { revision: self.members_revision });
         }
         self.check_voters(fewer, |other| other.id != node && other.role.votes())?;
+        self.begin_retirement(node);
+        Ok(self.members_revised())
+    }
+
+    /// Marks a member as leaving and ends its sessions. The caller raises the membership revision.
+    pub(super) fn begin_retirement(&mut self, node: NodeId) {
         if let Some(known) = self.nodes.get_mut(&node) {
             known.leaving = true;
         }
         self.lose_node(node);
         self.events.push(Event::NodeLeaving { node });
-        Ok(self.members_revised())
     }
 
     pub(super) fn keep_node(&mut self, node: NodeId, expected: Option<Revision>) -> Outcome {

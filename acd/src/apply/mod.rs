@@ -84,13 +84,14 @@ use crate::command::{
 };
 use crate::config::Phone;
 use crate::contact::Contact;
-use crate::dedup::FirstAnswer;
+use crate::dedup::{AnsweredRequest, FirstAnswer};
 use crate::event::{AgentEvent, ContactEvent, Event};
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
 use crate::queue::Queue;
 use crate::record::AuditRecord;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::request_quota::{RequestAccount, RequestCharge, is_fenced};
 use crate::roles::{self, Principal, Role, Roles};
 use crate::site::Site;
 use crate::table::Slot;
@@ -256,8 +257,11 @@ impl Centre {
         let (inverse, kept) = (self.inverse(&command), self.retention.audit);
         let before = self.before(&command);
         let mut outcome = self.authorise(&principal, &command);
+        let has_quotas = self.goes_by(crate::rules::LEVEL_5);
+        let account = has_quotas.then(|| RequestAccount::of(&principal, &command));
         if let (Ok(()), Some(request)) = (&outcome, &request) {
-            outcome = match self.requests.look_up(request, fingerprint, self.clocks.now) {
+            let now = self.clocks.now;
+            outcome = match self.requests.look_up(request, fingerprint, account.as_ref(), now) {
                 // What was done stays done, also when its elevation is over since, or it has put something beyond a limit.
                 Ok(Some(first)) => return first,
                 Ok(None) => self.check_elevation(&principal, request, &command),
@@ -277,7 +281,10 @@ impl Centre {
                 code: rejection.code().into(),
                 message: rejection.to_string().into(),
             });
-            self.requests.remember(FirstAnswer { request, fingerprint, answer }, &mut self.digest);
+            let evictable = answer.is_ok() && is_fenced(&command);
+            let charge = account.map(|account| RequestCharge { account, evictable });
+            let first = FirstAnswer { request, fingerprint, answer };
+            self.requests.remember(AnsweredRequest { first, charge }, &mut self.digest);
         }
         let mut record = AuditRecord {
             request,

@@ -109,10 +109,10 @@ impl Centre {
         }
         let now = self.clocks.now;
         let open: Vec<Seq> =
-            self.tokens.values().filter(|token| token.is_open(now)).map(|token| token.id).collect();
+            self.tokens().filter(|token| token.is_open(now)).map(|token| token.id).collect();
         for token in open {
-            if let Some(token) = self.tokens.get_mut(&token) {
-                token.end = Some(TokenEnd::Revoked { at: now });
+            if let Some(issued) = self.tokens.get_mut(&token) {
+                issued.token.end = Some(TokenEnd::Revoked { at: now });
             }
             self.events.push(Event::TokenEnded { token });
         }

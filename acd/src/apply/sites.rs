@@ -33,7 +33,10 @@ impl Centre {
             SiteCommand::Delete { site, expected } => self.delete_site(&site, expected),
             SiteCommand::AddNode { site } => self.add_node(&site),
             SiteCommand::IssueToken { hash, site, role, ttl } => {
-                self.issue_token(hash, site, role, ttl)
+                self.issue_token(hash, site, role, ttl, None)
+            }
+            SiteCommand::IssueReplacementToken { hash, node, ttl } => {
+                self.issue_replacement_token(hash, node, ttl)
             }
             SiteCommand::RevokeToken { token } => self.revoke_token(token),
             SiteCommand::RedeemToken { hash, key, incarnation, address } => {

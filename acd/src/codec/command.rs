@@ -349,6 +349,7 @@ stored_commands! {
         Delete { site, expected }
         AddNode { site }
         IssueToken { hash, site, role; ttl as ttl_ms }
+        IssueReplacementToken { hash, node; ttl as ttl_ms }
         RevokeToken { token }
         RedeemToken { hash, key, incarnation, address }
         SetNodeRole { node, role, fewer, expected }

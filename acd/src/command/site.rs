@@ -39,6 +39,16 @@ pub enum SiteCommand {
         /// For how long it is good.
         ttl: Millis,
     },
+    /// Issues a join token whose node replaces a member: it gets that member's site and role, and may use its address.
+    /// Redeeming the token retires the member.
+    IssueReplacementToken {
+        /// The first 16 bytes of the SHA-256 of the token's public key.
+        hash: u128,
+        /// The member to replace.
+        node: NodeId,
+        /// How long the token is valid.
+        ttl: Millis,
+    },
     /// Ends a token; one that was used is refused.
     RevokeToken {
         /// Number of the token.
@@ -178,6 +188,7 @@ impl SiteCommand {
             | Self::CancelDrain { site, .. }
             | Self::Return { site, .. } => Some(site),
             Self::RevokeToken { .. }
+            | Self::IssueReplacementToken { .. }
             | Self::RedeemToken { .. }
             | Self::SetNodeRole { .. }
             | Self::RetireNode { .. }

@@ -274,6 +274,7 @@ fn of_site(command: &SiteCommand) -> Terms<'_> {
         S::Delete { .. } => administration("site delete", 1, &[Admin]),
         S::AddNode { .. } => administration("node add", 1, &[Admin]).by_nodes(BY_TOKEN),
         S::IssueToken { .. } => administration("cluster join-token", 1, &[Admin]),
+        S::IssueReplacementToken { .. } => administration("cluster join-token", 5, &[Admin]),
         S::RevokeToken { .. } => administration("cluster revoke-token", 1, &[Admin]),
         S::SetNodeRole { .. } => administration("node role", 1, &[Admin]),
         S::RetireNode { .. } => administration("node remove", 1, &[Admin]),

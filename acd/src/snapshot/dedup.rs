@@ -6,11 +6,12 @@ use proto::stored::v1;
 
 use super::any_time;
 use crate::codec::stored::{Stored, no_choice, stored_messages, stored_words};
-use crate::dedup::{ClosedContact, FirstAnswer};
+use crate::dedup::{AnsweredRequest, ClosedContact, FirstAnswer};
 use crate::ids::{DrillId, NodeId, Revision, Seq};
 use crate::record::Outcome;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::request_quota::{RequestAccount, RequestCharge};
 use crate::time::LogTime;
 
 stored_messages! {
@@ -29,10 +30,10 @@ stored_words! {
     }
 }
 
-impl Stored<v1::FirstAnswer> for FirstAnswer {
+impl Stored<v1::FirstAnswer> for AnsweredRequest {
     fn to_stored(&self) -> v1::FirstAnswer {
         use v1::first_answer as wire;
-        let Self { request, fingerprint, answer } = self;
+        let Self { first: FirstAnswer { request, fingerprint, answer }, charge } = self;
         let answer = match answer {
             Ok(Reply::Done) => wire::Answer::Done(wire::Done {}),
             Ok(Reply::Revised { revision }) => wire::Answer::Revised(revision.0),
@@ -68,12 +69,17 @@ impl Stored<v1::FirstAnswer> for FirstAnswer {
             request: request.to_stored(),
             fingerprint: *fingerprint,
             answer: Some(answer),
+            charge: charge.as_ref().map(|RequestCharge { account, evictable }| wire::Charge {
+                principal: account.principal.to_stored(),
+                urgent: account.urgent,
+                evictable: *evictable,
+            }),
         }
     }
 
     fn from_stored(stored: v1::FirstAnswer, _: &'static str) -> Result<Self, Rejection> {
         use v1::first_answer as wire;
-        let v1::FirstAnswer { request, fingerprint, answer } = stored;
+        let v1::FirstAnswer { request, fingerprint, answer, charge } = stored;
         let answer = match answer.ok_or_else(|| no_choice("FirstAnswer.answer"))? {
             wire::Answer::Done(wire::Done {}) => Ok(Reply::Done),
             wire::Answer::Revised(revision) => Ok(Reply::Revised { revision: Revision(revision) }),
@@ -95,10 +101,14 @@ impl Stored<v1::FirstAnswer> for FirstAnswer {
                 Err(Rejection::FirstAnswer { code: code.into(), message: message.into() })
             }
         };
-        Ok(Self {
-            request: Stored::from_stored(request, "FirstAnswer.request")?,
-            fingerprint,
-            answer,
-        })
+        let charge = match charge {
+            Some(wire::Charge { principal, urgent, evictable }) => {
+                let principal = Stored::from_stored(principal, "Charge.principal")?;
+                Some(RequestCharge { account: RequestAccount { principal, urgent }, evictable })
+            }
+            None => None,
+        };
+        let request = Stored::from_stored(request, "FirstAnswer.request")?;
+        Ok(Self { first: FirstAnswer { request, fingerprint, answer }, charge })
     }
 }

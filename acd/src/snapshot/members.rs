@@ -10,7 +10,7 @@ use crate::codec::stored::{Stored, malformed, stored_messages};
 use crate::config::limit;
 use crate::ids::{NodeId, Seq};
 use crate::limits;
-use crate::members::{JoinToken, Recovery, TokenEnd};
+use crate::members::{IssuedToken, JoinToken, Recovery, TokenEnd};
 use crate::rejection::Rejection;
 use crate::site::{Node, NodeHome, Site};
 use crate::table::{Fork, Table};
@@ -67,12 +67,14 @@ impl Stored<v1::JoinToken> for JoinToken {
             issued_ms: issued.0,
             expires_ms: expires.0,
             end,
+            replaces: None,
         }
     }
 
     fn from_stored(stored: v1::JoinToken, _: &'static str) -> Result<Self, Rejection> {
         use v1::join_token as wire;
-        let v1::JoinToken { id, hash, site, role, issued_ms, expires_ms, end } = stored;
+        let v1::JoinToken { id, hash, site, role, issued_ms, expires_ms, end, replaces: _ } =
+            stored;
         let end = match end {
             None => None,
             Some(wire::End::Used(wire::Used { node, key, incarnation, at_ms })) => {
@@ -99,26 +101,37 @@ impl Stored<v1::JoinToken> for JoinToken {
     }
 }
 
+impl Stored<v1::JoinToken> for IssuedToken {
+    fn to_stored(&self) -> v1::JoinToken {
+        v1::JoinToken { replaces: self.replaces.map(|node| node.0), ..self.token.to_stored() }
+    }
+
+    fn from_stored(stored: v1::JoinToken, at: &'static str) -> Result<Self, Rejection> {
+        let replaces = stored.replaces.map(NodeId);
+        Ok(Self { token: Stored::from_stored(stored, at)?, replaces })
+    }
+}
+
 /// Tokens by number. Their numbers were drawn, those of the nodes that joined by them given.
 pub(super) fn read_tokens(
     stored: Vec<v1::JoinToken>,
     last_seq: Seq,
     last_node: NodeId,
-) -> Result<BTreeMap<Seq, JoinToken>, Rejection> {
-    let tokens: Vec<JoinToken> = Stored::from_stored(stored, "Centre.tokens")?;
+) -> Result<BTreeMap<Seq, IssuedToken>, Rejection> {
+    let tokens: Vec<IssuedToken> = Stored::from_stored(stored, "Centre.tokens")?;
     limit("tokens", tokens.len(), limits::TOKENS_OPEN_MAX + limits::TOKENS_ENDED_KEPT)?;
-    if !tokens.is_sorted_by(|a, b| a.id < b.id) {
+    if !tokens.is_sorted_by(|a, b| a.token.id < b.token.id) {
         return Err(malformed("Centre.tokens do not rise".into()));
     }
-    if tokens.last().is_some_and(|token| token.id > last_seq) {
+    if tokens.last().is_some_and(|issued| issued.token.id > last_seq) {
         return Err(bad("a token with a number that has not been drawn"));
     }
-    let not_given = |token: &JoinToken| match token.end {
+    let not_given = |issued: &IssuedToken| match issued.token.end {
         Some(TokenEnd::Used { node, .. }) => node > last_node,
         _ => false,
     };
     if tokens.iter().any(not_given) {
         return Err(bad("a token used by a node with a number that has not been given"));
     }
-    Ok(tokens.into_iter().map(|token| (token.id, token)).collect())
+    Ok(tokens.into_iter().map(|issued| (issued.token.id, issued)).collect())
 }

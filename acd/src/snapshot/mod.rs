@@ -51,14 +51,14 @@ use crate::centre::{Centre, StateToHash};
 use crate::chunks::Chunks;
 use crate::config::{ChoiceEntry, ChoiceList, Provider, Retention, Settings, SettingsOptions};
 use crate::contact::Contact;
-use crate::dedup::{FirstAnswer, Remembered};
+use crate::dedup::{AnsweredRequest, Remembered};
 use crate::drill::Drill;
 use crate::elevation::Elevation;
 use crate::erasure::Erasures;
 use crate::identity::Holder;
 use crate::ids::{AlarmId, CalendarId, ChoiceId, NodeId, PrincipalId, Revision, Seq, WebhookId};
 use crate::island::{GivenBack, OwnIsland};
-use crate::members::{JoinToken, Recovery};
+use crate::members::{IssuedToken, Recovery};
 use crate::open_lines::OpenLines;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
@@ -96,7 +96,7 @@ pub struct Snapshot {
     holders: Fork<Holder>,
     contacts: Fork<Contact>,
     closed: Chunks<Remembered>,
-    requests: Vec<Arc<FirstAnswer>>,
+    requests: Vec<Arc<AnsweredRequest>>,
     drills: Vec<Drill>,
     elevations: BTreeMap<Seq, Elevation>,
     alarms: BTreeMap<AlarmId, Alarm>,
@@ -124,7 +124,7 @@ struct Globals {
     last_seq: Seq,
     last_node: u64,
     members_revision: Revision,
-    tokens: BTreeMap<Seq, JoinToken>,
+    tokens: BTreeMap<Seq, IssuedToken>,
     recovery: Option<Recovery>,
     settings: Settings,
     settings_revision: Revision,

@@ -17,7 +17,7 @@ use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::codec::stored::{Stored, no_choice};
 use crate::config::{ChoiceEntry, ChoiceList, limit};
-use crate::dedup::{ClosedContact, FirstAnswer};
+use crate::dedup::{AnsweredRequest, ClosedContact};
 use crate::drill::Drill;
 use crate::elevation::Elevation;
 use crate::erasure::Erasure;
@@ -333,11 +333,12 @@ impl Partial {
                 Position::Closed(closed, self.items)
             }
             Item::FirstAnswer(stored) => {
-                let first = FirstAnswer::from_stored(stored, "FirstAnswer")?;
-                let id = first.request.id;
-                limit("remembered requests", centre.requests.len() + 1, limits::REQUESTS_MAX)?;
+                let answered = AnsweredRequest::from_stored(stored, "FirstAnswer")?;
+                let id = answered.first.request.id;
+                let count = centre.requests.len() + 1;
+                limit("remembered requests", count, limits::REQUESTS_TOTAL_MAX)?;
                 // One that comes twice is refused below, before anybody can ask for it.
-                centre.requests.remember(first, &mut centre.digest);
+                centre.requests.insert(answered, &mut centre.digest);
                 Position::Answer(id)
             }
             Item::Drill(stored) => {

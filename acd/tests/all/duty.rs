@@ -148,15 +148,16 @@ fn an_elevation_ends_when_its_owner_or_an_admin_says_so() {
 }
 
 #[test]
-fn elevations_that_are_over_make_room_for_others() {
+fn elevations_are_limited_per_principal_until_they_expire() {
     let mut s = centre();
-    for _ in 0..limits::ELEVATIONS_MAX {
+    for _ in 0..limits::ELEVATIONS_PER_PRINCIPAL_MAX {
         elevate(&mut s, "oksana", Millis::minutes(1));
     }
     let one_more = DutyCommand::Elevate { duration: Millis::minutes(1) };
-    assert_eq!(s.refused("orest", one_more).code(), "limit-reached");
-    s.pass(Millis::minutes(1));
+    assert_eq!(s.refused("oksana", one_more).code(), "limit-reached");
     elevate(&mut s, "orest", Millis::minutes(1));
+    s.pass(Millis::minutes(1));
+    elevate(&mut s, "oksana", Millis::minutes(1));
     assert_eq!(restored(&s.centre).state_hash(), s.centre.state_hash());
 }
 

@@ -104,6 +104,40 @@ fn an_address_belongs_to_one_node() {
     assert_eq!(anew, Reply::NodeAdded { node: NodeId(5) });
 }
 
+fn replace(hash: u128, node: u64) -> SiteCommand {
+    SiteCommand::IssueReplacementToken { hash, node: NodeId(node), ttl: HOUR }
+}
+
+#[test]
+fn replacement_takes_over_site_role_and_address() {
+    let mut s = Scene::new();
+    s.must("olena", issue(1, "odesa", NodeRole::Witness));
+    s.must("node-1", redeem(1, 5, "odesa:7400"));
+    s.must("olena", replace(2, 4));
+    assert!(!s.centre.node(NodeId(4)).unwrap().leaving, "an unused token changes nothing");
+    crate::ways::restore(&mut s);
+
+    let joined = s.must("node-1", redeem(2, 6, "odesa:7400"));
+    assert_eq!(joined, Reply::NodeAdded { node: NodeId(5) });
+    let [old, new] = [4, 5].map(|node| s.centre.node(NodeId(node)).unwrap());
+    assert!(old.leaving);
+    assert_eq!((new.site, new.role), (old.site, NodeRole::Witness));
+    assert_eq!(s.centre.successor_of(NodeId(4)), Some(NodeId(5)));
+    assert_eq!(s.must("node-2", redeem(2, 6, "odesa:7400")), joined, "a retry");
+}
+
+#[test]
+fn replacement_cannot_take_the_address_of_another_member() {
+    let mut s = Scene::new();
+    assert_eq!(s.refused("olena", replace(1, 9)).code(), "unknown");
+    s.must("olena", issue(1, "lviv", NodeRole::Voter));
+    s.must("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.must("olena", replace(2, 3));
+    let taken = s.refused("node-1", redeem(2, 6, "lviv-2:7400"));
+    assert_eq!(taken, Rejection::AddressTaken { node: NodeId(4) });
+    assert!(!s.centre.node(NodeId(3)).unwrap().leaving);
+}
+
 #[test]
 fn a_node_that_moves_leaves_its_address_to_others() {
     let mut s = Scene::new();

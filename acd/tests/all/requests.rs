@@ -1,7 +1,9 @@
 //! Administration is answered once per request, and audited whatever comes of it.
 
 use acd::codec::{decode_record, encode_record};
-use acd::command::{ClusterCommand, Command, ConfigCommand, LeaderChoice, Request, Submission};
+use acd::command::{
+    ClusterCommand, Command, ConfigCommand, LeaderChoice, Request, SiteCommand, Submission,
+};
 use acd::config::Retention;
 use acd::event::Event;
 use acd::ids::{NodeId, RequestId, Revision};
@@ -107,17 +109,67 @@ fn a_request_from_the_future_is_refused() {
     assert_eq!(answer, Err(Rejection::RequestFromFuture));
 }
 
-#[test]
-fn a_full_table_refuses_rather_than_forgets() {
-    let mut s = Scene::new();
-    let now = s.now;
-    let many = (0..limits::REQUESTS_MAX as u128).map(|id| {
-        let mut submission = Submission::new(principal("olena"), put_skill("french", "French"));
-        submission.request =
-            Some(Request { id: RequestId(id), issued_at: LogTime(now), elevation: None });
+/// Olena sends as many requests as the whole table held at feature level 4, with ids from 0.
+fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, Rejection>> {
+    let issued_at = LogTime(s.now);
+    let many = (0..limits::REQUESTS_MAX as u64).map(|number| {
+        let mut submission = Submission::new(principal("olena"), command(number));
+        let id = RequestId(number.into());
+        submission.request = Some(Request { id, issued_at, elevation: None });
         submission
     });
-    let answers = s.entry(many.collect());
+    s.entry(many.collect())
+}
+
+/// Renames a skill whose revision is `revision`.
+fn rename(revision: u64) -> Command {
+    let (name, expected) = (label(&format!("French {revision}")), Some(Revision(revision)));
+    ConfigCommand::PutSkill { skill: skill("french"), name, expected }.into()
+}
+
+#[test]
+fn fenced_changes_are_unlimited_and_never_repeated() {
+    let mut s = Scene::new();
+    let (now, count) = (s.now, limits::REQUESTS_MAX as u64);
+    let answers = flood(&mut s, rename);
+    assert!(answers.iter().all(Result::is_ok));
+    crate::ways::restore(&mut s);
+    assert!(ask(&mut s, count.into(), now, rename(count)).is_ok());
+    assert_eq!(ask(&mut s, 1, now, rename(1)), answers[1]);
+    assert!(s.centre.first_answer(RequestId(0)).is_none(), "the oldest answer was evicted");
+    assert_eq!(ask(&mut s, 0, now, rename(0)).unwrap_err().code(), "stale-revision");
+}
+
+#[test]
+fn bulk_work_does_not_block_emergency_actions() {
+    let mut s = Scene::new();
+    let now = s.now;
+    let answers = flood(&mut s, |_| put_skill("french", "French"));
+    let failover = SiteCommand::DeclareLost { site: site("lviv"), expected: None };
+    assert!(ask(&mut s, u128::MAX, now, failover.into()).is_ok());
+    assert!(ask(&mut s, u128::MAX - 1, now, put_skill("german", "German")).is_ok());
+    assert_eq!(ask(&mut s, 0, now, put_skill("french", "French")), answers[0], "not evicted");
+}
+
+#[test]
+fn exhausted_quota_rejects_rather_than_forgets() {
+    let mut s = Scene::new();
+    let now = s.now;
+    let issue = |hash| crate::joining::issue(hash, "lviv", acd::site::NodeRole::Voter).into();
+    // All but the first are rejected, and those rejections are remembered too.
+    let answers = flood(&mut s, |_| issue(1));
+    assert_eq!(ask(&mut s, u128::MAX, now, issue(2)).unwrap_err().code(), "limit-reached");
+    assert_eq!(ask(&mut s, 0, now, issue(1)), answers[0]);
+    s.pass(Millis(limits::REQUEST_WINDOW.0 + 1));
+    let later = s.now;
+    assert!(ask(&mut s, u128::MAX, later, issue(2)).is_ok());
+}
+
+#[test]
+fn level_4_table_is_shared_and_rejects_when_full() {
+    let mut s = Scene::of_rules(4);
+    let now = s.now;
+    let answers = flood(&mut s, |_| put_skill("french", "French"));
     assert!(answers.iter().all(Result::is_ok));
     let full = ask(&mut s, u128::MAX, now, put_skill("french", "French"));
     assert_eq!(full.unwrap_err().code(), "limit-reached");

@@ -293,6 +293,9 @@ table! {
     C::Site(S::IssueToken { .. }) => S::IssueToken {
         hash: 1, site: lviv(), role: NodeRole::Voter, ttl: Millis::hours(1),
     } => [Admin];
+    C::Site(S::IssueReplacementToken { .. }) => S::IssueReplacementToken {
+        hash: 1, node: NodeId(3), ttl: Millis::hours(1),
+    } => [Admin];
     C::Site(S::RevokeToken { .. }) => S::RevokeToken { token: Seq(1) } => [Admin];
     C::Site(S::SetNodeRole { .. }) => S::SetNodeRole {
         node: NodeId(3), role: NodeRole::Learner, fewer: true, expected: None,

@@ -137,6 +137,9 @@ fn object(command: &Command) -> String {
         Command::Site(S::IssueToken { site, role, .. }) => {
             format!("{site}, {}", fixed(role.word()))
         }
+        Command::Site(S::IssueReplacementToken { node, .. }) => {
+            tr!("replacement for node {node}", node = node.0)
+        }
         Command::Site(S::RevokeToken { token }) => token.0.to_string(),
         Command::Site(S::RedeemToken { address, .. }) => address.as_str().to_owned(),
         Command::Site(S::SetNodeRole { node, role, .. }) => {

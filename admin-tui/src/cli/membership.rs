@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::command::{Command, SiteCommand};
 use acd::ids::{NodeId, Revision, SiteId};
-use acd::members::{Seat, spread, survival};
+use acd::members::{Seat, spread_replacing, survival};
 use acd::site::NodeRole;
 use clap::Args;
 use language::{fixed, tr};
@@ -16,12 +16,12 @@ use super::consent::{Ask, Consent};
 use super::flow::{Act, Flow};
 use super::outcome::Outcome;
 use super::plan::{Plan, Report};
-use super::status::{cluster_now, losses};
+use super::status::{NodeRow, losses};
 use crate::conversation::Conversation;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::labels;
 use crate::options::Options;
-use crate::output::{Facts, print};
+use crate::output::{Facts, Freshness, incomplete, print};
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall node promote`, `witness` and `keep`.
@@ -137,16 +137,20 @@ fn known_of(node: &api::NodeStatus) -> Option<Known> {
     })
 }
 
-/// The intended voters, and the losses that they do not survive.
-fn outlook(nodes: &[Known]) -> (Vec<u64>, String) {
+/// The intended voters, and the losses that they do not survive. Voters of `cluster` that are not among `nodes` are leaving.
+fn outlook(cluster: &api::ClusterStatus, nodes: &[Known]) -> (Vec<u64>, String) {
+    let stays = |row: &api::NodeStatus| nodes.iter().any(|known| known.node == row.node);
+    let leaving = cluster.nodes.iter().filter(|row| row.voter && !stays(row));
+    let leaving: Vec<_> = leaving.filter_map(known_of).collect();
+    let vacated: Vec<_> = leaving.iter().map(|known| &known.site).collect();
     let meant = nodes.iter().filter(|node| node.votes);
     let seats = meant.map(|known| Seat {
         node: NodeId(known.node),
         site: &known.site,
         votes: known.is_voter,
     });
-    let voters: Vec<u64> =
-        spread(&seats.collect::<Vec<_>>()).into_iter().map(|node| node.0).collect();
+    let voters = spread_replacing(&seats.collect::<Vec<_>>(), &vacated);
+    let voters: Vec<u64> = voters.into_iter().map(|node| node.0).collect();
     let sites = nodes.iter().filter(|node| voters.contains(&node.node)).map(|node| &node.site);
     let losses = survival(sites).why;
     (voters, losses)
@@ -163,7 +167,7 @@ impl NodePlan {
             )
         })?;
         let mut nodes = known(&cluster.nodes);
-        let (voters, losses) = outlook(&nodes);
+        let (voters, losses) = outlook(cluster, &nodes);
         match deed {
             Deed::Remove => nodes.retain(|known| known.node != node),
             Deed::Keep => nodes.extend(known_of(row).filter(|_| row.leaving)),
@@ -173,7 +177,7 @@ impl NodePlan {
                 }
             }
         }
-        let (voters_then, losses_then) = outlook(&nodes);
+        let (voters_then, losses_then) = outlook(cluster, &nodes);
         Ok(Self {
             node,
             site: row.site.clone(),
@@ -192,6 +196,19 @@ impl NodePlan {
             losses,
             losses_then,
         })
+    }
+
+    /// Whether the node is down and a newer node of its site takes its vote, with the loss of any site still survivable.
+    ///
+    /// With a spare in the cluster, the new machine temporarily makes five voters out of three. Going back to three then
+    /// needs no `--fewer`: five voters with one down tolerate no more failures than three.
+    fn completes_replacement(&self, rows: &[NodeRow]) -> bool {
+        let is_down = rows.iter().any(|row| row.id == self.node && row.is_silent());
+        let is_heir = |row: &NodeRow| {
+            row.site == self.site && row.id > self.node && self.voters_then.contains(&row.id)
+        };
+        let has_heir = rows.iter().any(|row| is_heir(row) && !row.is_silent());
+        is_down && has_heir && self.losses_then.is_empty()
     }
 
     /// The obstacle that `--fewer` overrides: as many nodes vote afterwards, but too many of them
@@ -284,12 +301,15 @@ pub(super) fn change(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let conversation = Conversation::open(options)?;
-    let cluster = cluster_now(&conversation)?;
+    let answer = conversation.read(api::GetClusterRequest { linearizable: true })?;
+    let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))?;
+    let rows = NodeRow::all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
     let plan = NodePlan::of(&cluster, node, deed)?;
     let is_leaving = cluster.nodes.iter().any(|row| row.node == node && row.leaving);
     // The state knows who is meant to vote. A node that does not vote now takes no vote with it.
     let votes = cluster.nodes.iter().any(|row| row.node == node && row.voter);
-    let may_be_fewer = fewer || (deed.takes_a_vote() && !votes);
+    let may_be_fewer =
+        fewer || (deed.takes_a_vote() && (!votes || plan.completes_replacement(&rows)));
     if deed == Deed::Keep && !is_leaving {
         let report = Report { plan, outcome: Outcome::unchanged() };
         return print(&report, options.output).map(Answer::from);
@@ -324,6 +344,26 @@ mod tests {
         let plan = |node| NodePlan::of(&cluster, node, Deed::Remove).unwrap();
         assert!(plan(5).voters.contains(&5), "it is meant to vote");
         assert_eq!([3, 5].map(|node| plan(node).keeps_key), [true, false]);
+    }
+
+    #[test]
+    fn removing_a_replaced_voter_needs_no_fewer_flag_only_while_it_is_down() {
+        let mut cluster = cluster(&["kyiv", "lviv", "dnipro", "odesa", "dnipro"]);
+        for row in &mut cluster.nodes {
+            (row.voter, row.member, row.heard_ms) = (true, true, Some(0));
+        }
+        let freshness = api::Freshness { node: 1, ..Default::default() };
+        let freshness = Freshness::of(Some(freshness)).unwrap();
+        let is_waived = |node, down: usize| {
+            let mut nodes = cluster.nodes.clone();
+            nodes[down - 1].heard_ms = Some(60_000);
+            let plan = NodePlan::of(&cluster, node, Deed::Remove).unwrap();
+            plan.completes_replacement(&NodeRow::all(nodes, &freshness))
+        };
+        assert_eq!(NodePlan::of(&cluster, 3, Deed::Remove).unwrap().voters_then, [1, 2, 5]);
+        assert!(is_waived(3, 3));
+        assert!(!is_waived(3, 4), "node 3 is healthy");
+        assert!(!is_waived(2, 2), "nothing replaces node 2");
     }
 
     #[test]

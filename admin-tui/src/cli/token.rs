@@ -3,7 +3,7 @@
 use std::io;
 
 use acd::command::{Command, SiteCommand};
-use acd::ids::{Seq, SiteId};
+use acd::ids::{NodeId, Seq, SiteId};
 use acd::members::survival;
 use acd::reply::Reply;
 use acd::site::NodeRole;
@@ -18,6 +18,7 @@ use serde::Serialize;
 
 use super::consent::{Ask, Consent};
 use super::flow::{Flow, Proposal, Sent};
+use super::node::unknown_node;
 use super::status::{cluster_now, losses};
 use crate::conversation::Conversation;
 use crate::failure::{Answer, ErrorCode, Failure};
@@ -33,10 +34,16 @@ use crate::values::{parse_reason, parse_role, parse_site, parse_ttl};
 pub struct JoinTokenArgs {
     /// The node's city; created when it joins, if it does not exist.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
-    pub site: SiteId,
+    #[arg(required_unless_present = "replaces")]
+    pub site: Option<SiteId>,
     /// What the node will be: voter, learner, or witness (votes, and has no agents).
-    #[arg(long, value_name = "ROLE", value_parser = parse_role, default_value = "voter")]
-    pub role: NodeRole,
+    ///
+    /// Default: voter, or the role of the replaced node.
+    #[arg(long, value_name = "ROLE", value_parser = parse_role)]
+    pub role: Option<NodeRole>,
+    /// Replaces a lost node: the new one takes over its site, role and vote, and may use its address.
+    #[arg(long, value_name = "NODE")]
+    pub replaces: Option<u64>,
     /// How long the token is valid: 1s to 7d.
     #[arg(long, value_name = "DURATION", value_parser = parse_ttl, default_value = "1h")]
     pub ttl: Millis,
@@ -69,6 +76,8 @@ struct Issued {
     id: u64,
     site: String,
     role: &'static str,
+    /// The member that the joining node replaces.
+    replaces: Option<u64>,
     expires_ms: u64,
 }
 
@@ -83,6 +92,8 @@ impl Printed for Issued {
 struct Planned {
     site: String,
     role: &'static str,
+    /// The member that the joining node replaces.
+    replaces: Option<u64>,
     ttl_ms: u64,
     /// Addresses that the joining node can ask.
     addresses: Vec<String>,
@@ -100,6 +111,9 @@ impl Printed for Planned {
             .fact("good for", duration(self.ttl_ms))
             .fact("asks at", self.addresses.join(", "))
             .fact("losses then", losses(&self.losses_then));
+        if let Some(node) = self.replaces {
+            facts.fact("replacement", replacement_effect(node));
+        }
         facts.text()
     }
 }
@@ -129,6 +143,46 @@ fn role_to_stored(role: NodeRole) -> stored::NodeRole {
     }
 }
 
+fn replacement_effect(node: u64) -> String {
+    tr!(
+        "node {node} is retired when the token is used; if it is unreachable then, calls that it \
+         served in island mode and has not merged are lost from the records",
+        node
+    )
+}
+
+/// Returns the site and role of the joining node: those of the replaced member, or those in the arguments.
+fn placement(
+    cluster: &api::ClusterStatus,
+    args: &JoinTokenArgs,
+) -> Result<(SiteId, NodeRole), Failure> {
+    let Some(node) = args.replaces else {
+        let site = args.site.clone().expect("the parser requires --site without --replaces");
+        return Ok((site, args.role.unwrap_or(NodeRole::Voter)));
+    };
+    let old =
+        cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| unknown_node(node))?;
+    let role = NodeRole::ALL.into_iter().find(|role| role_to_stored(*role) == old.role());
+    let (Ok(site), Some(role)) = (SiteId::new(&old.site), role) else {
+        return Err(incomplete(tr!("does not describe the cluster")));
+    };
+    let is_other_site = args.site.as_ref().is_some_and(|given| *given != site);
+    if is_other_site || args.role.is_some_and(|given| given != role) {
+        return Err(Failure::new(
+            ErrorCode::InvalidArgument,
+            tr!("no token was issued"),
+            tr!(
+                "a replacement keeps the site and role of node {node}: {site}, {role}",
+                node,
+                site,
+                role = fixed(role.word())
+            ),
+            tr!("omit --site and --role"),
+        ));
+    }
+    Ok((site, role))
+}
+
 /// Issues a token. Advice goes to the operator, not into the answer.
 pub(super) fn issue(
     options: &Options,
@@ -137,11 +191,20 @@ pub(super) fn issue(
 ) -> Result<Answer, Failure> {
     let conversation = Conversation::open(options)?;
     let cluster = cluster_now(&conversation)?;
-    let (addresses, losses) = (addresses(&cluster), advice(&cluster, args));
+    let (site, role) = placement(&cluster, args)?;
+    let JoinTokenArgs { replaces, ttl, .. } = *args;
+    let mut addresses = addresses(&cluster);
+    // The joining node may itself listen at the replaced node's address, and does not answer before it has joined.
+    let old = cluster.nodes.iter().find(|row| Some(row.node) == replaces);
+    if let Some(old) = old.filter(|_| addresses.len() > 1) {
+        addresses.retain(|address| *address != old.address);
+    }
+    let losses = advice(&cluster, &site, role, replaces);
     let is_for_itself = !addresses.is_empty() && addresses.iter().all(|a| is_loopback(a));
     let planned = Planned {
-        site: args.site.to_string(),
-        role: args.role.word(),
+        site: site.to_string(),
+        role: role.word(),
+        replaces,
         ttl_ms: args.ttl.0,
         addresses: addresses.clone(),
         losses_then: losses.clone().unwrap_or_default(),
@@ -158,18 +221,18 @@ pub(super) fn issue(
     let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
     flow.carry_out(proposal, |token, reason, terminal| {
         let secret = Secret::draw();
-        let command = Command::Site(SiteCommand::IssueToken {
-            hash: secret.hash(),
-            site: args.site.clone(),
-            role: args.role,
-            ttl: args.ttl,
+        let hash = secret.hash();
+        let command = Command::Site(match replaces {
+            Some(node) => SiteCommand::IssueReplacementToken { hash, node: NodeId(node), ttl },
+            None => SiteCommand::IssueToken { hash, site: site.clone(), role, ttl },
         });
         let sent = Sent::command(&conversation, &command, reason.as_ref())?;
         let committed = sent.committed(tr!("whether a token was made"), "quorumcall cluster tokens")?;
         let Reply::TokenIssued { token: id, expires } = committed.reply else {
             return Err(incomplete(tr!("does not say which token was made")));
         };
-        let (site, role) = (args.site.as_str(), args.role.word());
+        let stored_role = role_to_stored(role);
+        let (site, role) = (site.as_str(), role.word());
         terminal.say(&tr!(
             "token {token} lets one {role} join at {site} in the next {time}; it is shown this once",
             token = id.0,
@@ -177,6 +240,9 @@ pub(super) fn issue(
             site,
             time = duration(args.ttl.0)
         ));
+        if let Some(node) = replaces {
+            terminal.say(&replacement_effect(node));
+        }
         if let Some(why) = losses {
             terminal.say(&received(&why));
         }
@@ -187,12 +253,12 @@ pub(super) fn issue(
             ));
         }
         let own = conversation.identity();
-        let stored_role = role_to_stored(args.role);
         *token = Token::Issued(Issued {
             token: secret.token(own, addresses, site, stored_role, expires.0),
             id: id.0,
             site: site.into(),
             role,
+            replaces,
             expires_ms: expires.0,
         });
         Ok(None)
@@ -211,12 +277,17 @@ fn addresses(cluster: &api::ClusterStatus) -> Vec<String> {
 }
 
 /// Losses that the cluster would not survive even with this node.
-fn advice(cluster: &api::ClusterStatus, args: &JoinTokenArgs) -> Option<String> {
-    let voting = cluster.nodes.iter().filter(|node| !node.leaving);
+fn advice(
+    cluster: &api::ClusterStatus,
+    site: &SiteId,
+    role: NodeRole,
+    replaces: Option<u64>,
+) -> Option<String> {
+    let voting = cluster.nodes.iter().filter(|node| !node.leaving && Some(node.node) != replaces);
     let voting = voting.filter(|node| node.role() != stored::NodeRole::Learner);
     let mut sites: Vec<SiteId> = voting.filter_map(|node| SiteId::new(&node.site).ok()).collect();
-    if args.role.votes() {
-        sites.push(args.site.clone());
+    if role.votes() {
+        sites.push(site.clone());
     }
     Some(survival(&sites).why).filter(|why| !why.is_empty())
 }
@@ -283,6 +354,8 @@ struct TokenRow {
     state: &'static str,
     /// The node that used it to join.
     node: Option<u64>,
+    /// The member that the joining node replaces.
+    replaces: Option<u64>,
     issued_ms: u64,
     expires_ms: u64,
 }
@@ -302,6 +375,7 @@ impl TokenRow {
             role: crate::labels::node_role(stored.role()),
             state,
             node,
+            replaces: stored.replaces,
             issued_ms: stored.issued_ms,
             expires_ms: stored.expires_ms,
         }

@@ -94,6 +94,7 @@ pub(crate) fn apply(
     let consent = Consent { reason: args.reason.clone(), yes: args.yes, dry_run: args.dry_run };
     if !consent.dry_run {
         removal.check(args.removes, consent.yes)?;
+        send::check_size(rules, changes.len())?;
         // The flow would print the whole plan, which may be as long as a roster.
         if !consent.yes && !terminal.is_attended() {
             return Err(Failure::new(

@@ -3,10 +3,13 @@
 use acd::command::Command;
 use acd::config::Object;
 use acd::ids::{RequestId, Revision};
+use acd::limits::REQUESTS_MAX;
 use acd::reply::Reply;
+use acd::rules::LEVEL_5;
 use acd::text::Label;
 use client::{Client, ClientError, Committed};
 use futures::future::join_all;
+use language::tr;
 
 use super::difference::Change;
 use super::order::{Step, Wave};
@@ -46,6 +49,26 @@ pub(super) enum Outcome {
     },
     /// The change was not tried.
     NotTried,
+}
+
+/// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts a limited number of
+/// requests from all clients together, so the attempt would also block all administration for ten minutes.
+pub(super) fn check_size(rules: u32, changes: usize) -> Result<(), Failure> {
+    if rules >= LEVEL_5 || changes < REQUESTS_MAX {
+        return Ok(());
+    }
+    Err(Failure::new(
+        ErrorCode::Precondition,
+        tr!("nothing was changed"),
+        tr!(
+            "the plan has {changes} changes, and below feature level 5 the cluster accepts only \
+             {max} administrative requests in ten minutes",
+            changes,
+            max = REQUESTS_MAX
+        ),
+        tr!("run `quorumcall cluster finalize-upgrade` first, or apply smaller files ten minutes \
+             apart"),
+    ))
 }
 
 /// Sends the steps of a plan, wave by wave, until one fails. Reports to `progress` how many are
@@ -178,4 +201,16 @@ impl Sender<'_> {
 fn is_stale(sent: &Sent) -> bool {
     let error = sent.answer.as_ref().err();
     error.is_some_and(|error| Failure::from_error(error).code == ErrorCode::StalePlan)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn oversized_plan_is_rejected_only_below_level_5() {
+        assert!(check_size(4, REQUESTS_MAX - 1).is_ok());
+        assert_eq!(check_size(4, REQUESTS_MAX).unwrap_err().code, ErrorCode::Precondition);
+        assert!(check_size(LEVEL_5, acd::limits::AGENTS_MAX).is_ok());
+    }
 }

@@ -97,8 +97,16 @@ impl Explain for JoinError {
                     code,
                     what = refusal(code, message, &BTreeMap::new())
                 ),
-                "do what docs/errors.md says of that code; a token is good once and for a time: \
-                 `quorumcall cluster join-token` makes a new one",
+                match code.as_str() {
+                    "address-taken" => {
+                        "if this machine replaces that node, join with a token from `quorumcall \
+                         cluster join-token --replaces NODE`; otherwise choose another address"
+                    }
+                    _ => {
+                        "do what docs/errors.md says of that code; a token is good once and for a \
+                         time: `quorumcall cluster join-token` makes a new one"
+                    }
+                },
             ),
             Self::NoAnswer { said } => Explanation::new(
                 "E-JOIN-NO-ANSWER",

@@ -233,11 +233,14 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     fn holder_of(&self, joiner: &Joiner) -> Option<Outcome> {
         let view = self.node.state().view();
         let leaving = |node| view.centre().node(NodeId(node)).is_none_or(|known| known.leaving);
+        let token = view.centre().tokens().find(|token| token.hash == joiner.hash);
+        let replaced = token.and_then(|token| view.centre().replaced_by_token(token.id));
         let mut all = self.node.directory().all().into_iter();
         let (node, _) = all.find(|(node, member)| {
             member.address == joiner.address.as_str()
                 && member.incarnation != joiner.incarnation
                 && !leaving(*node)
+                && replaced != Some(NodeId(*node))
         })?;
         let taken = Rejection::AddressTaken { node: NodeId(node) };
         Some(Outcome::Refused(refusal(taken.code(), taken.to_string())))

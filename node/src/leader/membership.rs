@@ -19,7 +19,7 @@ use proto::api::v1::island_status::State;
 use proto::peer::v1::MembersRequest;
 use tonic::Code;
 
-use self::plan::{PlanInput, Step, next, next_move, wishes};
+use self::plan::{PlanInput, Step, is_replaced, next, next_move, wishes};
 use super::duties::Duties;
 use super::failure_detector::FailureDetector;
 use super::quorum::answers;
@@ -204,7 +204,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 
     /// The nodes that are to leave, and have or may have an island that is not handed back. One that does not answer may have one
-    /// for as long as the cluster keeps the calls of its city.
+    /// for as long as the cluster keeps the calls of its city, unless its machine was replaced.
     async fn with_island(
         &self,
         detector: &FailureDetector,
@@ -226,7 +226,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                     true if may_be_island || site.options.island.is_some() => {
                         there.push((*node, member.clone()));
                     }
-                    false if may_be_island => {
+                    false if may_be_island && !is_replaced(*node, wish, members) => {
                         with_island.insert(*node);
                     }
                     _ => {}

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{Node, TokioRuntime};
 use acd::ids::NodeId;
-use acd::members::{Seat, spread};
+use acd::members::{Seat, spread_replacing};
 use acd::site::NodeRole;
 use language::tr;
 use openraft_rt::watch::WatchReceiver;
@@ -36,13 +36,12 @@ fn without_vote(node: &Node<TokioRuntime>) -> &'static str {
     let view = node.state().view();
     let members: Vec<_> = view.centre().members().collect();
     let meant = members.iter().filter(|(known, _)| known.role.votes() && !known.leaving);
-    let seats = meant.map(|(known, site)| Seat {
-        node: known.id,
-        site,
-        votes: node.raft().voter_ids().any(|voter| voter == known.id.0),
-    });
+    let votes = |member: NodeId| node.raft().voter_ids().any(|voter| voter == member.0);
+    let seats = meant.map(|(known, site)| Seat { node: known.id, site, votes: votes(known.id) });
     let seats: Vec<_> = seats.collect();
-    match spread(&seats).contains(&NodeId(node.number())) {
+    let vacated = members.iter().filter(|(known, _)| known.leaving && votes(known.id));
+    let vacated: Vec<_> = vacated.map(|(_, site)| *site).collect();
+    match spread_replacing(&seats, &vacated).contains(&NodeId(node.number())) {
         true => tr!("learner, caught up; waits for its vote"),
         false => tr!(
             "learner, caught up; stays so for now: voters are odd in number, and no city has a \

@@ -28,6 +28,7 @@ mod placement;
 mod program;
 mod quiet;
 mod renewal;
+mod replacement;
 mod reports;
 mod sessions;
 mod sign_ins;

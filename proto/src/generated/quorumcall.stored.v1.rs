@@ -3079,7 +3079,7 @@ pub struct SiteCommand {
     /// Required.
     #[prost(
         oneof = "site_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 30"
     )]
     pub command: ::core::option::Option<site_command::Command>,
 }
@@ -3126,6 +3126,20 @@ pub mod site_command {
         pub role: i32,
         /// For how long it is good: 1 s to 7 days.
         #[prost(uint64, tag = "4")]
+        pub ttl_ms: u64,
+    }
+    /// Issues a join token whose node replaces a member: it gets that member's site and role, and may use its address.
+    /// Redeeming the token retires the member. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct IssueReplacementToken {
+        /// The first 16 bytes of the SHA-256 of the token's public key, big-endian.
+        #[prost(bytes = "bytes", tag = "1")]
+        pub hash: ::prost::bytes::Bytes,
+        /// The member to replace.
+        #[prost(uint64, tag = "2")]
+        pub node: u64,
+        /// How long the token is valid: 1 s to 7 days.
+        #[prost(uint64, tag = "3")]
         pub ttl_ms: u64,
     }
     /// Ends a token that nobody has used.
@@ -3340,6 +3354,8 @@ pub mod site_command {
         KeepNode(KeepNode),
         #[prost(message, tag = "20")]
         MoveNode(MoveNode),
+        #[prost(message, tag = "30")]
+        IssueReplacementToken(IssueReplacementToken),
     }
 }
 /// The part that a node is meant to play.
@@ -4704,6 +4720,9 @@ pub struct JoinToken {
     /// From when on it is not good any more.
     #[prost(uint64, tag = "6")]
     pub expires_ms: u64,
+    /// The member that the joining node replaces. Since feature level 5.
+    #[prost(uint64, optional, tag = "9")]
+    pub replaces: ::core::option::Option<u64>,
     /// How it ended. Absent: it is open until it expires.
     #[prost(oneof = "join_token::End", tags = "7, 8")]
     pub end: ::core::option::Option<join_token::End>,
@@ -5619,12 +5638,28 @@ pub struct FirstAnswer {
     /// Hash of who asked and what.
     #[prost(fixed64, tag = "2")]
     pub fingerprint: u64,
+    /// The quota that the answer counts against. Absent before feature level 5.
+    #[prost(message, optional, tag = "22")]
+    pub charge: ::core::option::Option<first_answer::Charge>,
     /// The answer; required.
     #[prost(oneof = "first_answer::Answer", tags = "3, 4, 5, 6, 7, 8, 20, 21")]
     pub answer: ::core::option::Option<first_answer::Answer>,
 }
 /// Nested message and enum types in `FirstAnswer`.
 pub mod first_answer {
+    /// How an answer is accounted for.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Charge {
+        /// The principal that sent the request.
+        #[prost(string, tag = "1")]
+        pub principal: ::prost::alloc::string::String,
+        /// Counts against the principal's quota for urgent commands instead of the one for routine commands.
+        #[prost(bool, tag = "2")]
+        pub urgent: bool,
+        /// May be dropped before the retry window ends, because a revision prevents a second execution.
+        #[prost(bool, tag = "3")]
+        pub evictable: bool,
+    }
     /// A drill had begun.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct DrillStarted {

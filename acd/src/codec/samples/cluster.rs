@@ -99,6 +99,7 @@ pub(super) fn sites() -> Vec<SiteCommand> {
         S::Put { config: defaults, expected: Some(Revision(0)) },
         S::Put { config: by_hand, expected: None },
         S::AddNode { site: site.clone() },
+        S::IssueReplacementToken { hash: 4, node, ttl: Millis::hours(1) },
         S::RevokeToken { token: Seq(9) },
         S::RedeemToken {
             hash: 1,

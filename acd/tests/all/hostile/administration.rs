@@ -163,7 +163,12 @@ fn members(world: &Driver, dice: &mut Dice, site: SiteId) -> Submission {
         0..3 => {
             let ttl = a_duration(dice);
             let hash = u128::from(world.model.now.0 / 10_000) * u128::from(dice.below(3));
-            SiteCommand::IssueToken { hash, site, role, ttl }
+            match world.model.nodes.keys().last() {
+                Some(&node) if world.model.version >= 5 && role == NodeRole::Learner => {
+                    SiteCommand::IssueReplacementToken { hash, node, ttl }
+                }
+                _ => SiteCommand::IssueToken { hash, site, role, ttl },
+            }
         }
         3..6 => {
             let known: Vec<u128> = world.model.tokens.iter().map(|token| token.hash).collect();

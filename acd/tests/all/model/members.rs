@@ -106,6 +106,13 @@ impl Model {
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
+    pub fn issue_replacement_token(&mut self, hash: u128, node: NodeId, ttl: Millis) -> Outcome {
+        let Node { site, role, .. } = self.find_node(node)?.clone();
+        let reply = self.issue_token(hash, site, role, ttl)?;
+        self.replacements.insert(self.tokens.last().expect("just issued").id.0, node);
+        Ok(reply)
+    }
+
     pub fn revoke_token(&mut self, id: Seq) -> Outcome {
         let at = self.now;
         let found = self.tokens.iter_mut().find(|token| token.id == id);
@@ -146,15 +153,26 @@ impl Model {
             let max = limits::NODES_MAX as u64;
             return Err(Rejection::LimitReached { what: "nodes", max });
         }
+        let replaced = self.replacements.get(&token.id.0).copied();
         for (node, known) in &self.nodes {
-            if !known.leaving && known.address() == Some(&address) {
+            if !known.leaving && known.address() == Some(&address) && Some(*node) != replaced {
                 return Err(Rejection::AddressTaken { node: *node });
             }
         }
         self.site_to_join(&token.site, token.role)?;
+        let mut role = token.role;
+        if let Some(node) = replaced
+            && let Some(old) = self.nodes.get_mut(&node)
+        {
+            role = old.role;
+            if !std::mem::replace(&mut old.leaving, true) {
+                self.lose_node(node)?;
+                self.events.push(Event::NodeLeaving { node });
+            }
+        }
         let joined = self.now;
         let home = NodeHome { address, incarnation, joined };
-        let node = self.new_node(&token.site, token.role, Some(home));
+        let node = self.new_node(&token.site, role, Some(home));
         self.tokens[at].end = Some(TokenEnd::Used { node, key, incarnation, at: joined });
         self.events.push(Event::TokenEnded { token: token.id });
         Ok(Reply::NodeAdded { node })

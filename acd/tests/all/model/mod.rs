@@ -100,6 +100,8 @@ pub struct Model {
     pub nodes: BTreeMap<NodeId, Node>,
     pub members_revision: u64,
     pub tokens: Vec<JoinToken>,
+    /// The member that each replacement token replaces, by the token's number.
+    pub replacements: BTreeMap<u64, NodeId>,
     /// Epoch and time of the last new beginning.
     pub recovery: Option<(u64, LogTime)>,
     /// The last 32 of them.

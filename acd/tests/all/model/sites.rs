@@ -41,6 +41,9 @@ impl Model {
             SiteCommand::IssueToken { hash, site, role, ttl } => {
                 self.issue_token(hash, site, role, ttl)
             }
+            SiteCommand::IssueReplacementToken { hash, node, ttl } => {
+                self.issue_replacement_token(hash, node, ttl)
+            }
             SiteCommand::RevokeToken { token } => self.revoke_token(token),
             SiteCommand::RedeemToken { hash, key, incarnation, address } => {
                 self.redeem_token(hash, (key, incarnation), address)

@@ -1,7 +1,7 @@
 //! The row of a node.
 
 use acd::ids::{NodeId, SiteId};
-use acd::members::{Seat, spread};
+use acd::members::{Seat, spread_replacing};
 use acd::metrics::Ratio;
 use language::{fixed, tr};
 use proto::api::v1 as api;
@@ -92,7 +92,9 @@ impl NodeRow {
             let (node, votes) = (NodeId(row.id), row.votes());
             Seat { node, site, votes }
         });
-        spread(&seats.collect::<Vec<_>>())
+        let vacated = rows.iter().filter(|row| row.leaving && row.votes());
+        let vacated: Vec<_> = vacated.filter_map(|row| SiteId::new(&row.site).ok()).collect();
+        spread_replacing(&seats.collect::<Vec<_>>(), &vacated.iter().collect::<Vec<_>>())
     }
 
     /// Whether it is meant to vote, if there is room.

@@ -74,7 +74,13 @@ pub(in crate::api) fn in_state(centre: &Centre) -> InState {
         agents: agents as u64,
         queues: queues as u64,
         members_revision: centre.members_revision().0,
-        tokens: centre.tokens().map(token_to_stored).collect(),
+        tokens: centre
+            .tokens()
+            .map(|token| proto::stored::v1::JoinToken {
+                replaces: centre.replaced_by_token(token.id).map(|node| node.0),
+                ..token_to_stored(token)
+            })
+            .collect(),
         drill: centre.running_drill().map(drill_to_stored),
         alarms: centre.alarms().into_iter().map(alarm_to_stored).collect(),
         time_zone: time_zone(centre),

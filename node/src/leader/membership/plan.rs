@@ -21,7 +21,7 @@ use std::ops::RangeInclusive;
 
 use acd::Centre;
 use acd::ids::SiteId;
-use acd::members::{Seat, spread, survival};
+use acd::members::{Seat, spread_replacing, survival};
 use acd::text::Address;
 
 use crate::raft::{Member, NodeId};
@@ -38,6 +38,8 @@ pub struct Wish {
     pub home: Option<Member>,
     /// The address that an operator has given it.
     pub moved_to: Option<String>,
+    /// The member that joined with a replacement token for this node.
+    pub successor: Option<NodeId>,
 }
 
 /// The nodes that the state wants.
@@ -51,7 +53,8 @@ pub fn wishes(centre: &Centre) -> BTreeMap<NodeId, Wish> {
         });
         let (votes, leaving) = (node.role.votes(), node.leaving);
         let moved_to = node.moved_to.as_ref().map(words);
-        (node.id.0, Wish { site: site.clone(), votes, leaving, home, moved_to })
+        let successor = centre.successor_of(node.id).map(|successor| successor.0);
+        (node.id.0, Wish { site: site.clone(), votes, leaving, home, moved_to, successor })
     };
     centre.members().map(wish).collect()
 }
@@ -181,6 +184,14 @@ pub fn next_move(
     wishes.range(after..).chain(wishes.range(..after)).find_map(step)
 }
 
+/// Whether a retired node's machine has been replaced: an operator named it in a replacement token, or a newer member has
+/// its address. If such a node is unreachable, its disk is gone and it has no island to merge.
+pub fn is_replaced(node: NodeId, wish: &Wish, members: &BTreeMap<NodeId, Member>) -> bool {
+    let address = members.get(&node).map(|member| &member.address);
+    let mut newer = members.range(node + 1..).map(|(_, member)| &member.address);
+    wish.successor.is_some() || newer.any(|other| Some(other) == address)
+}
+
 /// The intersection of two lists of ranges.
 fn common(
     some: &[RangeInclusive<u64>],
@@ -204,8 +215,18 @@ fn voters(sight: &PlanInput) -> Option<Step> {
     if sight.voters.iter().any(|node| *node > sight.last_node) {
         return None;
     }
-    let by_hand =
-        |node: &NodeId| sight.wishes.get(node).is_none_or(|wish| wish.leaving || !wish.votes);
+    let is_ready = |node: &NodeId| sight.ready.contains(node) && sight.members.contains(node);
+    // A replaced voter keeps its vote until its successor has caught up. Otherwise a spare would take the vote for good.
+    let is_vacating = |node: &NodeId, wish: &Wish| {
+        let is_coming = |successor| !is_ready(&successor) && !sight.gone.contains(&successor);
+        wish.leaving && !(sight.voters.contains(node) && wish.successor.is_some_and(is_coming))
+    };
+    let by_hand = |node: &NodeId| {
+        sight.wishes.get(node).is_none_or(|wish| is_vacating(node, wish) || !wish.votes)
+    };
+    let vacated = sight.wishes.iter().filter(|(node, _)| sight.voters.contains(node));
+    let vacated = vacated.filter(|(node, wish)| is_vacating(node, wish));
+    let vacated: Vec<_> = vacated.map(|(_, wish)| &wish.site).collect();
     let choose = |counts: &dyn Fn(&NodeId) -> bool| -> BTreeSet<NodeId> {
         let seats: Vec<_> = sight
             .wishes
@@ -217,9 +238,8 @@ fn voters(sight: &PlanInput) -> Option<Step> {
                 votes: sight.voters.contains(node),
             })
             .collect();
-        spread(&seats).into_iter().map(|node| node.0).collect()
+        spread_replacing(&seats, &vacated).into_iter().map(|node| node.0).collect()
     };
-    let is_ready = |node: &NodeId| sight.ready.contains(node) && sight.members.contains(node);
     let may_stay = |node: &NodeId| sight.voters.contains(node);
     let with_those_that_live =
         choose(&|node| (may_stay(node) && !sight.gone.contains(node)) || is_ready(node));
@@ -283,6 +303,7 @@ mod tests {
                 leaving: false,
                 home: (node > 1).then(|| member(node, site)),
                 moved_to: None,
+                successor: None,
             };
             (node, wish)
         };
@@ -428,6 +449,44 @@ mod tests {
         assert_eq!(next(&sight), Some(Step::Remove(2)));
         sight.wishes.remove(&2);
         assert_eq!(next(&sight), None);
+    }
+
+    const WITH_SPARE: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "dnipro"];
+
+    #[test]
+    fn vacated_vote_stays_at_its_site() {
+        for voting in [3, 5] {
+            let mut sight = sight(&WITH_SPARE, voting);
+            sight.ready.remove(&3);
+            sight.wishes.get_mut(&3).unwrap().leaving = true;
+            assert_eq!(next(&sight), vote(&[1, 2, 5]));
+        }
+    }
+
+    #[test]
+    fn spare_takes_a_replaced_vote_only_if_the_successor_never_starts() {
+        let mut sight = sight(&WITH_SPARE, 3);
+        let old = sight.wishes.get_mut(&3).unwrap();
+        (old.leaving, old.successor) = (true, Some(5));
+        sight.ready = BTreeSet::from([1, 2, 4]);
+        assert_eq!(next(&sight), None);
+        sight.gone = BTreeSet::from([5]);
+        assert_eq!(next(&sight), vote(&[1, 2, 4]));
+        (sight.gone, sight.ready) = (BTreeSet::new(), BTreeSet::from([1, 2, 4, 5]));
+        assert_eq!(next(&sight), vote(&[1, 2, 5]));
+    }
+
+    #[test]
+    fn node_is_replaced_by_a_token_or_at_its_address() {
+        let mut wish = sight(&THREE, 3).wishes.remove(&3).unwrap();
+        let mut members = BTreeMap::from([3, 4].map(|node| (node, member(node, "dnipro"))));
+        assert!(!is_replaced(3, &wish, &members));
+        wish.successor = Some(4);
+        assert!(is_replaced(3, &wish, &members));
+        wish.successor = None;
+        members.insert(4, member(3, "dnipro"));
+        assert!(is_replaced(3, &wish, &members));
+        assert!(!is_replaced(4, &wish, &members));
     }
 
     #[test]
