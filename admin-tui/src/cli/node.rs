@@ -14,6 +14,7 @@ use serde::Serialize;
 
 use self::address::NodeAddressArgs;
 use self::island::IslandVerb;
+use self::wait::ExplicitTimeout;
 use super::effect::Effect;
 use super::membership::{self, Deed, FewerArgs, RoleArgs};
 use super::status::{NodeRow, Status};
@@ -29,8 +30,8 @@ pub enum NodeVerb {
     List(ReadArgs),
     /// Shows a member.
     Show(NodeShowArgs),
-    /// Waits until the next machine may be restarted: the last one has caught up, and the cluster can do without another
-    /// voter.
+    /// Waits until the next machine can be restarted safely: nodes have caught up, votes are settled, and sites are in
+    /// service.
     Wait(NodeWaitArgs),
     /// Lets a node vote, as soon as it has caught up and there is room for its vote.
     Promote(RoleArgs),
@@ -70,6 +71,8 @@ pub struct NodeWaitArgs {
     /// The node that was restarted. Default: all are waited for.
     #[arg(value_name = "NODE")]
     pub node: Option<u64>,
+    #[command(flatten)]
+    timeout: ExplicitTimeout,
 }
 
 impl NodeVerb {
@@ -113,7 +116,8 @@ impl NodeVerb {
                 show(Status::read(options, args.read)?, args.node, options).map(Answer::from)
             }
             Self::Wait(args) => {
-                let status = wait::until_next_may_restart(options, args.node, terminal)?;
+                let limit = args.timeout.0.then_some(options.timeout);
+                let status = wait::until_next_may_restart(options, args.node, limit, terminal)?;
                 match args.node {
                     Some(node) => show(status, node, options),
                     None => list(status, options),
@@ -136,7 +140,26 @@ fn show(status: Status, node: u64, options: &Options) -> Result<String, Failure>
     print(&NodeShown { freshness, node }, options.output)
 }
 
-fn unknown_node(node: u64) -> Failure {
+/// Explains why retired nodes without a vote are still members, one line each.
+fn pending_removals(nodes: &[NodeRow]) -> String {
+    let line = |row: &NodeRow| match row.is_silent() {
+        true => tr!(
+            "node {node} is retired and unreachable. It stays listed in case it has an island to \
+             merge: until 10 minutes after its site is back in service, or 12 hours after the site \
+             was lost. No action is needed",
+            node = row.id
+        ),
+        false => tr!(
+            "node {node} is retired. It stays listed until other nodes have its records, its CA \
+             key and any island that it ran",
+            node = row.id
+        ),
+    };
+    let retired = nodes.iter().filter(|row| row.leaving && !row.votes());
+    retired.map(|row| line(row) + "\n").collect()
+}
+
+pub(super) fn unknown_node(node: u64) -> Failure {
     Failure::new(
         ErrorCode::NotFound,
         tr!("there is no node {node}", node),
@@ -154,7 +177,8 @@ struct NodeList {
 impl Printed for NodeList {
     fn table(&self) -> String {
         let nodes = NodeRow::table(&self.nodes, self.freshness.now_ms);
-        format!("{nodes}\n{}{}", NodeRow::fetching(&self.nodes), self.freshness.line())
+        let (fetching, removals) = (NodeRow::fetching(&self.nodes), pending_removals(&self.nodes));
+        format!("{nodes}\n{fetching}{removals}{}", self.freshness.line())
     }
 }
 
@@ -186,6 +210,7 @@ impl Printed for NodeShown {
             .fact("disk free", text(node.disk_text()))
             .fact("certificate", text(node.certificate_text(self.freshness.now_ms)));
         let fetching = NodeRow::fetching(slice::from_ref(node));
-        format!("{}\n{fetching}{}", facts.text(), self.freshness.line())
+        let removal = pending_removals(slice::from_ref(node));
+        format!("{}\n{fetching}{removal}{}", facts.text(), self.freshness.line())
     }
 }

@@ -44,7 +44,6 @@ Puts-a-drained-or-returning-city-back-into-service = Возвращает в р�
 
 Lists-the-members-of-the-cluster-by-number = Показывает узлы кластера по номеру
 Shows-a-member = Показывает узел
-Waits-until-the-next-machine-may-be-restarted-the-last-one-has-caught-up-and-the-cluster-can-do-without-another-voter = Ждёт, пока можно будет перезапустить следующую машину: предыдущая догнала остальные, и кластер обойдётся ещё без одного узла с голосом
 The-node-that-was-restarted-Default-all-are-waited-for = Узел, который перезапустили. По умолчанию ждёт все
 Lets-a-node-vote-as-soon-as-it-has-caught-up-and-there-is-room-for-its-vote = Даёт узлу голос, как только он догонит остальные и для голоса будет место
 Takes-a-node-s-vote-it-goes-on-as-a-learner = Забирает у узла голос; дальше он работает без голоса

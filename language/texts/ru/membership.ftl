@@ -1,1 +1,32 @@
 # Cluster membership.
+
+elevations-of-one-principal = разрешения на изменения одной учётной записи
+the-plan-has-changes-changes-and-below-feature-level-5-the-cluster-accepts-only-max-administrative-requests-in-ten-minutes = изменений в плане: { $changes }, а до уровня функций 5 кластер принимает за десять минут не более { $max } административных запросов
+run-quorumcall-cluster-finalize-upgrade-first-or-apply-smaller-files-ten-minutes-apart = сначала выполните `quorumcall cluster finalize-upgrade` или применяйте файлы поменьше с интервалом в десять минут
+Replaces-a-lost-node-the-new-one-takes-over-its-site-role-and-vote-and-may-use-its-address = Заменить потерянный узел: новый получает его площадку, роль и голос и может использовать его адрес
+replacement = замена
+replacement-for-node-node = замена узла { $node }
+node-node-is-retired-when-the-token-is-used-if-it-is-unreachable-then-calls-that-it-served-in-island-mode-and-has-not-merged-are-lost-from-the-records = узел { $node } будет выведен из кластера после использования токена; если он тогда недоступен, записи о звонках, которые он обслужил в автономном режиме и не передал кластеру, будут потеряны
+no-token-was-issued = токен не выдан
+a-replacement-keeps-the-site-and-role-of-node-node-site-role = замена сохраняет площадку и роль узла { $node }: { $site }, { $role }
+omit-site-and-role = не указывайте --site и --role
+if-this-machine-replaces-that-node-join-with-a-token-from-quorumcall-cluster-join-token-replaces-NODE-otherwise-choose-another-address = если эта машина заменяет тот узел, присоедините её с токеном от `quorumcall cluster join-token --replaces NODE`; иначе выберите другой адрес
+node-node-is-retired-and-unreachable-It-stays-listed-in-case-it-has-an-island-to-merge-until-10-minutes-after-its-site-is-back-in-service-or-12-hours-after-the-site-was-lost-No-action-is-needed = узел { $node } выводится из кластера и недоступен. Он остаётся в списке на случай, если у него есть необъединённые данные автономного режима: ещё 10 минут после возврата площадки в работу или 12 часов после её потери. Ничего делать не нужно
+node-node-is-retired-It-stays-listed-until-other-nodes-have-its-records-its-CA-key-and-any-island-that-it-ran = узел { $node } выводится из кластера. Он остаётся в списке, пока другие узлы не получат его записи, ключ центра сертификации и данные автономного режима
+Waits-until-the-next-machine-can-be-restarted-safely-nodes-have-caught-up-votes-are-settled-and-sites-are-in-service = Ждёт, пока можно будет безопасно перезапустить следующую машину: узлы синхронизированы, голоса распределены, площадки работают
+the-wait-timed-out-it-is-not-yet-safe-to-restart-the-next-machine = время ожидания истекло: перезапускать следующую машину ещё небезопасно
+run-the-command-again-with-a-longer-timeout-or-without-one = повторите команду с большим --timeout или без него
+the-island-of-site-has-not-been-merged-yet = данные автономного режима площадки { $site } ещё не объединены с кластером
+node-node-has-not-handed-over-its-vote-yet = узел { $node } ещё не передал свой голос
+node-node-has-not-been-promoted-to-voter-yet = узел { $node } ещё не получил право голоса
+site-is-not-in-service-until-you-run-quorumcall-site-return-site = площадка { $site } не будет работать, пока вы не выполните `quorumcall site return { $site }`
+site-is-not-back-in-service-yet-state = площадка { $site } ещё не вернулась в работу: { $state }
+with-fewer-than-three-voters-restarting-a-voter-interrupts-service = если узлов с голосом меньше трёх, перезапуск такого узла прерывает обслуживание
+it-had-already-joined-so-the-token-was-not-used-this-time = он присоединился раньше, поэтому в этот раз токен не использован
+it-belongs-to-site-site-but-the-token-is-for-other = он относится к площадке { $site }, а токен выдан для { $other }
+a-node-cannot-change-its-site-join-with-an-empty-directory = узел не может сменить площадку: присоединитесь с пустым каталогом
+its-address-is-old-not-address = его адрес — { $old }, а не { $address }
+keep-the-old-address-or-move-the-node-run-quorumcall-node-address-node-address-and-update-address-and-listen-in-node-toml = оставьте старый адрес или перенесите узел: выполните `quorumcall node address { $node } { $address }` и измените `address` и `listen` в node.toml
+it-listens-on-old-not-address = он принимает соединения на { $old }, а не на { $address }
+keep-the-old-value-of-listen-or-update-listen-in-node-toml = оставьте старое значение --listen или измените `listen` в node.toml
+data-already-holds-node-node = в { $data } уже есть узел { $node }

@@ -44,7 +44,6 @@ Puts-a-drained-or-returning-city-back-into-service = Повертає до ро�
 
 Lists-the-members-of-the-cluster-by-number = Показує вузли кластера за номером
 Shows-a-member = Показує вузол
-Waits-until-the-next-machine-may-be-restarted-the-last-one-has-caught-up-and-the-cluster-can-do-without-another-voter = Чекає, доки можна буде перезапустити наступну машину: попередня наздогнала інші, і кластер обійдеться ще без одного вузла з голосом
 The-node-that-was-restarted-Default-all-are-waited-for = Вузол, який перезапустили. Типово чекає на всі
 Lets-a-node-vote-as-soon-as-it-has-caught-up-and-there-is-room-for-its-vote = Дає вузлу голос, щойно він наздожене інші й для голосу буде місце
 Takes-a-node-s-vote-it-goes-on-as-a-learner = Забирає у вузла голос; далі він працює без голосу

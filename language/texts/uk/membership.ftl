@@ -1,1 +1,32 @@
 # Cluster membership.
+
+elevations-of-one-principal = дозволи на зміни одного облікового запису
+the-plan-has-changes-changes-and-below-feature-level-5-the-cluster-accepts-only-max-administrative-requests-in-ten-minutes = змін у плані: { $changes }, а до рівня функцій 5 кластер приймає за десять хвилин не більше { $max } адміністративних запитів
+run-quorumcall-cluster-finalize-upgrade-first-or-apply-smaller-files-ten-minutes-apart = спершу виконайте `quorumcall cluster finalize-upgrade` або застосовуйте менші файли з інтервалом у десять хвилин
+Replaces-a-lost-node-the-new-one-takes-over-its-site-role-and-vote-and-may-use-its-address = Замінити втрачений вузол: новий перебирає його майданчик, роль і голос та може використати його адресу
+replacement = заміна
+replacement-for-node-node = заміна вузла { $node }
+node-node-is-retired-when-the-token-is-used-if-it-is-unreachable-then-calls-that-it-served-in-island-mode-and-has-not-merged-are-lost-from-the-records = вузол { $node } буде виведено з кластера після використання токена; якщо він тоді недоступний, записи про дзвінки, які він обслужив в автономному режимі й не передав кластеру, буде втрачено
+no-token-was-issued = токен не видано
+a-replacement-keeps-the-site-and-role-of-node-node-site-role = заміна зберігає майданчик і роль вузла { $node }: { $site }, { $role }
+omit-site-and-role = не вказуйте --site і --role
+if-this-machine-replaces-that-node-join-with-a-token-from-quorumcall-cluster-join-token-replaces-NODE-otherwise-choose-another-address = якщо ця машина замінює той вузол, приєднайте її з токеном від `quorumcall cluster join-token --replaces NODE`; інакше виберіть іншу адресу
+node-node-is-retired-and-unreachable-It-stays-listed-in-case-it-has-an-island-to-merge-until-10-minutes-after-its-site-is-back-in-service-or-12-hours-after-the-site-was-lost-No-action-is-needed = вузол { $node } виводиться з кластера й недоступний. Він лишається у списку на випадок, якщо має необ’єднані дані автономного режиму: ще 10 хвилин після повернення майданчика в роботу або 12 годин після його втрати. Нічого робити не потрібно
+node-node-is-retired-It-stays-listed-until-other-nodes-have-its-records-its-CA-key-and-any-island-that-it-ran = вузол { $node } виводиться з кластера. Він лишається у списку, доки інші вузли не отримають його записи, ключ центру сертифікації та дані автономного режиму
+Waits-until-the-next-machine-can-be-restarted-safely-nodes-have-caught-up-votes-are-settled-and-sites-are-in-service = Чекає, доки можна буде безпечно перезапустити наступну машину: вузли синхронізовано, голоси розподілено, майданчики працюють
+the-wait-timed-out-it-is-not-yet-safe-to-restart-the-next-machine = час очікування минув: перезапускати наступну машину ще небезпечно
+run-the-command-again-with-a-longer-timeout-or-without-one = повторіть команду з більшим --timeout або без нього
+the-island-of-site-has-not-been-merged-yet = дані автономного режиму майданчика { $site } ще не об’єднано з кластером
+node-node-has-not-handed-over-its-vote-yet = вузол { $node } ще не передав свій голос
+node-node-has-not-been-promoted-to-voter-yet = вузол { $node } ще не отримав права голосу
+site-is-not-in-service-until-you-run-quorumcall-site-return-site = майданчик { $site } не працюватиме, доки ви не виконаєте `quorumcall site return { $site }`
+site-is-not-back-in-service-yet-state = майданчик { $site } ще не повернувся в роботу: { $state }
+with-fewer-than-three-voters-restarting-a-voter-interrupts-service = якщо вузлів із голосом менше трьох, перезапуск такого вузла перериває обслуговування
+it-had-already-joined-so-the-token-was-not-used-this-time = він приєднався раніше, тому цього разу токен не використано
+it-belongs-to-site-site-but-the-token-is-for-other = він належить до майданчика { $site }, а токен видано для { $other }
+a-node-cannot-change-its-site-join-with-an-empty-directory = вузол не може змінити майданчик: приєднайтеся з порожнім каталогом
+its-address-is-old-not-address = його адреса — { $old }, а не { $address }
+keep-the-old-address-or-move-the-node-run-quorumcall-node-address-node-address-and-update-address-and-listen-in-node-toml = залиште стару адресу або перенесіть вузол: виконайте `quorumcall node address { $node } { $address }` і змініть `address` та `listen` у node.toml
+it-listens-on-old-not-address = він приймає з’єднання на { $old }, а не на { $address }
+keep-the-old-value-of-listen-or-update-listen-in-node-toml = залиште старе значення --listen або змініть `listen` у node.toml
+data-already-holds-node-node = у { $data } уже є вузол { $node }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use crate::TokioRuntime;
 use crate::config::NodeConfig;
 use crate::daemon::make_disk;
+use crate::explain::Explanation;
 use crate::founding::CONFIG_FILE;
 use crate::joining::{JoinError, Joined, Pending, Token, ask};
 use crate::seams::{SystemClock, TcpAcceptor, TcpConnector};
@@ -58,8 +59,8 @@ fn read_token(argument: &str) -> Result<Token, JoinError> {
 }
 
 fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
-    check_owner(&arguments.data)?;
     start_logging(&arguments.run)?;
+    check_owner(&arguments.data)?;
     end_at_faults();
     let JoinArguments { token, listen, data, address: told, no_run, run } = arguments;
     let token = read_token(token)?;
@@ -73,7 +74,9 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
         let bound = acceptor.address().map_err(|error| Failure::system(&error))?.to_string();
         let address = address(&bound, told.as_ref())?;
         let mut stop = pin!(stop);
-        if let Some(pending) = Pending::begin(data, &token, rand::rng().random(), &address)? {
+        let pending = Pending::begin(data, &token, rand::rng().random(), &address)?;
+        let is_repeat = pending.is_none();
+        if let Some(pending) = pending {
             let addresses = token.addresses.join(", ");
             say(&tr!("asks {addresses} for a place at {site}", addresses, site = token.site));
             if token.addresses.iter().all(|address| is_loopback(address)) {
@@ -103,8 +106,14 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
             }
             .into());
         }
+        if is_repeat {
+            check_repeat(arguments, &token, &bound, &setup.config)?;
+        }
         let (node, site, cluster) = (setup.config.node.0, &setup.config.site, token.cluster);
         say(&tr!("node {node} at {site} is a member of {cluster}", node, site, cluster));
+        if is_repeat {
+            detail(tr!("it had already joined, so the token was not used this time"));
+        }
         if *no_run {
             detail(&tr!(
                 "it waits to be started: quorumcall-node run --data {data}",
@@ -114,6 +123,51 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
         }
         serve(setup, acceptor, stop, progress::follow).await
     })
+}
+
+/// Rejects a repeated `join` whose arguments contradict the node that already joined, because they would have no effect.
+/// `bound` is `--listen` after name resolution.
+fn check_repeat(
+    arguments: &JoinArguments,
+    token: &Token,
+    bound: &str,
+    config: &NodeConfig,
+) -> Result<(), Failure> {
+    let node = config.node.0;
+    let is_listen_new = config.listen != bound && config.listen != arguments.listen;
+    let address = match &arguments.address {
+        Some(address) => address,
+        // The address defaults to `--listen`, as it did when the node joined.
+        None if is_listen_new && config.address == config.listen => bound,
+        None => &config.address,
+    };
+    let (why, remedy) = if token.site != config.site {
+        let (site, other) = (&config.site, &token.site);
+        (
+            tr!("it belongs to site {site}, but the token is for {other}", site, other),
+            tr!("a node cannot change its site: join with an empty directory").to_owned(),
+        )
+    } else if address != config.address {
+        (
+            tr!("its address is {old}, not {address}", old = config.address, address),
+            tr!(
+                "keep the old address, or move the node: run `quorumcall node address {node} \
+                 {address}`, and update `address` and `listen` in node.toml",
+                node,
+                address
+            ),
+        )
+    } else if is_listen_new && arguments.no_run {
+        // Without `--no-run`, this process listens where the argument says.
+        (
+            tr!("it listens on {old}, not {address}", old = config.listen, address = bound),
+            tr!("keep the old value of --listen, or update `listen` in node.toml").to_owned(),
+        )
+    } else {
+        return Ok(());
+    };
+    let what = tr!("{data} already holds node {node}", data = arguments.data.display(), node);
+    Err(Explanation::new("E-JOIN-FOLDER", what, why, remedy).into())
 }
 
 /// Asks the cluster, and writes the folder of the new node.

@@ -101,6 +101,54 @@ fn whoever_founds_a_cluster_for_this_machine_alone_reads_what_others_need_first(
     assert!(!said.contains("node address"), "{said}");
 }
 
+/// Parses output in which every line must be a JSON log event.
+fn events(output: &[u8]) -> Vec<serde_json::Value> {
+    let parse = |line| serde_json::from_str(line).unwrap_or_else(|_| panic!("not JSON: {line}"));
+    text(output).lines().map(parse).collect()
+}
+
+#[test]
+fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
+    use crate::common::joining::token_text;
+
+    let folder = tempfile::tempdir().unwrap();
+    assert!(found(folder.path(), "127.0.0.1:0").status.success());
+    let data = folder.path().join("out/node-1");
+    // A founder's directory is complete once the node has run.
+    let mut node = start(folder.path(), &[]);
+    let mut log = BufReader::new(node.stderr.take().unwrap()).lines();
+    assert!(log.any(|line| line.unwrap().contains("the node runs")));
+    node.kill().unwrap();
+    node.wait().unwrap();
+
+    let cluster = node::identity::Identity::load(&data.join("node.identity")).unwrap().cluster();
+    let free = TcpListener::bind(format!("{}:0", host())).unwrap().local_addr().unwrap();
+    let (listen, config) = (free.to_string(), data.join("node.toml"));
+    let join = |site: &str, more: &[&str]| {
+        let token = token_text(cluster, &[0; 32], 1, &listen, site);
+        let mut command = daemon();
+        command.args(["join", "--no-run", "--log-format", "json", "--token", &token]);
+        command.args(["--listen", &listen, "--data"]).arg(&data).args(more).output().unwrap()
+    };
+    let why = |output: Output| {
+        assert!(!output.status.success());
+        let fields = events(&output.stderr).pop().unwrap()["fields"].take();
+        assert_eq!(fields["code"], "E-JOIN-FOLDER");
+        fields["why"].as_str().unwrap().to_owned()
+    };
+    assert_eq!(why(join("kyiv", &[])), format!("it listens on 127.0.0.1:0, not {listen}"));
+    let written = fs::read_to_string(&config).unwrap();
+    fs::write(&config, written.replace("\"127.0.0.1:0\"", &format!("{listen:?}"))).unwrap();
+    let moved = why(join("kyiv", &["--address", "kyiv-2:7400"]));
+    assert_eq!(moved, "its address is 127.0.0.1:7400, not kyiv-2:7400");
+    assert_eq!(why(join("lviv", &[])), "it belongs to site kyiv, but the token is for lviv");
+
+    let same = join("kyiv", &["--address", "127.0.0.1:7400"]);
+    assert!(same.status.success(), "{}", text(&same.stderr));
+    let message = events(&same.stdout)[1]["fields"]["message"].take();
+    assert_eq!(message, "it had already joined, so the token was not used this time");
+}
+
 #[test]
 fn a_node_has_the_threads_that_it_is_told() {
     let folder = tempfile::tempdir().unwrap();

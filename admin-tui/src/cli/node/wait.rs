@@ -3,14 +3,19 @@
 //! A lag says little, as it is never 0 for long while there is work. So the command notes which entries are committed when
 //! it begins, and waits until the node has applied them, by a report that it has made since. The same must hold for so many
 //! voters that one more may stop.
+//!
+//! Catching up is not enough. The quorum is safe only once pending promotions and demotions are done, and callers only once
+//! the restarted node's site is back in service.
 
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use language::tr;
+use clap::parser::ValueSource;
+use clap::{ArgMatches, Args, Command, FromArgMatches};
+use language::{fixed, tr};
 
 use super::unknown_node;
-use crate::cli::status::{NodeRow, Status, node_at};
+use crate::cli::status::{NodeRow, SiteRow, Status, node_at};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
@@ -18,29 +23,62 @@ use crate::terminal::Terminal;
 /// Time between two reads. Nodes report once a second.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
+/// Whether the global `--timeout` was given. Its default limits a single request, and is too short for a whole wait.
+#[derive(Debug)]
+pub(super) struct ExplicitTimeout(pub(super) bool);
+
+impl FromArgMatches for ExplicitTimeout {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let is_defined = matches.try_contains_id("timeout").is_ok();
+        Ok(Self(is_defined && matches.value_source("timeout") == Some(ValueSource::CommandLine)))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = Self::from_arg_matches(matches)?;
+        Ok(())
+    }
+}
+
+impl Args for ExplicitTimeout {
+    fn augment_args(command: Command) -> Command {
+        command
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        command
+    }
+}
+
 /// Waits until the next machine may be restarted, and says what is missing. `node`: the one that was restarted. None: no
 /// node may lack anything.
 ///
 /// # Errors
 ///
-/// There is no such node, or nobody may be asked. While no node answers, it goes on.
+/// There is no such node, nobody may be asked, or `limit` has passed. While no node answers, it goes on.
 pub(super) fn until_next_may_restart(
     options: &Options,
     node: Option<u64>,
+    limit: Option<Duration>,
     terminal: &mut dyn Terminal,
 ) -> Result<Status, Failure> {
     let begun = Instant::now();
     let (mut committed, mut said) = (None, String::new());
+    let remaining = || limit.map(|limit| limit.saturating_sub(begun.elapsed()));
     loop {
-        // Only the first read has to know all that is committed.
-        let read = ReadArgs { linearizable: committed.is_none() };
-        let missing = match Status::read(options, read) {
+        let timeout = remaining().map_or(options.timeout, |left| left.max(LOOK_EVERY));
+        let options = &Options { timeout, ..options.clone() };
+        // A stale read could show a site as active that has just been lost.
+        let read = ReadArgs { linearizable: true };
+        let missing = match Status::read_with_islands(options, read) {
             Ok(status) if !status.freshness().hears_a_leader() => tr!("no node leads").to_owned(),
             Ok(status) => {
                 let wanted = *committed.get_or_insert(status.freshness().committed());
                 let look = Look { wanted, since: begun.elapsed() };
-                match look.missing(&status.nodes, node)? {
-                    None => return Ok(status),
+                match look.missing(&status.nodes, node)?.or_else(|| unsettled(&status, node)) {
+                    None => {
+                        warn_of_remaining_risks(&status, terminal);
+                        return Ok(status);
+                    }
                     Some(missing) => missing,
                 }
             }
@@ -49,12 +87,81 @@ pub(super) fn until_next_may_restart(
             }
             Err(failure) => return Err(failure),
         };
+        if remaining() == Some(Duration::ZERO) {
+            return Err(Failure::new(
+                ErrorCode::Precondition,
+                tr!("the wait timed out: it is not yet safe to restart the next machine"),
+                missing,
+                tr!("run the command again, with a longer --timeout or without one"),
+            ));
+        }
         if missing != said {
             terminal.say(&missing);
             said = missing;
         }
-        sleep(LOOK_EVERY);
+        sleep(remaining().map_or(LOOK_EVERY, |left| left.min(LOOK_EVERY)));
     }
+}
+
+/// Returns what is still in transition after the nodes have caught up, if anything.
+fn unsettled(status: &Status, node: Option<u64>) -> Option<String> {
+    let nodes = &status.nodes;
+    let site = || status.sites.iter().find_map(|site| site_out_of_service(site, nodes, node));
+    let island = || {
+        let is_connected = |node| nodes.iter().any(|row| row.id == node && answers(row));
+        let island = status.islands.iter().find(|island| is_connected(island.node))?;
+        Some(tr!("the island of {site} has not been merged yet", site = island.site))
+    };
+    pending_vote(nodes).or_else(site).or_else(island)
+}
+
+/// Returns a promotion or demotion that the leader has yet to make.
+fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
+    let is_meant_to_vote = |row: &NodeRow| !row.leaving && row.wished != "learner";
+    if let Some(row) = nodes.iter().find(|row| row.votes() && !is_meant_to_vote(row)) {
+        return Some(tr!("node {node} has not handed over its vote yet", node = row.id));
+    }
+    let is_due = |row: &&NodeRow| is_meant_to_vote(row) && !row.votes() && !row.is_spare;
+    let due: Vec<_> = nodes.iter().filter(is_due).collect();
+    // Growth from three voters to five cannot finish while a new voter is down, and a restart is safe without it.
+    let can_do_without = voters(nodes) >= 3 && !due.iter().all(|row| answers(row));
+    let row = due.first().filter(|_| !can_do_without)?;
+    Some(tr!("node {node} has not been promoted to voter yet", node = row.id))
+}
+
+/// Returns why a site with a running node does not take calls yet. A drained site is the operator's to return.
+fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> Option<String> {
+    let (site, state) = (&row.id, row.now.state);
+    let is_host = |host: &&NodeRow| host.site == *site && host.wished != "witness" && !host.leaving;
+    let hosts: Vec<_> = nodes.iter().filter(is_host).filter(|host| answers(host)).collect();
+    let is_awaited = hosts.iter().any(|host| node.is_none_or(|node| host.id == node));
+    match state {
+        _ if hosts.is_empty() => None,
+        "returning" if row.returns_ms.is_none() => is_awaited.then(|| {
+            tr!("{site} is not in service until you run `quorumcall site return {site}`", site)
+        }),
+        "suspect" | "lost" | "returning" => {
+            Some(tr!("{site} is not back in service yet: {state}", site, state = fixed(state)))
+        }
+        _ => None,
+    }
+}
+
+/// Reports risks of the next restart that waiting cannot remove.
+fn warn_of_remaining_risks(status: &Status, terminal: &mut dyn Terminal) {
+    for row in status.sites.iter().filter(|row| matches!(row.now.state, "draining" | "drained")) {
+        let site = &row.id;
+        let warning =
+            tr!("{site} is not in service until you run `quorumcall site return {site}`", site);
+        terminal.say(&warning);
+    }
+    if voters(&status.nodes) < 3 {
+        terminal.say(tr!("with fewer than three voters, restarting a voter interrupts service"));
+    }
+}
+
+fn voters(nodes: &[NodeRow]) -> usize {
+    nodes.iter().filter(|row| row.votes()).count()
 }
 
 /// What a node must have applied, and how long ago it may have said so.
@@ -92,8 +199,10 @@ impl Look {
 
     /// What is missing before another machine may be restarted. None: nothing is.
     fn missing(&self, nodes: &[NodeRow], node: Option<u64>) -> Result<Option<String>, Failure> {
-        let mut waits_for =
-            nodes.iter().filter(|row| node.is_none_or(|node| row.id == node)).peekable();
+        // A retired node without a vote may never come back, and nothing depends on it.
+        let is_awaited =
+            |row: &&NodeRow| node.map_or(!row.leaving || row.votes(), |node| row.id == node);
+        let mut waits_for = nodes.iter().filter(is_awaited).peekable();
         if let (Some(node), None) = (node, waits_for.peek()) {
             return Err(unknown_node(node));
         }

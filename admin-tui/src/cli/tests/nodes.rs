@@ -112,6 +112,96 @@ fn without_a_majority_the_status_says_that_nothing_is_decided() {
     }
 }
 
+/// Three healthy voters in three active sites, after `change`.
+fn three_sites(change: impl FnOnce(&mut api::ClusterStatus)) -> api::ClusterStatus {
+    let mut cluster = cluster();
+    let (node, site) = (cluster.nodes[1].clone(), cluster.sites[0].clone());
+    (cluster.nodes, cluster.sites) = (Vec::new(), Vec::new());
+    for (number, id) in (1..).zip(["kyiv", "lviv", "dnipro"]) {
+        let (applied, heard_ms, leads) = (Some(100), Some(0), number == 1);
+        let row = api::NodeStatus { node: number, applied, heard_ms, leads, ..node.clone() };
+        let address = format!("{id}.example:7400");
+        cluster.nodes.push(api::NodeStatus { site: id.into(), address, ..row });
+        cluster.sites.push(api::SiteStatus { id: id.into(), drain: None, ..site.clone() });
+    }
+    change(&mut cluster);
+    cluster
+}
+
+#[test]
+fn wait_lasts_until_votes_are_settled_and_sites_are_in_service() {
+    use proto::stored::v1::SiteState;
+    use proto::stored::v1::site_state::{Returning, State};
+
+    let returning = |until_ms| {
+        let state = Some(State::Returning(Returning { until_ms }));
+        three_sites(|cluster| cluster.sites[2].state = Some(SiteState { state }))
+    };
+    let node = node();
+    let set = |cluster| node.inside().boards.cluster = Some(cluster);
+    for (cluster, reason) in [
+        (
+            three_sites(|cluster| cluster.nodes[1..].iter_mut().for_each(|row| row.voter = false)),
+            "node 2 has not been promoted to voter yet",
+        ),
+        (
+            three_sites(|cluster| cluster.nodes[1].leaving = true),
+            "node 2 has not handed over its vote yet",
+        ),
+        (returning(Some(u64::MAX)), "dnipro is not back in service yet: returning"),
+        (returning(None), "dnipro is not in service until you run `quorumcall site return dnipro`"),
+    ] {
+        set(cluster);
+        let (_, said) = run_unattended(&node, "node wait 3", || set(three_sites(|_| {})));
+        assert_eq!(said, [reason]);
+    }
+}
+
+#[test]
+fn wait_ends_at_an_explicit_timeout() {
+    let node = node();
+    node.inside().boards.cluster = Some(three_sites(|cluster| cluster.nodes[2].applied = Some(1)));
+    for line in [["node", "wait", "--timeout", "2s"], ["--timeout", "2s", "node", "wait"]] {
+        let ran = node.run(&line);
+        assert_eq!(ran.error(), "E-PRECONDITION");
+        assert!(ran.err.contains("the wait timed out"), "{}", ran.err);
+    }
+}
+
+#[test]
+fn lost_retired_node_is_explained_and_not_awaited() {
+    let node = node();
+    node.inside().boards.cluster = Some(three_sites(|cluster| {
+        let (voter, leaving, heard_ms) = (false, true, Some(60_000));
+        let old = api::NodeStatus { node: 4, voter, leaving, heard_ms, ..cluster.nodes[2].clone() };
+        cluster.nodes.push(old);
+    }));
+    for line in [&["node", "wait", "--timeout", "1m"][..], &["node", "show", "4"]] {
+        let out = node.run(line).ok().out;
+        assert!(out.contains("node 4 is retired and unreachable"), "{out}");
+    }
+}
+
+#[test]
+fn replacement_token_follows_the_replaced_node() {
+    let node = node();
+    node.inside().boards.cluster = Some(three_sites(|_| {}));
+    let run = |more: &[&str]| node.run(&[&["cluster", "join-token", "--replaces"], more].concat());
+    let plan = run(&["3", "--dry-run", "-o", "json"]).ok().json();
+    assert_eq!((&plan["site"], &plan["replaces"]), (&"dnipro".into(), &3.into()));
+    assert_eq!(plan["addresses"], serde_json::json!(["kyiv.example:7400", "lviv.example:7400"]));
+    assert_eq!(run(&["9"]).error(), "E-NOT-FOUND");
+    assert_eq!(run(&["3", "--site", "lviv"]).error(), "E-INVALID-ARGUMENT");
+    assert_eq!(run(&["3", "--role", "learner"]).error(), "E-INVALID-ARGUMENT");
+    // The cluster behind this node has no members, and rejects the command.
+    run(&["3", "--site", "dnipro", "--role", "voter"]);
+    let sent = node.sent().pop();
+    let Some(Command::Site(SiteCommand::IssueReplacementToken { node, .. })) = sent else {
+        panic!("{sent:?}")
+    };
+    assert_eq!(node, NodeId(3));
+}
+
 #[test]
 fn a_node_that_never_voted_is_removed_without_leave_for_fewer_voters() {
     let node = node();
@@ -141,7 +231,8 @@ fn whoever_waits_for_a_node_is_told_what_it_lacks_and_sees_it_when_it_has_caught
     };
     report([100, 90]);
     let (shown, said) = run_unattended(&node, "node wait 2", || report([100, 100]));
-    assert_eq!(said, ["node 2 has applied 90 of 100"]);
+    let warning = "with fewer than three voters, restarting a voter interrupts service";
+    assert_eq!(said, ["node 2 has applied 90 of 100", warning]);
     assert!(shown.contains("lviv.example:7400") && !shown.contains("kyiv.example"), "{shown}");
     let all = node.run(&["node", "wait"]).ok().out;
     assert!(all.contains("lviv.example:7400") && all.contains("kyiv.example:7400"), "{all}");

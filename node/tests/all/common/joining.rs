@@ -64,19 +64,31 @@ pub fn token(cluster: &Cluster, number: u8) -> Token {
 }
 
 pub fn token_of(cluster: ClusterId, authority: &Authority, number: u8, address: &str) -> Token {
+    let authority = sha256(&[authority.certificate()]);
+    Token::parse(&token_text(cluster, &authority, number, address, "lviv")).unwrap()
+}
+
+/// A token as `cluster join-token` prints it. `authority` is the SHA-256 of the CA certificate.
+pub fn token_text(
+    cluster: ClusterId,
+    authority: &[u8],
+    number: u8,
+    address: &str,
+    site: &str,
+) -> String {
     let token = api::JoinToken {
         cluster: cluster.0.to_be_bytes().to_vec().into(),
-        authority: sha256(&[authority.certificate()]).to_vec().into(),
+        authority: authority.to_vec().into(),
         secret: secret(number).to_vec().into(),
         addresses: vec![address.to_owned()],
-        site: "lviv".into(),
+        site: site.into(),
         role: StoredRole::Voter.into(),
         expires_ms: 0,
     };
     let mut bytes = token.encode_to_vec();
     let check = sha256(&[&bytes]);
     bytes.extend(&check[..4]);
-    Token::parse(&format!("qcj2.{}", BASE64URL_NOPAD.encode(&bytes))).unwrap()
+    format!("qcj2.{}", BASE64URL_NOPAD.encode(&bytes))
 }
 
 /// A machine that will be a node.
