@@ -185,6 +185,8 @@ pub(crate) struct EntryProgress {
     pub(crate) fired: bool,
     /// The agent whose state the present command sets, and the supervisor who sent it.
     pub(crate) setter: Option<(AgentId, PrincipalId)>,
+    /// Set while a command that reports an earlier event is applied.
+    pub(crate) late: crate::apply::late_events::LateEvent,
 }
 
 impl Centre {

@@ -276,6 +276,8 @@ pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
 /// Time for which the cluster keeps the places of callers whose city is lost, and may serve them: longer than it takes to mend a
 /// line.
 pub const ISLAND_FOR: Millis = Millis::hours(12);
+/// The furthest that an event is backdated when an ingress reports it late.
+pub const EVENT_AGE_MAX: Millis = Millis::hours(1);
 /// The same from when the city is in service again. It is handed back within a minute.
 pub const ISLAND_BACK_WITHIN: Millis = Millis::minutes(10);
 /// Time after which it looks at each of them again.

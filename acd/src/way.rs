@@ -245,6 +245,13 @@ impl Way {
         self.passages = Some(Box::new(Passages::with(self.passages.take(), passage)));
     }
 
+    /// Moves later moments back to `after`, so that the history stays in order when a backdated event follows them.
+    pub(crate) fn clamp_to(&mut self, after: Millis) {
+        for moment in &mut self.moments {
+            moment.after = moment.after.min(after);
+        }
+    }
+
     pub(crate) fn note(&mut self, moment: Moment) {
         if self.moments.is_empty() {
             self.moments.reserve(MOST_HAVE);

@@ -43,6 +43,14 @@ const IN_FLIGHT_MAX: usize = 4_096;
 const PENDING_MAX: usize = 65_536;
 /// Contacts named in one message, when a stream is opened or by a `reattach`.
 const HELD_AT_ONCE_MAX: usize = 1_000;
+/// An event that is reported sooner than this is on time.
+const LATE_AFTER: Duration = Duration::from_millis(500);
+
+/// Returns the age to send with the report of an event, in milliseconds. None: the report is on time.
+pub fn event_age_ms(happened: Instant) -> Option<u64> {
+    let age = happened.elapsed();
+    (age >= LATE_AFTER).then(|| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
+}
 
 /// Events of a front end.
 #[derive(Debug)]
@@ -117,6 +125,8 @@ pub struct Ingress {
     attached_since: u64,
     opening: Vec<Opening>,
     outbox: Outbox<Command>,
+    /// The times of the events that unanswered commands report, by tag.
+    event_times: BTreeMap<u64, Instant>,
     held: BTreeMap<String, Held>,
     told: Position,
     /// News of one message. At most the verdicts on all contacts that it named.
@@ -137,6 +147,7 @@ impl Ingress {
             attached_since: 0,
             opening: Vec::new(),
             outbox: Outbox::new(patience, IN_FLIGHT_MAX, PENDING_MAX),
+            event_times: BTreeMap::new(),
             held: BTreeMap::new(),
             told: Position::default(),
             news: VecDeque::new(),
@@ -163,6 +174,14 @@ impl Ingress {
         if let Some(contact) = arrival {
             self.held.entry(contact).or_default();
         }
+        Some(tag)
+    }
+
+    /// Like [`ask`](Self::ask), for a command that reports an event. If the command is delayed, for example by a partition,
+    /// the contact's record still gets the time at which the event `happened`.
+    pub fn report(&mut self, command: Command, happened: Instant) -> Option<u64> {
+        let tag = self.ask(command)?;
+        self.event_times.insert(tag, happened);
         Some(tag)
     }
 
@@ -383,7 +402,9 @@ impl Ingress {
         let Some(stream) = self.streams.first() else { return };
         while let Some((tag, command)) = self.outbox.next(now) {
             let command = stored::ContactCommand { command: Some(command.clone()) };
-            let request = api::IngressRequest { tag, request: Some(Request::Command(command)) };
+            let age_ms = self.event_times.get(&tag).copied().and_then(event_age_ms).unwrap_or(0);
+            let request = Some(Request::Command(command));
+            let request = api::IngressRequest { tag, request, age_ms };
             if stream.requests.try_send(request).is_err() {
                 // Full, or closed: then the events end, too.
                 return;
@@ -393,6 +414,7 @@ impl Ingress {
     }
 
     fn done(&mut self, (tag, command, result): Done<Command>) {
+        self.event_times.remove(&tag);
         match (&command, &result) {
             (Command::Enqueue(enqueue), Ok(done)) => {
                 if matches!(done.reply, Reply::TurnedAway { .. }) {

@@ -107,7 +107,7 @@ pub use fresh::Fresh;
 use fresh::Worth;
 pub use fresh::is_current;
 pub use identity::{Identity, IdentityError};
-pub use ingress::{Ingress, IngressNews};
+pub use ingress::{Ingress, IngressNews, event_age_ms};
 pub use invitation::Invitation;
 pub use new_key::{NewKey, NewKeyError};
 pub use outcome::Committed;

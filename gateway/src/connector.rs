@@ -23,6 +23,7 @@ mod phones;
 mod players;
 mod reconciliation;
 mod recording;
+mod retry;
 mod streams;
 mod transfer_fault;
 mod transfers;
@@ -284,6 +285,7 @@ impl Connector {
     fn forget(&mut self, contact: &str) {
         self.calls.remove(contact);
         self.streams.current.forget(contact);
+        self.streams.forget_hang_up(contact);
         self.questions.retain(|_, about| about != contact);
     }
 

@@ -68,6 +68,9 @@ pub const RETRY_AFTER: &str = "retry-after";
 /// Metadata of the answer to whoever puts a contact in again that has ended: the milliseconds since it was put in first.
 pub const CONTACT_OVER: &str = "quorumcall-contact-over";
 
+/// Metadata of a `Work` call that a gateway sends late: the milliseconds since the reported event.
+pub const EVENT_AGE: &str = "quorumcall-age-ms";
+
 /// Metadata of a call that a gateway makes for a program: the address from which that asks the gateway.
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";
 

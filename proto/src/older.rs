@@ -24,6 +24,7 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[12, 4], 4),  // DrillCommand.isolate
     (&[13, 10], 4), // DutyCommand.read
     (&[14], 4),     // Submission.way
+    (&[15], 5),     // Submission.age_ms
 ];
 
 /// The same submission for a program that goes by a version of the rules. Later fields get a number that no message has, so

@@ -24,8 +24,9 @@ impl Centre {
     /// Closes a contact that is not in its place in a queue. If it is with an agent, the agent's
     /// part has been handled (or is given up as an orphan).
     pub(crate) fn close(&mut self, slot: Slot<Contact>, outcome: Outcome) {
+        self.clamp_way(slot);
         let stage = self.contacts.get(slot).stage;
-        let now = self.clocks.now;
+        let (now, ended) = (self.clocks.now, self.event_time(slot));
         let wrap_up = match stage {
             Stage::WrapUp { since, .. } => now.since(since),
             _ => Millis::ZERO,
@@ -91,7 +92,7 @@ impl Centre {
             arrived: contact.arrived,
             entered_queue: contact.entered_queue,
             answered: contact.answered,
-            closed: now,
+            closed: ended,
             talk: Millis(contact.talk.0.saturating_add(contact.talk_here.0)),
             hold: Millis(contact.hold.0.saturating_add(contact.hold_here.0)),
             wrap_up,
@@ -118,7 +119,12 @@ impl Centre {
                 record.queues().into_iter().map(target).collect()
             };
             let knows_closed = self.goes_by(4);
-            Arc::make_mut(&mut self.tally).add_contact_by(&record, target, knows_closed);
+            let tally = Arc::make_mut(&mut self.tally);
+            match ended < now {
+                // The current tally may have begun after the backdated end.
+                true => tally.add_earlier_contact(&record),
+                false => tally.add_contact_by(&record, target, knows_closed),
+            }
         }
         let id = contact.id;
         let what = ContactEvent::Closed(record);
@@ -170,7 +176,7 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let (queue, site) = (contact.queue, contact.site);
         let target = self.queues.get(queue).config.target;
-        let waited = self.clocks.now.since(contact.entered_queue);
+        let waited = self.event_time(slot).since(contact.entered_queue);
         let knows_closed = self.goes_by(4);
         let (now, settings) = (self.clocks.now, &self.settings);
         let count = |c: &mut QueueCounters| {

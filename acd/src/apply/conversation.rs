@@ -42,6 +42,26 @@ impl Centre {
             return self.repeat_after_offer(principal, session, slot, &command);
         };
         self.check_desk(principal, session, with.agent)?;
+        self.backdate(slot, None);
+        let is_by_agent =
+            session.is_some() || principal.as_str() == self.agents.get(with.agent).id().as_str();
+        if !self.leaves_phone_connected(slot, &command, is_by_agent) {
+            return self.change_conversation(slot, with, command);
+        }
+        // Noted first, because the contact may be closed by the command.
+        let agents = self.agents_at_phone_of(slot, with.agent);
+        let reply = self.change_conversation(slot, with, command)?;
+        agents.into_iter().for_each(|agent| self.begin_other_call(agent));
+        Ok(reply)
+    }
+
+    /// Carries out a command of the agent who has the contact, or hands the contact over if the agent leaves it.
+    fn change_conversation(
+        &mut self,
+        slot: Slot<Contact>,
+        with: Engagement,
+        command: WorkCommand,
+    ) -> Outcome {
         if let WorkCommand::End { .. } | WorkCommand::Complete { .. } = command {
             let colleague = self.left_with(slot);
             if colleague.is_some() || self.may_go_on_there(slot) {
@@ -276,8 +296,8 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
         let config = &self.queues.get(queue).config;
-        let now = self.clocks.now;
-        let waited = now.since(contact.entered_queue);
+        let (now, answered) = (self.clocks.now, self.event_time(slot));
+        let waited = answered.since(contact.entered_queue);
         let (deadline, target) = (self.attended_in(config.handle_max), config.target.within);
         let was_called = self.goes_by(3) && contact.channel == Channel::Callback;
         let contact = self.contacts.get_mut(slot);
@@ -286,7 +306,7 @@ impl Centre {
             (callback.on_the_line, callback.called_until) = (true, AttendedTime::default());
         }
         contact.stage = Stage::Connected { with, deadline };
-        contact.answered = Some(now);
+        contact.answered = Some(answered);
         contact.hold_here = Millis::ZERO;
         contact.talk_here = Millis::ZERO;
         contact.preferred = None;
@@ -318,7 +338,10 @@ impl Centre {
             return if same { Ok(Reply::Done) } else { Err(self.closed_or_unknown(contact)) };
         };
         match self.contacts.get(slot).stage {
-            Stage::Accepted { with, .. } if with.token == token => self.connect(slot, with),
+            Stage::Accepted { with, .. } if with.token == token => {
+                self.backdate(slot, Some(with.offered));
+                self.connect(slot, with);
+            }
             stage if stage.is_live() && stage.engagement().is_some_and(|w| w.token == token) => {}
             Stage::Offered { with, .. } if with.token == token => {
                 return Err(self.wrong_state(slot));
@@ -339,6 +362,9 @@ impl Centre {
         let Some(slot) = self.find_own_contact(principal, contact)? else {
             return Err(self.closed_or_unknown(contact));
         };
+        if self.requeue_lost_remote_call(slot, token) {
+            return Ok(Reply::Done);
+        }
         if self.is_known_better(slot, principal, token) {
             return Err(self.wrong_state(slot));
         }
@@ -454,7 +480,7 @@ impl Centre {
             Stage::Connected { with, deadline } => {
                 self.mute(slot, false)?;
                 self.part(slot);
-                let since = self.clocks.now;
+                let since = self.event_time(slot);
                 self.contacts.get_mut(slot).stage = Stage::Held { with, since, deadline };
                 self.tell_contact(slot, ContactEvent::Held);
                 Ok(Reply::Done)
@@ -467,7 +493,7 @@ impl Centre {
     pub(crate) fn retrieve(&mut self, slot: Slot<Contact>) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Held { with, since, deadline } => {
-                let held = self.clocks.now.since(since);
+                let held = self.event_time(slot).since(since);
                 let contact = self.contacts.get_mut(slot);
                 contact.hold_here.0 = contact.hold_here.0.saturating_add(held.0);
                 contact.stage = Stage::Connected { with, deadline };
@@ -530,7 +556,7 @@ impl Centre {
             self.close(slot, Ending::Handled);
             return Ok(Reply::Done);
         }
-        let (since, deadline) = (self.clocks.now, self.attended_in(wrap_up));
+        let (since, deadline) = (self.event_time(slot), self.attended_in(wrap_up));
         let contact = self.contacts.get_mut(slot);
         contact.orphaned = false;
         contact.stage = Stage::WrapUp { with, since, deadline };
@@ -572,7 +598,7 @@ impl Centre {
 
     /// Adds up the conversation that ends now.
     pub(crate) fn finish_talk(&mut self, slot: Slot<Contact>) {
-        let now = self.clocks.now;
+        let now = self.event_time(slot);
         let contact = self.contacts.get_mut(slot);
         if let Stage::Held { since, .. } = contact.stage {
             contact.hold_here.0 = contact.hold_here.0.saturating_add(now.since(since).0);

@@ -94,7 +94,7 @@ impl Centre {
             requirements,
             attributes: command.attributes,
             fingerprint,
-            effective: self.arrival_now().saturating_sub_unsigned(head_start.0),
+            effective: self.reported_time().0.cast_signed().saturating_sub_unsigned(head_start.0),
             consult_of: None,
         };
         let admission = if later.is_some() { Admission::Here } else { self.admit(queue, channel) };
@@ -208,7 +208,7 @@ impl Centre {
             Arc::make_mut(&mut self.erasures).forget_contact(&new.id);
         }
         let seq = self.next_seq();
-        let now = self.clocks.now;
+        let now = self.reported_time();
         let wait_deadline = self.wait_deadline(new.queue, new.channel);
         let NewContact { id, channel, priority, queue, site, ingress, requirements, .. } = new;
         let mut contact = Contact {

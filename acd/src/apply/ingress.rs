@@ -81,6 +81,7 @@ impl Centre {
         if self.is_called_by_another(slot, principal) {
             return Ok(Reply::Done); // That one makes the call meanwhile.
         }
+        self.backdate(slot, None);
         let contact = self.contacts.get(slot);
         if contact.stage.is_live() {
             if let Stage::Connected { .. } | Stage::Held { .. } = contact.stage {
@@ -408,6 +409,10 @@ impl Centre {
         let ingress = self.contacts.get(slot).ingress.clone();
         self.hear(&ingress);
         if self.contacts.try_get(slot).is_none() || self.close_if_reached(slot, token) {
+            return Verdict::Closed;
+        }
+        self.withdraw_unbridged_remote_offer(slot, token);
+        if self.contacts.try_get(slot).is_none() {
             return Verdict::Closed;
         }
         match self.contacts.get(slot).stage {

@@ -17,6 +17,7 @@ use crate::members::Recovery;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::report::Tally;
+use crate::rules;
 use crate::site::{NodeRole, Site};
 use crate::table::Slot;
 
@@ -190,8 +191,8 @@ impl Centre {
         others.into_iter().for_each(|slot| drop(self.take_out(slot)));
     }
 
-    /// Whether the connector of a city has a contact on the line, or is about to. Of those that agents elsewhere have it takes
-    /// customers alone, who wait for others then.
+    /// Whether the connector of a city has a contact on the line, or is about to. Of the contacts with remote agents,
+    /// the island takes only customers.
     fn is_call_of(&self, city: Slot<Site>, contact: &Contact) -> bool {
         let is_called = matches!(contact.stage, Stage::Accepted { .. });
         let is_on_line = contact.channel.medium() == Medium::Voice
@@ -221,6 +222,11 @@ impl Centre {
                 self.passed_on.remove(&passed_on.token);
             }
             self.touch(slot);
+            if self.goes_by(rules::LEVEL_5) {
+                // The trunk may still work: the connector reports what becomes of these calls.
+                self.lose_work(slot, true);
+                continue;
+            }
             self.lose_work(slot, false);
             for contact in self.agents.get(slot).work.clone() {
                 let stage = self.contacts.try_get(contact).map(|contact| contact.stage);

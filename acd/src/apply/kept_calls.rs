@@ -9,9 +9,9 @@ use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{OfferEnd, SiteState};
-use crate::limits;
 use crate::table::Slot;
 use crate::time::Millis;
+use crate::{limits, rules};
 
 impl Centre {
     /// Whether the city of a call may serve it, as nobody hears of its front end.
@@ -45,6 +45,15 @@ impl Centre {
                 self.part_cities(slot, with);
                 return true;
             }
+            // The connector may have bridged the two without being able to report it.
+            Stage::Accepted { with, .. }
+                if self.goes_by(rules::LEVEL_5)
+                    && self.is_customer(slot)
+                    && self.agents.get(with.agent).live_session().is_some() =>
+            {
+                self.may_talk_on(slot, with.agent);
+                return false;
+            }
             _ => return false,
         }
         if let Stage::Stranded { deadline }
@@ -74,7 +83,9 @@ impl Centre {
         if self.island.is_some() {
             let is_here = |call: &Slot<Contact>| {
                 let call = self.contacts.try_get(*call);
-                call.is_some_and(|call| self.has_calls_of(&call.ingress))
+                call.is_some_and(|call| {
+                    self.has_calls_of(&call.ingress) && self.remote_engagement(call).is_none()
+                })
             };
             return !agent.work.iter().any(is_here);
         }

@@ -354,21 +354,31 @@ impl Centre {
 
     /// A conversation is given up of which nobody has said that it is over: the agent's phone may be in use.
     pub(crate) fn may_talk_on(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
+        for agent in self.agents_at_phone_of(slot, agent) {
+            self.begin_other_call(agent);
+        }
+    }
+
+    /// Returns the agents whom this conversation keeps from work if it outlives its contact: its agent, and logged-in agents
+    /// who share the phone. Empty if no connector would report the end of the call.
+    pub(super) fn agents_at_phone_of(
+        &self,
+        slot: Slot<Contact>,
+        agent: Slot<Agent>,
+    ) -> Vec<Slot<Agent>> {
         let contact = self.contacts.get(slot);
         let is_carried = contact.channel.medium() == Medium::Voice
             && !contact.asks_outside()
             && self.site_of_connector(&contact.ingress).is_some();
         if !self.goes_by(4) || !is_carried || !self.has_connector_at_phone(agent) {
-            return;
+            return Vec::new();
         }
-        self.begin_other_call(agent);
         let mut others = self.sharers(agent);
         // Of who comes to the phone later, its connector says whether it is in use.
         others.retain(|other| self.agents.get(*other).session.is_some());
         others.sort_by_key(|other| self.agents.get(*other).seq);
-        for other in others {
-            self.begin_other_call(other);
-        }
+        others.insert(0, agent);
+        others
     }
 
     /// Whether a connector says of an agent's phone when it is free. One that is gone does so when it is back, and until then

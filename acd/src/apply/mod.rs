@@ -36,7 +36,9 @@ mod configure;
 mod configure_queue;
 mod consultations;
 mod conversation;
+mod cross_site;
 mod deadlines;
+mod drill_islands;
 mod drills;
 mod duty;
 mod enqueue;
@@ -47,6 +49,7 @@ mod inverse;
 mod islands;
 mod joining;
 mod kept_calls;
+pub(crate) mod late_events;
 mod lines;
 mod links;
 mod membership;
@@ -241,8 +244,11 @@ impl Centre {
         self.fire_overdue_subject(&submission.command);
         if !roles::is_administration(&submission.command) {
             self.authorise(&submission.principal, &submission.command)?;
-            let Submission { principal, session, command, .. } = submission;
-            return self.carry_out(&principal, session, None, command);
+            let Submission { principal, session, age, command, .. } = submission;
+            self.entry.late = self.late_event(&command, age);
+            let outcome = self.carry_out(&principal, session, None, command);
+            self.entry.late = late_events::LateEvent::default();
+            return outcome;
         }
         self.administer(submission)
     }

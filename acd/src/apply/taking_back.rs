@@ -16,6 +16,7 @@ use proto::stored::v1;
 use v1::island_item::Item;
 
 use super::Outcome;
+use super::cross_site::add_remote_input;
 use super::transfers::noted;
 use crate::agent::{Agent, Presence};
 use crate::centre::Centre;
@@ -31,6 +32,7 @@ use crate::limits;
 use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::rules;
 use crate::sign_in::SignInSession;
 use crate::table::Slot;
 
@@ -199,9 +201,12 @@ impl Centre {
             return false;
         };
         Arc::make_mut(&mut self.tally).add_earlier_contact(&record);
+        self.count_merged_record(island, &record, here.as_ref());
+        let input = here.as_ref().and_then(|here| self.remote_agent_input(here));
+        let input = input.map(|input| without_recorded(input, &record));
         let what = ContactEvent::Closed(record);
         self.events.push(Event::Contact { contact: id.clone(), what });
-        let said = here.and_then(said_elsewhere).filter(|_| erased.is_none());
+        let said = input.or_else(|| here.and_then(said_elsewhere)).filter(|_| erased.is_none());
         if let Some(Earlier { disposition, resolved, notes, .. }) = said {
             let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
             for what in noted(disposition, resolved).into_iter().chain(notes) {
@@ -263,6 +268,13 @@ impl Centre {
             return Ok(false);
         };
         self.check_room_for_contact()?;
+        self.count_merged_contact(island, &contact, here.as_ref());
+        let was_released =
+            |with: &Engagement| here.as_ref().is_some_and(|it| self.was_released(it, with.token));
+        let resumed = contact.stage.engagement().filter(was_released);
+        if let Some(input) = here.as_ref().and_then(|here| self.remote_agent_input(here)) {
+            add_remote_input(&mut contact, input);
+        }
         if let Some(Earlier { token, disposition, resolved, wrap_up, notes }) =
             here.and_then(said_elsewhere)
         {
@@ -292,6 +304,9 @@ impl Centre {
             agent.load[medium.index()] += 1;
             self.sites.get_mut(with.site).engaged += 1;
             self.touch(with.agent);
+        }
+        if let Some(with) = resumed {
+            self.resume_conversation(with);
         }
         match stage {
             // Its front end had no stream.
@@ -345,7 +360,13 @@ impl Centre {
         if agent.live_session().is_some() || is_later {
             return Ok(());
         }
-        let was_there = agent.session.is_some();
+        // A remote agent is offline on the island, but has not logged out.
+        let is_remote = self.goes_by(rules::LEVEL_5)
+            && agent
+                .session
+                .is_some_and(|session| *self.sites.get(session.site).id() != island.site)
+            && agent.rings().is_none_or(|phone| phone.site != island.site);
+        let was_there = agent.session.is_some() && !is_remote;
         let there = self.read_worker(agent, stored)?;
         if there.presence == Presence::Offline {
             if was_there {
@@ -402,6 +423,16 @@ impl Centre {
             self.sign_ins.insert(session);
         }
     }
+}
+
+/// Drops the parts of an agent's input that the record has already.
+fn without_recorded(mut input: Earlier, record: &ContactRecord) -> Earlier {
+    if (&input.disposition, input.resolved) == (&record.disposition, record.resolved) {
+        (input.disposition, input.resolved) = (None, None);
+    }
+    let recorded = record.notes.as_ref().map_or("", |notes| notes.as_str());
+    input.notes = input.notes.filter(|notes| !recorded.contains(notes.as_str()));
+    input
 }
 
 /// What an agent said of a contact that was [parted](Centre::part_cities) from them: their city wrote it down, and that of the

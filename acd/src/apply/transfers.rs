@@ -283,7 +283,7 @@ impl Centre {
             queue: queue.id.clone(),
             site: self.sites.get(with.site).id().clone(),
             medium,
-            since: self.clocks.now,
+            since: self.event_time(slot),
             deadline: self.attended_in(wrap_up),
             outgoing: contact.channel == Channel::Outgoing && contact.transfers == 1,
         };

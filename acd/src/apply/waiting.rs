@@ -302,9 +302,10 @@ impl Centre {
         let entered = self.queues.get_mut(to);
         entered.length += in_line;
         entered.contacts += 1;
+        let entered_at = self.event_time(slot);
         let contact = self.contacts.get_mut(slot);
         contact.queue = to;
-        contact.entered_queue = self.clocks.now;
+        contact.entered_queue = entered_at;
         contact.step = 0;
         contact.spilled = false;
         contact.wait_deadline = deadline;

@@ -20,9 +20,10 @@ impl Centre {
         if !self.goes_by(3) {
             return;
         }
+        self.clamp_way(slot);
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
-        let after = self.clocks.now.since(contact.arrived);
+        let after = self.event_time(slot).since(contact.arrived);
         let entered = contact.entered_queue.since(contact.arrived);
         let first = contact.way.moments().is_empty().then(|| match first {
             Some(first) => Moment { after: Millis::ZERO, what: Happened::Enqueued(first) },
@@ -38,6 +39,14 @@ impl Centre {
         let way = &mut self.contacts.get_mut(slot).way;
         first.into_iter().for_each(|first| way.note(first));
         way.note(Moment { after, what });
+    }
+
+    /// Keeps a contact's history in order before a backdated event is added to it.
+    pub(super) fn clamp_way(&mut self, slot: Slot<Contact>) {
+        if let Some(at) = self.backdated_time(slot) {
+            let contact = self.contacts.get_mut(slot);
+            contact.way.clamp_to(at.since(contact.arrived));
+        }
     }
 
     /// Makes room on a long way: its first moments count now, and go to the records.

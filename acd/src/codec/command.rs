@@ -41,7 +41,7 @@ pub fn command_from_stored(stored: v1::AnyCommand) -> Result<Command, Rejection>
 }
 
 stored_messages! {
-    Submission { principal, session, request, reason, way, command }
+    Submission { principal, session, request, reason, way, command; age as age_ms }
     Request { id, elevation; issued_at as issued_at_ms }
 }
 

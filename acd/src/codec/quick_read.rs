@@ -34,7 +34,7 @@ impl From<Quick> for Submission {
             QuickCommand::Contact(command) => Command::Contact(command),
             QuickCommand::Work(command) => Command::Work(command),
         };
-        Self { principal, session, request: None, reason: None, way: None, command }
+        Self { session, ..Self::new(principal, command) }
     }
 }
 

@@ -98,6 +98,7 @@ impl Chance {
             reason: if self.below(20) == 0 { Some("because".into()) } else { None },
             session: self.maybe(Self::number),
             way: if self.below(20) == 0 { Some("key".into()) } else { None },
+            age_ms: None,
             command: Some(self.command()),
         };
         submission.encode_to_vec()

@@ -47,7 +47,8 @@ fn until_an_upgrade_is_finished_all_read_what_the_release_before_reads() {
     let (mut later, known): (Vec<_>, Vec<_>) = samples.iter().partition(is_later);
     later.dedup_by_key(|later| variant(&later.command));
     let read = |parts: &[&[u8]]| decode_submission_by(3, &parts.concat());
-    assert_eq!(later.len(), older::LATER.len() - 1, "all but `way` are commands");
+    let commands = older::LATER.iter().filter(|(path, _)| path.len() == 2);
+    assert_eq!(later.len(), commands.count(), "the other rows are fields");
     for Submission { command: later, .. } in later {
         let group = discriminant(later);
         for known in known.iter().filter(|known| discriminant(&known.command) == group) {

@@ -30,7 +30,7 @@ pub use work::{TransferTarget, WorkCommand};
 
 use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
-use crate::time::LogTime;
+use crate::time::{LogTime, Millis};
 
 /// One command, by one of the parties.
 #[derive(Clone, Debug, PartialEq)]
@@ -84,6 +84,9 @@ pub struct Submission {
     /// For administration: how whoever asks has come in, and from where, as the node that took it says. Goes into the audit
     /// trail, and is no part of what tells a repeat from another request. It means nothing before version 4 of the rules.
     pub way: Option<Label>,
+    /// For an event that an ingress reports late: how long before this command the event happened. Ignored below feature
+    /// level 5.
+    pub age: Option<Millis>,
     /// The command itself.
     pub command: Command,
 }
@@ -91,7 +94,15 @@ pub struct Submission {
 impl Submission {
     /// A command without request id and reason.
     pub fn new(principal: PrincipalId, command: Command) -> Self {
-        Self { principal, session: None, request: None, reason: None, way: None, command }
+        Self {
+            principal,
+            session: None,
+            request: None,
+            reason: None,
+            way: None,
+            age: None,
+            command,
+        }
     }
 }
 

@@ -1,6 +1,9 @@
 //! A city that is cut off serves its own callers, and gives everything back.
 
 mod by_chance;
+mod cross_site;
+mod drill_service;
+mod late_events;
 mod meanwhile;
 
 use acd::channel::Channel;

@@ -69,7 +69,7 @@ pub(super) async fn open(channel: Channel, attach: Attach) -> Result<Opened, Str
 
 async fn attached_at(channel: Channel, attach: Attach) -> Result<Opened, String> {
     let named = attach.held.iter().map(|held| held.contact.clone()).collect();
-    let first = api::IngressRequest { tag: 0, request: Some(Request::Attach(attach)) };
+    let first = api::IngressRequest { tag: 0, request: Some(Request::Attach(attach)), age_ms: 0 };
     let (requests, waiting) = mpsc::channel(REQUESTS_WAITING_MAX);
     requests.try_send(first).map_err(|error| error.to_string())?;
     let sent =

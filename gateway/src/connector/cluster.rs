@@ -31,22 +31,8 @@ impl Connector {
             }
             IngressNews::Answered { tag, command, result } => {
                 self.streams.is_answered(tag);
-                if result.is_ok() {
-                    self.sides.note_answer();
-                    self.reconciliation.note_answer();
-                }
-                if self.sides.is_between() && self.is_unheard_arrival(&command, &result) {
-                    // Nobody is sent away just before the other side serves them.
-                    return self.tell(command);
-                }
-                if self.enters_mended(&command, &result) {
-                    return;
-                }
-                if let Some(contact) = subject(&command) {
-                    let about = self.questions.get(contact).cloned();
-                    let contact = about.unwrap_or_else(|| contact.to_owned());
-                    self.with_call(&contact, |call| call.handle_answer(command, result));
-                }
+                self.on_answer(command, result);
+                self.streams.end_retry();
             }
             // The previous streams have delivered this already.
             IngressNews::Happened { index, .. } | IngressNews::Verdict { index, .. }
@@ -69,7 +55,31 @@ impl Connector {
         }
     }
 
-    /// Whether a caller is on the line whom the cluster has not answered.
+    fn on_answer(&mut self, command: Command, result: Result<Committed, ClientError>) {
+        if result.is_ok() {
+            self.sides.note_answer();
+            self.reconciliation.note_answer();
+        }
+        if let Command::HangUp(HangUp { contact }) = &command
+            && (result.is_ok() || !self.calls.contains_key(contact))
+        {
+            self.streams.forget_hang_up(contact);
+        }
+        if self.sides.is_between() && self.is_unheard_arrival(&command, &result) {
+            // Nobody is sent away just before the other side serves them.
+            return self.tell(command);
+        }
+        if self.enters_mended(&command, &result) {
+            return;
+        }
+        if let Some(contact) = subject(&command) {
+            let about = self.questions.get(contact).cloned();
+            let contact = about.unwrap_or_else(|| contact.to_owned());
+            self.with_call(&contact, |call| call.handle_answer(command, result));
+        }
+    }
+
+    /// Whether the cluster has not answered the arrival of a caller. A caller who has hung up since belongs in the reports, too.
     fn is_unheard_arrival(
         &self,
         command: &Command,
@@ -77,7 +87,7 @@ impl Connector {
     ) -> bool {
         let Command::Enqueue(new) = command else { return false };
         matches!(result, Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }))
-            && self.calls.get(&new.contact).is_some_and(|call| call.line().is_some())
+            && self.calls.contains_key(&new.contact)
     }
 
     pub(super) fn happened(&mut self, contact: &str, what: Happened) {

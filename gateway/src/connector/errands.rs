@@ -1,7 +1,8 @@
 //! Errands: requests to the cluster outside the streams. Each runs as a task, and reports its
 //! result to the connector.
 
-use client::{ClientError, Committed};
+use client::{ClientError, Committed, event_age_ms};
+use proto::EVENT_AGE;
 use proto::api::v1::work_client::WorkClient;
 use proto::stored::v1::BridgeFailure;
 use proto::stored::v1::contact_command::{BridgeFailedBecause, Command};
@@ -12,6 +13,7 @@ use tokio::time::Instant;
 
 use super::Connector;
 use super::asked_first::Alone;
+use super::retry::Retry;
 use crate::ari::Request;
 use crate::call::{Call, Part, QueueEstimate};
 use crate::crm::Known;
@@ -23,7 +25,12 @@ use crate::recordings::Keep;
 /// The result of an errand.
 pub(super) enum Done {
     /// The outcome of a command in an agent's name.
-    Work { about: String, command: WorkCommand, result: Result<Committed, ClientError> },
+    Work {
+        about: String,
+        command: WorkCommand,
+        happened: Instant,
+        result: Result<Committed, ClientError>,
+    },
     /// A new caller about whom the CRM was asked.
     Known(Box<Known>),
     /// A customer's place in the queue, and the expected wait.
@@ -76,6 +83,8 @@ pub(super) enum Done {
     KnowsTalk { talk: super::far::Talk, life: Option<u64> },
     /// The cluster does not know yet that this conversation has ended.
     FarGoesOn(super::far::Ended),
+    /// The line of a phone here has ended, and the cluster has stranded the call's contact. The agent may count as busy.
+    FarStranded,
     /// The cluster may still have conversations that ended with Asterisk.
     FreesAgents,
     /// The lines of customers on hold at a phone or trunk that has been silent since then.
@@ -88,12 +97,13 @@ pub(super) enum Done {
 pub(super) struct Errands {
     pub does: UnboundedSender<Done>,
     pub done: UnboundedReceiver<Done>,
+    retry: Retry<WorkCommand>,
 }
 
 impl Default for Errands {
     fn default() -> Self {
         let (does, done) = unbounded_channel();
-        Self { does, done }
+        Self { does, done, retry: Retry::default() }
     }
 }
 
@@ -111,8 +121,10 @@ impl Connector {
 
     pub(super) fn errand_done(&mut self, done: Done) {
         match done {
-            Done::Work { about, command, result } => {
+            Done::Work { about, command, happened, result } => {
+                self.errands.retry = Some((command.clone(), happened)).into();
                 self.with_call(&about, |call| call.worked(command, result));
+                self.errands.retry = Retry::default();
             }
             Done::Known(known) => self.enter_known(*known),
             Done::Estimate { contact, estimate } => {
@@ -175,6 +187,7 @@ impl Connector {
             }
             Done::KnowsTalk { talk, life } => self.phones.far.is_known(&talk, life),
             Done::FarGoesOn(ended) => self.look_later(ended),
+            Done::FarStranded => self.look_at_phones(),
             Done::FreesAgents => self.free_agents_later(),
             Done::OnHold { endpoint, since, lines } => self.are_on_hold(&endpoint, since, lines),
             Done::Transfer(passed_on) => self.passed_on(passed_on),
@@ -185,15 +198,16 @@ impl Connector {
     pub(super) fn work(&self, about: &str, command: WorkCommand) {
         let (client, about) = (self.cluster.client.clone(), about.to_owned());
         let mut side = self.sides.now.clone();
+        let happened = self.errands.retry.event_time(&command);
         self.run_errand(async move {
             let result = tokio::select! {
-                result = client.command(|channel| send(channel, command.clone())) => result,
+                result = client.command(|channel| report(channel, command.clone(), happened)) => result,
                 // Whether it is done is for the other side to say.
                 Ok(()) = side.changed() => {
                     Err(ClientError::Unknown { last: "the connector went over".to_owned() })
                 }
             };
-            Some(Done::Work { about, command, result })
+            Some(Done::Work { about, command, happened, result })
         });
     }
 
@@ -243,7 +257,21 @@ pub(super) async fn send(
     channel: tonic::transport::Channel,
     command: WorkCommand,
 ) -> Result<tonic::Response<proto::api::v1::Answer>, tonic::Status> {
-    let mut work = WorkClient::new(channel);
+    report(channel, command, Instant::now()).await
+}
+
+/// Like [`send`], for a command that reports an event and may be late.
+async fn report(
+    channel: tonic::transport::Channel,
+    command: WorkCommand,
+    happened: Instant,
+) -> Result<tonic::Response<proto::api::v1::Answer>, tonic::Status> {
+    let mut work = WorkClient::with_interceptor(channel, move |mut request: tonic::Request<()>| {
+        if let Some(age) = event_age_ms(happened) {
+            request.metadata_mut().insert(EVENT_AGE, age.into());
+        }
+        Ok(request)
+    });
     match command {
         WorkCommand::Accept(command) => work.accept(command).await,
         WorkCommand::Decline(command) => work.decline(command).await,

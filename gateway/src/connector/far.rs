@@ -59,6 +59,8 @@ pub(super) struct Ended {
 enum Far {
     /// The agent no longer has it.
     Over,
+    /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may count the phone as in use.
+    Stranded,
     /// The connector that carries it will end it.
     Carried,
     /// This agent has it, and the connector that carries it is gone, or the agent's session.
@@ -81,6 +83,9 @@ impl Far {
             ("scheduled" | "stranded", _) if is_callback && has_timed_out(&live.way) => {
                 Self::Unreported
             }
+            // If the caller's site is partitioned, the contact is stranded after the connect timeout.
+            ("accepted", Some(_)) => Self::Carried,
+            ("stranded", _) if !is_callback => Self::Stranded,
             _ => Self::Over,
         }
     }
@@ -257,6 +262,7 @@ impl Connector {
             };
             match far {
                 Far::Over => return None,
+                Far::Stranded => return Some(Done::FarStranded),
                 Far::Carried => {}
                 // Without the agent's session, the connector may be alive.
                 Far::Orphaned(agent) => {
@@ -459,7 +465,9 @@ mod tests {
         assert_eq!(Far::of(&callback("accepted", None), 6), Far::Over, "a later offer");
         let caller = stored::Channel::Voice.into();
         let caller = ContactStatus { channel: caller, ..callback("accepted", None) };
-        assert_eq!(Far::of(&caller, 7), Far::Over, "nobody calls them");
+        assert_eq!(Far::of(&caller, 7), Far::Carried, "nobody calls them");
+        let stranded = ContactStatus { stage: "stranded".into(), with: None, ..caller };
+        assert_eq!(Far::of(&stranded, 7), Far::Stranded);
     }
 
     #[test]

@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 
 use client::Ingress;
 use proto::stored::v1::contact_command::Command;
+use tokio::time::Instant;
+
+use super::retry::Retry;
 
 /// The streams, with what they have delivered and what they carry.
 pub(super) struct Streams {
@@ -11,20 +14,33 @@ pub(super) struct Streams {
     /// Streams to other nodes, which replace the current ones once they are open.
     pub successor: Option<Ingress>,
     delivered: Delivered,
-    /// Commands without an answer.
-    told: BTreeMap<u64, Command>,
+    /// Commands without an answer, each with the time of its event.
+    told: BTreeMap<u64, (Command, Instant)>,
+    retry: Retry<Command>,
+    /// The times of hang-ups that the cluster has not confirmed, by contact. A hang-up that overtakes its caller's arrival is
+    /// rejected, and reported again after the arrival.
+    hang_ups: BTreeMap<String, Instant>,
 }
 
 impl Streams {
     pub fn new(current: Ingress) -> Self {
-        Self { current, successor: None, delivered: Delivered::default(), told: BTreeMap::new() }
+        let (delivered, retry, hang_ups) = Default::default();
+        Self { current, successor: None, delivered, told: BTreeMap::new(), retry, hang_ups }
     }
 
     /// Sends the cluster a command.
     pub fn tell(&mut self, command: Command) {
-        match self.current.ask(command.clone()) {
+        let mut happened = self.retry.event_time(&command);
+        if let Command::HangUp(hang_up) = &command {
+            happened = *self.hang_ups.entry(hang_up.contact.clone()).or_insert(happened);
+        }
+        self.report(command, happened);
+    }
+
+    fn report(&mut self, command: Command, happened: Instant) {
+        match self.current.report(command.clone(), happened) {
             Some(tag) => {
-                self.told.insert(tag, command);
+                self.told.insert(tag, (command, happened));
             }
             None => tracing::error!(
                 "too many commands have no answer yet: the cluster is away, or too slow"
@@ -32,9 +48,20 @@ impl Streams {
         }
     }
 
-    /// Notes that a command was answered.
+    /// Notes that a command was answered. If it is sent again before [`end_retry`](Self::end_retry), it keeps the time of its
+    /// event.
     pub fn is_answered(&mut self, tag: u64) {
-        self.told.remove(&tag);
+        self.retry = self.told.remove(&tag).into();
+    }
+
+    /// Notes that the last answer is handled, so that an equal command reports a new event.
+    pub fn end_retry(&mut self) {
+        self.retry = Retry::default();
+    }
+
+    /// Forgets the time of a contact's hang-up.
+    pub fn forget_hang_up(&mut self, contact: &str) {
+        self.hang_ups.remove(contact);
     }
 
     /// Notes that a stream is open. Returns the life of the cluster.
@@ -62,8 +89,8 @@ impl Streams {
     /// Replaces the streams, and repeats the commands without an answer. Repeats are harmless.
     pub fn replace(&mut self, streams: Ingress) {
         self.current = streams;
-        for command in std::mem::take(&mut self.told).into_values() {
-            self.tell(command);
+        for (command, happened) in std::mem::take(&mut self.told).into_values() {
+            self.report(command, happened);
         }
     }
 }

@@ -41,6 +41,11 @@ impl<RT: AsyncRuntime> Intake<RT> {
         self.router.is_gateway(principal)
     }
 
+    /// Returns the age of a late event as it may go into the log.
+    pub(super) fn loggable_age(&self, age_ms: u64) -> Option<u64> {
+        self.router.loggable_age(age_ms)
+    }
+
     /// Submits a command, and waits for its outcome for at most
     /// [`crate::submit::COMMAND_DEADLINE`].
     pub(super) async fn carry_out(&self, submission: stored::Submission) -> Response<api::Answer> {
@@ -85,8 +90,7 @@ pub(super) fn asked_by(
     command: Option<Group>,
 ) -> Result<Submission, Rejection> {
     let principal = caller.principal.as_str().to_owned();
-    let asked =
-        stored::Submission { principal, request, reason, command, session: None, way: None };
+    let asked = stored::Submission { principal, request, reason, command, ..Default::default() };
     Ok(Submission { way: way_in(centre, caller), ..submission_from_stored(asked)? })
 }
 

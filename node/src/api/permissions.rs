@@ -186,6 +186,7 @@ const RULES: &[(&str, Rule, Limit)] = &[
     ("/quorumcall.peer.v1.Peer/PreVote", Rule::Nodes, Limit::Own),
     ("/quorumcall.peer.v1.Peer/TransferLeader", Rule::Nodes, Limit::Own),
     ("/quorumcall.peer.v1.Peer/EndDrill", Rule::Nodes, Limit::Own),
+    ("/quorumcall.peer.v1.Peer/DrillService", Rule::Nodes, Limit::Own),
     ("/quorumcall.peer.v1.Peer/InstallSnapshot", Rule::Nodes, Limit::Own),
     ("/quorumcall.peer.v1.Peer/FetchAuthority", Rule::Nodes, Limit::Own),
     ("/quorumcall.peer.v1.Peer/FetchRecords", Rule::Nodes, Limit::Own),
@@ -228,10 +229,11 @@ pub(super) fn is_administration(path: &str) -> bool {
         || path == "/quorumcall.api.v1.Islands/End"
 }
 
-/// Calls that a node answers while a drill cuts it off: its health, the call that ends the drill, and what begins and ends an
+/// Calls that a node answers while a drill cuts it off: its health, the calls that supervise the drill, and what begins and ends an
 /// island.
 pub(super) fn passes_a_fence(path: &str) -> bool {
     path == "/quorumcall.peer.v1.Peer/EndDrill"
+        || path == "/quorumcall.peer.v1.Peer/DrillService"
         || path.starts_with("/grpc.health.v1.Health/")
         || path.starts_with("/quorumcall.api.v1.Islands/")
 }

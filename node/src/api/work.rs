@@ -2,6 +2,7 @@
 
 use acd::rejection::Rejection;
 use openraft_rt::AsyncRuntime;
+use proto::EVENT_AGE;
 use proto::api::v1::Answer;
 use proto::api::v1::work_server::Work;
 use proto::stored::v1 as stored;
@@ -35,10 +36,16 @@ impl<RT: AsyncRuntime> WorkService<RT> {
             let why = "an agent says from which session it acts: the metadata quorumcall-session is missing";
             return Ok(refused_for(&Rejection::SessionMissing { why }));
         }
+        let age_ms = match event_age(request.metadata()) {
+            // Only a gateway sees the phone, so an agent cannot shorten their own talk time.
+            Ok(age) => age.filter(|_| self.intake.is_gateway(&principal)),
+            Err(words) => return Ok(refused("malformed", words)),
+        };
         let command = stored::WorkCommand { command: Some(choice(request.into_inner())) };
         let submission = stored::Submission {
             principal: principal.as_str().to_owned(),
             session,
+            age_ms: age_ms.and_then(|age| self.intake.loggable_age(age)),
             command: Some(Group::Work(command)),
             ..Default::default()
         };
@@ -52,6 +59,13 @@ fn session(metadata: &MetadataMap) -> Result<Option<u64>, String> {
     epoch.map(Some).ok_or_else(|| {
         format!("malformed: {SESSION} must be the epoch of a session in decimal digits")
     })
+}
+
+fn event_age(metadata: &MetadataMap) -> Result<Option<u64>, String> {
+    let Some(value) = metadata.get(EVENT_AGE) else { return Ok(None) };
+    let age = value.to_str().ok().and_then(|digits| digits.parse().ok());
+    age.map(Some)
+        .ok_or_else(|| format!("malformed: {EVENT_AGE} must be milliseconds in decimal digits"))
 }
 
 commands! {

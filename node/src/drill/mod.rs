@@ -13,6 +13,7 @@
 //! if a task fails.
 
 mod fence;
+pub(crate) mod island_service;
 
 pub use fence::{ActiveFence, Fence};
 

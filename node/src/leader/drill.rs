@@ -23,18 +23,19 @@ use std::time::Duration;
 use acd::Centre;
 use acd::command::{ClusterCommand, DrillCommand};
 use acd::config::ReturnMode;
-use acd::drill::{Drill, LogCheck, Phase};
+use acd::drill::{Drill, LogCheck, Phase, StopRule};
 use acd::event::SiteState;
 use acd::text::Label;
 use acd::time::LogTime;
 use futures::future::join_all;
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _};
-use proto::peer::v1::EndDrillRequest;
+use proto::peer::v1::{DrillServiceRequest, DrillServiceResponse, EndDrillRequest};
 
 use super::duties::Duties;
 use super::failure_detector::FailureDetector;
 use super::quorum::answers;
+use crate::drill::island_service::broken_rule;
 use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LeaderId, LogId, NodeId};
 use crate::submit::Answer;
@@ -286,7 +287,23 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 longest.ok().flatten()
             }
         };
-        drill.breaks_its_rule(longest)
+        broken_rule(drill, longest, &self.query_islands(drill).await)
+    }
+
+    /// Queries the service on the drilled site's islands, if a stop rule needs it. Nodes that do not answer are left out: they
+    /// are down, or run a release without this method.
+    async fn query_islands(&self, drill: &Drill) -> Vec<DrillServiceResponse> {
+        if !drill.island || drill.plan.stop == StopRule::default() {
+            return Vec::new();
+        }
+        let members =
+            drill.nodes.iter().filter_map(|node| Some((node.0, self.directory.get(node.0)?)));
+        let calls = members.map(|(node, member)| {
+            let mut peer = self.peers.urgent(node, &member);
+            let request = DrillServiceRequest { drill: drill.id.0 };
+            async move { RT::timeout(CALL_TIMEOUT, peer.drill_service(request)).await.ok()?.ok() }
+        });
+        join_all(calls).await.into_iter().flatten().map(tonic::Response::into_inner).collect()
     }
 
     /// Calls the city back, and closes the report once it is in service.

@@ -24,8 +24,9 @@ use proto::peer::v1::peer_server::Peer;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status, Streaming};
 
-use crate::drill::Fence;
+use crate::drill::{Fence, island_service};
 use crate::identity::{Keeper, KeyKept, SigningRequest};
+use crate::island::Islands;
 use crate::leader::Leadership;
 use crate::log_time::LogClock;
 use crate::peers::{
@@ -61,6 +62,8 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub screens: Arc<ScreenStore>,
     /// Whether this node is cut off for a drill.
     pub fence: Fence,
+    /// None: this node runs no islands.
+    pub islands: Option<Islands<RT>>,
     pub keeper: Arc<dyn Keeper>,
     pub key_kept: KeyKept,
     pub lead: Leadership<RT>,
@@ -362,6 +365,21 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let signed = authority.certify(for_whom, &signing_request, now_ms).map_err(failed)?;
         tracing::info!(node, "a certificate is renewed");
         Ok(Response::new(v1::RenewResponse { certificate: signed.to_vec().into() }))
+    }
+
+    async fn drill_service(
+        &self,
+        request: Request<v1::DrillServiceRequest>,
+    ) -> Result<Response<v1::DrillServiceResponse>, Status> {
+        self.check(&request)?;
+        let drill = acd::ids::DrillId(request.into_inner().drill);
+        let service = self.islands.as_ref().and_then(Islands::last).and_then(|island| {
+            let now = island.now();
+            let (island, cluster) = (island.state().view(), self.state.view());
+            let drill = cluster.centre().drill(drill)?;
+            Some(island_service::measure(drill, cluster.centre(), island.centre(), now))
+        });
+        Ok(Response::new(service.unwrap_or_default()))
     }
 
     async fn end_drill(

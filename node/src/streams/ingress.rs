@@ -27,7 +27,8 @@ use super::connected::{INGRESS_WAITING_MAX, NoPlace, STREAMS_PER_INGRESS_MAX, St
 use super::exchange::{Exchange, Happened, index_of, submission};
 use super::outbox::Outbox;
 use super::{Shared, caller, first_message, not_opened};
-use crate::submit::{Answer, answer_to_wire, ask, told};
+use crate::replica::State;
+use crate::submit::{Answer, answer_to_wire, ask, loggable_age, told};
 
 /// Open commands of one stream. Further ones are not read.
 const UNDER_WAY_MAX: usize = 4_096;
@@ -135,6 +136,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
         let front_end = FrontEnd {
             exchange: Exchange::new(self.requests, outbox, submit, arrivals, UNDER_WAY_MAX),
+            state: self.shared.state.clone(),
             caller: self.caller,
             ingress,
             _place: place,
@@ -158,6 +160,7 @@ fn held_contacts(held: Vec<stored::HeldContact>) -> Result<Vec<HeldContact>, Rej
 
 struct FrontEnd<RT: AsyncRuntime> {
     exchange: Exchange<RT, IngressRequest, IngressEvent>,
+    state: State,
     caller: PrincipalId,
     ingress: PrincipalId,
     _place: StreamGuard,
@@ -194,7 +197,7 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
 
     /// Submits a front end's request. An immediate refusal is returned as the answer.
     fn take_in(&mut self, request: IngressRequest) -> Result<Option<IngressEvent>, Status> {
-        let IngressRequest { tag, request } = request;
+        let IngressRequest { tag, request, age_ms } = request;
         let command = match request {
             Some(Asked::Command(command)) => command,
             Some(Asked::Attach(_)) => {
@@ -208,7 +211,10 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
         };
         let submitted = self.check(&command).and_then(|()| {
             let command = stored::submission::Command::Contact(command);
-            let submission = submission(self.caller.as_str(), None, command);
+            let submission = stored::Submission {
+                age_ms: loggable_age(&self.state, age_ms),
+                ..submission(self.caller.as_str(), None, command)
+            };
             self.exchange.submit(tag, &submission)
         });
         Ok(submitted.err().map(|refused| answered(tag, refused, false)))

@@ -13,6 +13,7 @@
 mod answer;
 mod arrivals;
 mod batcher;
+mod event_age;
 mod forward;
 mod inbox;
 mod router;
@@ -24,6 +25,7 @@ mod way_in;
 pub use answer::{Answer, COMMAND_DEADLINE, ReplyTo, TakeAnswers};
 pub use arrivals::{Arrivals, PutAgain, is_over, told};
 pub use batcher::{BatchLimits, Batcher, BeginTerm, Term};
+pub use event_age::loggable_age;
 pub use forward::Forwarder;
 pub use inbox::{Class, Full, Inbox, InboxLimits, Submitted};
 pub use router::{CommandRouter, ask};

@@ -138,6 +138,11 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.state.view().centre().roles_of(principal).contains(Role::Gateway)
     }
 
+    /// Returns the age of a late event as it may go into the log.
+    pub fn loggable_age(&self, age_ms: u64) -> Option<u64> {
+        super::loggable_age(&self.state, age_ms)
+    }
+
     /// The number of the contact that a client puts in, if it [has ended](Arrivals::ended).
     pub fn ended(&self, submission: &Submission) -> Option<Seq> {
         self.arrivals.ended(&submission.principal, &submission.command)

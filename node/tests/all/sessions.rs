@@ -266,7 +266,7 @@ async fn report_to(
     channel: Channel<TokioRuntime>,
     first: Report,
 ) -> Result<FrontEnd, Status> {
-    let (to, requests) = requests(IngressRequest { tag: 0, request: Some(first) });
+    let (to, requests) = requests(IngressRequest { tag: 0, request: Some(first), age_ms: 0 });
     let mut client = IngressClient::with_origin(channel, side);
     let from = client.attach(requests).await?.into_inner();
     Ok(Line { to, from, seen: VecDeque::new(), tag: 0 })
@@ -304,7 +304,8 @@ impl FrontEnd {
     async fn begin(&mut self, command: OfContact) -> u64 {
         self.tag += 1;
         let command = stored::ContactCommand { command: Some(command) };
-        self.send(IngressRequest { tag: self.tag, request: Some(Report::Command(command)) }).await;
+        let request = Some(Report::Command(command));
+        self.send(IngressRequest { tag: self.tag, request, age_ms: 0 }).await;
         self.tag
     }
 

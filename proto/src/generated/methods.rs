@@ -87,6 +87,7 @@
     "quorumcall.api.v1.Work/SetNotes",
     "quorumcall.api.v1.Work/Transfer",
     "quorumcall.peer.v1.Peer/Append",
+    "quorumcall.peer.v1.Peer/DrillService",
     "quorumcall.peer.v1.Peer/EndDrill",
     "quorumcall.peer.v1.Peer/FetchAuthority",
     "quorumcall.peer.v1.Peer/FetchEvents",

@@ -9439,6 +9439,11 @@ pub struct IngressRequest {
     /// Chosen by the client; names the answer. Not used by `attach`.
     #[prost(uint64, tag = "1")]
     pub tag: u64,
+    /// For a delayed or retried `enqueue`, `bridged` or `hang_up`: how long ago the event happened, measured when this message
+    /// is sent. The contact's record gets the time of the event. More than an hour counts as an hour. Ignored below feature
+    /// level 5.
+    #[prost(uint64, tag = "4")]
+    pub age_ms: u64,
     /// Required.
     #[prost(oneof = "ingress_request::Request", tags = "2, 3")]
     pub request: ::core::option::Option<ingress_request::Request>,

@@ -424,6 +424,29 @@ pub struct RenewResponse {
     #[prost(bytes = "bytes", tag = "1")]
     pub certificate: ::prost::bytes::Bytes,
 }
+/// Queries the service on an island during a drill.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DrillServiceRequest {
+    /// The number of the drill.
+    #[prost(uint64, tag = "1")]
+    pub drill: u64,
+}
+/// The service on an island since a drill began. All fields are zero if the node runs no island for that drill.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DrillServiceResponse {
+    /// The longest wait, current or ended.
+    #[prost(uint64, tag = "1")]
+    pub longest_wait_ms: u64,
+    /// The queue of that wait.
+    #[prost(string, tag = "2")]
+    pub longest_wait_queue: ::prost::alloc::string::String,
+    /// Contacts whose wait ended, without those that found their queue closed.
+    #[prost(uint32, tag = "3")]
+    pub offered: u32,
+    /// Contacts that were answered within the service target.
+    #[prost(uint32, tag = "4")]
+    pub answered_in_target: u32,
+}
 /// A drill is over.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EndDrillRequest {
@@ -888,7 +911,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Renew"));
             self.inner.unary(req, path, codec).await
         }
-        /// A drill is over, says who leads, or who sees that nobody can. The one method that is answered by a
+        /// A drill is over, says who leads, or who sees that nobody can. It is answered by a
         /// node of a city that is lost for a drill: it comes back.
         pub async fn end_drill(
             &mut self,
@@ -912,6 +935,32 @@ pub mod peer_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "EndDrill"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reports the service on the island of a drilled site, so that the leader can apply the drill's stop rules.
+        /// Like EndDrill, it is answered while the drill partitions the node.
+        pub async fn drill_service(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DrillServiceRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DrillServiceResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.Peer/DrillService",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "DrillService"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -1060,13 +1109,22 @@ pub mod peer_server {
             &self,
             request: tonic::Request<super::RenewRequest>,
         ) -> std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status>;
-        /// A drill is over, says who leads, or who sees that nobody can. The one method that is answered by a
+        /// A drill is over, says who leads, or who sees that nobody can. It is answered by a
         /// node of a city that is lost for a drill: it comes back.
         async fn end_drill(
             &self,
             request: tonic::Request<super::EndDrillRequest>,
         ) -> std::result::Result<
             tonic::Response<super::EndDrillResponse>,
+            tonic::Status,
+        >;
+        /// Reports the service on the island of a drilled site, so that the leader can apply the drill's stop rules.
+        /// Like EndDrill, it is answered while the drill partitions the node.
+        async fn drill_service(
+            &self,
+            request: tonic::Request<super::DrillServiceRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DrillServiceResponse>,
             tonic::Status,
         >;
     }
@@ -1840,6 +1898,49 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EndDrillSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.Peer/DrillService" => {
+                    #[allow(non_camel_case_types)]
+                    struct DrillServiceSvc<T: Peer>(pub Arc<T>);
+                    impl<T: Peer> tonic::server::UnaryService<super::DrillServiceRequest>
+                    for DrillServiceSvc<T> {
+                        type Response = super::DrillServiceResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::DrillServiceRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::drill_service(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DrillServiceSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

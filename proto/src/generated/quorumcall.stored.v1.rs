@@ -3719,6 +3719,10 @@ pub struct Submission {
     /// is no part of what tells a repeat from another request. Means nothing before version 4 of the rules.
     #[prost(string, optional, tag = "14")]
     pub way: ::core::option::Option<::prost::alloc::string::String>,
+    /// For an event that an ingress reports late: how long before the command the event happened. Used by `enqueue`, `bridged`,
+    /// `hang_up`, `hold`, `retrieve`, `end` and `transfer`. More than an hour counts as an hour. Since feature level 5.
+    #[prost(uint64, optional, tag = "15")]
+    pub age_ms: ::core::option::Option<u64>,
     /// What is asked; required.
     #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13")]
     pub command: ::core::option::Option<submission::Command>,

@@ -17,6 +17,7 @@ mod free_desk;
 mod freepbx;
 mod guarded;
 mod island;
+mod island_start;
 mod keys;
 mod load;
 mod new_beginning;

@@ -70,6 +70,7 @@ pub(super) fn enqueue() -> Submission {
         request: Some(Request { id: RequestId(u128::MAX - 7), issued_at: STAMP, elevation: None }),
         reason: Some(label()),
         way: Some(label()),
+        age: None,
         command: command.into(),
     }
 }

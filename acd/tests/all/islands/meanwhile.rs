@@ -289,43 +289,6 @@ fn whoever_signs_out_there_is_out_here() {
 }
 
 #[test]
-fn a_caller_whose_agent_is_in_another_city_goes_on_in_their_own() {
-    for talks_on in [false, true] {
-        let mut s = centre();
-        s.staff("lesia", "lviv", &[("billing", 1)]);
-        s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
-        s.call("c1", "billing", "kyiv");
-        s.connect("c1");
-        let (first, place) = (s.token("c1"), s.contact("c1").place());
-        let mut island = cut(&mut s);
-        let verdicts = come(&mut island, &["anna"], &[("c1", talks_on.then_some(first))]);
-        island.ready("anna");
-        s.work("c1", |contact, token| WorkCommand::Complete {
-            contact,
-            token,
-            disposition: Some(label("moving")),
-            resolved: None,
-        });
-        assert_eq!((s.state("c1"), waiting(&s)), ("stranded", 0), "it may go on there");
-        if talks_on {
-            assert_eq!(verdicts, [Verdict::Closed], "the line to the agent is well");
-            give_back(&mut s, &mut island);
-            assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
-        } else {
-            assert_eq!((verdicts, island.contact("c1").place()), (vec![Verdict::Waiting], place));
-            island.connect("c1");
-            let token = island.token("c1");
-            give_back(&mut s, &mut island);
-            let verdicts = come(&mut s, &["anna"], &[("c1", Some(token))]);
-            assert_eq!(verdicts, [Verdict::WithAgent(token)]);
-            s.complete("c1");
-            assert_eq!(s.record("c1").disposition, Some(label("moving")), "as the first one said");
-        }
-        assert_eq!(closed(&s), ["c1"]);
-    }
-}
-
-#[test]
 fn whoever_has_hung_up_on_an_island_is_called_back_as_soon_as_the_others_hear_of_it() {
     // The agent is on the island, or not.
     for city in ["kyiv", "lviv"] {

@@ -1,0 +1,126 @@
+//! Conversations between a caller on an island and a remote agent, who works at another site. Since feature level 5.
+//!
+//! A partition between the nodes says nothing about the trunk between the PBXs, so both sides keep the conversation:
+//!
+//! - The island keeps the contact connected until the caller's connector reports a hang-up or a lost line. After a lost line
+//!   the caller is back in their place in the queue.
+//! - The cluster keeps the agent busy until the connector at the agent's phone reports the end of the call.
+//! - The merge takes the contact from the island, and the disposition and notes from the cluster.
+
+use crate::centre::Centre;
+use crate::command::WorkCommand;
+use crate::contact::{Contact, Earlier, Engagement, Stage};
+use crate::event::OfferEnd;
+use crate::ids::OfferToken;
+use crate::rules;
+use crate::table::Slot;
+use crate::time::Millis;
+
+impl Centre {
+    // -- On the island ------------------------------------------------------------------------------
+
+    /// Returns the engagement of a contact on an island if its agent is remote.
+    pub(super) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
+        let own = self.island.as_ref().filter(|_| self.goes_by(rules::LEVEL_5))?;
+        contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
+    }
+
+    /// Requeues a caller whose remote agent accepted before the partition, unless the connector has bridged the two by this
+    /// token. The trunk may be down, and the caller must not wait for the connect timeout.
+    pub(super) fn withdraw_unbridged_remote_offer(
+        &mut self,
+        slot: Slot<Contact>,
+        bridged: Option<OfferToken>,
+    ) {
+        let contact = self.contacts.get(slot);
+        if let Some(with) = self.remote_engagement(contact)
+            && matches!(contact.stage, Stage::Accepted { .. })
+            && bridged != Some(with.token)
+        {
+            self.end_offer(slot, with, OfferEnd::AgentLost);
+            self.return_to_queue(slot);
+        }
+    }
+
+    /// Requeues a caller whose connector has no line to their remote agent any more. That is how a restarted connector
+    /// reports a trunk that failed while it was down. Returns false if the token is not that of such a conversation.
+    pub(super) fn requeue_lost_remote_call(
+        &mut self,
+        slot: Slot<Contact>,
+        token: OfferToken,
+    ) -> bool {
+        let contact = self.contacts.get(slot);
+        let talks = matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. });
+        match self.remote_engagement(contact).filter(|with| talks && with.token == token) {
+            Some(with) => self.part_cities(slot, with),
+            None => return false,
+        }
+        true
+    }
+
+    // -- In the cluster -----------------------------------------------------------------------------
+
+    /// Whether a command frees the agent although their phone may stay in the call, because the partitioned connector that
+    /// would hang it up does not learn of the command. An `End` that is not from the agent reports that the line has ended.
+    pub(super) fn leaves_phone_connected(
+        &self,
+        slot: Slot<Contact>,
+        command: &WorkCommand,
+        is_by_agent: bool,
+    ) -> bool {
+        let leaves = match command {
+            WorkCommand::End { .. } | WorkCommand::Complete { .. } => is_by_agent,
+            WorkCommand::Transfer { .. } => true,
+            _ => false,
+        };
+        leaves && self.goes_by(rules::LEVEL_5) && self.may_go_on_there(slot)
+    }
+
+    // -- The merge ----------------------------------------------------------------------------------
+
+    /// Returns the disposition and notes that a remote agent entered for a conversation that is still open in the cluster.
+    pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<Earlier> {
+        let with = copy.stage.engagement().filter(|_| self.goes_by(rules::LEVEL_5))?;
+        // An agent without a session worked on the island, which has the newer data.
+        self.agents.get(with.agent).live_session()?;
+        let details = copy.details.as_deref()?;
+        Some(Earlier {
+            token: with.token,
+            disposition: details.disposition.clone(),
+            resolved: details.resolved,
+            wrap_up: Millis::ZERO,
+            notes: details.notes.clone(),
+        })
+    }
+
+    /// Whether the cluster had taken this conversation from its agent during the partition.
+    pub(super) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
+        self.goes_by(rules::LEVEL_5) && copy.past_offers.iter().any(|past| past.token == token)
+    }
+
+    /// Ends the wrap-up and the "other call" state that stood in for a conversation that the agent now has again.
+    pub(super) fn resume_conversation(&mut self, with: Engagement) {
+        self.end_wrap_up(with.agent, with.token);
+        self.end_other_call(with.agent);
+    }
+}
+
+/// Adds a remote agent's input to the island's version of the contact.
+pub(super) fn add_remote_input(contact: &mut Contact, input: Earlier) {
+    let Earlier { token, disposition, resolved, notes, .. } = input;
+    if contact.stage.engagement().is_some_and(|with| with.token == token) {
+        let details = contact.details_mut();
+        details.disposition = disposition.or(details.disposition.take());
+        details.resolved = resolved.or(details.resolved);
+        details.notes = notes.or(details.notes.take());
+        return;
+    }
+    // Both sides have the notes from before the partition.
+    let notes = notes.filter(|notes| !contact.notes().as_str().contains(notes.as_str()));
+    if disposition.is_some() || resolved.is_some() || notes.is_some() {
+        let earlier = contact.earlier_mut(token);
+        earlier.disposition = disposition.or(earlier.disposition.take());
+        earlier.resolved = resolved.or(earlier.resolved);
+        earlier.notes = notes.or(earlier.notes.take());
+    }
+}

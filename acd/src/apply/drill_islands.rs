@@ -1,0 +1,122 @@
+//! Adds the service on a drilled site's island to the drill's report. Since feature level 5.
+//!
+//! The island does not know when the drill ends. So the cluster counts the island's contacts from their histories as it merges
+//! them, each wait in the phase of the drill in which it ended.
+
+use super::ways::target_of;
+use crate::centre::Centre;
+use crate::channel::Channel;
+use crate::contact::{Contact, Stage};
+use crate::drill::Drill;
+use crate::event::OverflowCause;
+use crate::ids::QueueId;
+use crate::island::Island;
+use crate::metrics::QueueCounters;
+use crate::queue::Queue;
+use crate::record::ContactRecord;
+use crate::rules;
+use crate::table::Table;
+use crate::time::LogTime;
+use crate::way::{Happened, Moment, Plain};
+
+/// The history of a merged contact, open or closed.
+struct MergedHistory<'a> {
+    arrived: LogTime,
+    channel: Channel,
+    /// The contact's last queue, for a history whose beginning is in an earlier chunk.
+    queue: &'a QueueId,
+    moments: &'a [Moment],
+    /// The last answer that the cluster has counted already.
+    counted: Option<LogTime>,
+}
+
+impl Centre {
+    /// Counts a contact that was closed on an island. `copy` is the cluster's outdated version of it.
+    pub(super) fn count_merged_record(
+        &mut self,
+        island: &Island,
+        record: &ContactRecord,
+        copy: Option<&Contact>,
+    ) {
+        let is_counted = self.goes_by(rules::LEVEL_5) && record.consult_of.is_none();
+        let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
+        let ContactRecord { arrived, channel, ref queue, ref way, .. } = *record;
+        let counted = copy.and_then(|copy| copy.answered);
+        MergedHistory { arrived, channel, queue, moments: way, counted }.count(drill, &self.queues);
+        let is_inbound = channel != Channel::Outgoing || record.transfers > 0;
+        if is_inbound && record.agent.is_none() {
+            let waited = record.closed.since(record.entered_queue);
+            let target = target_of(&self.queues, queue);
+            count_at(drill, record.closed, |counters| {
+                counters.end_unanswered(record.outcome, waited, target);
+                counters.end_closed(record.outcome);
+            });
+        }
+    }
+
+    /// Counts the past waits of a contact that continues in the cluster. `copy` is the cluster's outdated version of it.
+    pub(super) fn count_merged_contact(
+        &mut self,
+        island: &Island,
+        contact: &Contact,
+        copy: Option<&Contact>,
+    ) {
+        let is_counted = self.goes_by(rules::LEVEL_5) && contact.consult_of().is_none();
+        let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
+        let history = MergedHistory {
+            arrived: contact.arrived,
+            channel: contact.channel,
+            queue: self.queues.get(contact.queue).id(),
+            moments: contact.way.moments(),
+            counted: copy.and_then(|copy| copy.answered),
+        };
+        history.count(drill, &self.queues);
+        // It will count as resumed when its connector claims it.
+        let is_stranded = |contact: &Contact| matches!(contact.stage, Stage::Stranded { .. });
+        if is_stranded(contact) && !copy.is_some_and(is_stranded) {
+            drill.facts.stranded = drill.facts.stranded.saturating_add(1);
+        }
+    }
+}
+
+impl MergedHistory<'_> {
+    /// Counts the waits that ended with an answer or an overflow.
+    fn count(&self, drill: &mut Drill, queues: &Table<Queue>) {
+        let (mut queue, mut entered) = (self.queue, self.arrived);
+        // An outgoing call waits only after a transfer.
+        let mut is_inbound = self.channel != Channel::Outgoing;
+        for moment in self.moments {
+            let at = self.arrived.plus(moment.after);
+            let waited = at.since(entered);
+            match &moment.what {
+                Happened::Enqueued(to) => (queue, entered) = (to, at),
+                Happened::Transferred(to) => (queue, entered, is_inbound) = (to, at, true),
+                Happened::Overflowed { to, cause } => {
+                    let was_closed = *cause == OverflowCause::Closed;
+                    count_at(drill, at, |counters| counters.overflow(waited, was_closed));
+                    (queue, entered) = (to, at);
+                }
+                Happened::Plain(Plain::Due) => entered = at,
+                Happened::Plain(Plain::Connected) if is_inbound && Some(at) > self.counted => {
+                    let target = target_of(queues, queue).within;
+                    count_at(drill, at, |counters| counters.answer(waited, target));
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+/// Returns the open drill that this island belongs to.
+fn drill_of<'a>(drills: &'a mut [Drill], island: &Island) -> Option<&'a mut Drill> {
+    drills.last_mut().filter(|drill| drill.ended.is_none() && drill.has_island(island))
+}
+
+/// Counts the end of a wait in the phase of the drill in which it happened.
+fn count_at(drill: &mut Drill, at: LogTime, count: impl FnOnce(&mut QueueCounters)) {
+    if at >= drill.failed_until() {
+        count(&mut drill.after);
+    } else if at >= drill.started {
+        count(&mut drill.during);
+    }
+}

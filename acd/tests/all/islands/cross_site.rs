@@ -1,0 +1,190 @@
+//! Conversations between a caller on an island and an agent at another site.
+
+use acd::agent::Presence;
+use acd::command::{ClusterCommand, ContactCommand, WorkCommand};
+use acd::event::NotReadyReason;
+use acd::ids::OfferToken;
+use acd::record::Outcome;
+use acd::reply::Verdict;
+use acd::time::Millis;
+
+use super::by_chance::check_time;
+use super::{apart, centre, closed, come, cut, give_back, isolated, let_serve_alone};
+use crate::scene::*;
+use crate::ways::restore;
+
+/// Lesia in Lviv has accepted the call `c1` from Kyiv. Anna in Kyiv is logged out.
+fn accepted(mut s: Scene) -> (Scene, OfferToken) {
+    s.staff("lesia", "lviv", &[("billing", 1)]);
+    s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
+    s.call("c1", "billing", "kyiv");
+    s.accept("c1");
+    let token = s.token("c1");
+    (s, token)
+}
+
+fn talking() -> (Scene, OfferToken) {
+    let (mut s, token) = accepted(centre());
+    s.bridge("c1");
+    (s, token)
+}
+
+fn end(token: OfferToken) -> WorkCommand {
+    WorkCommand::End { contact: contact("c1"), token }
+}
+
+fn is_in_other_call(s: &Scene) -> bool {
+    *s.presence("lesia") == Presence::NotReady(NotReadyReason::OtherCall)
+}
+
+#[test]
+fn conversation_survives_the_island_and_keeps_its_agent_busy() {
+    // The second partition outlasts `orphan_after`.
+    for lasts in [seconds(30), Millis::minutes(30)] {
+        let (mut s, token) = talking();
+        let (held, goes_on) = ([("c1", Some(token))], [Verdict::WithAgent(token)]);
+        let answered = s.now;
+        let mut island = cut(&mut s);
+        assert_eq!(come(&mut island, &[], &held), goes_on);
+        restore(&mut island);
+        s.call("c2", "billing", "lviv");
+        s.work("c1", |contact, token| WorkCommand::SetDisposition {
+            contact,
+            token,
+            disposition: label("moving"),
+            resolved: true,
+        });
+        s.pass(lasts);
+        island.pass(lasts);
+
+        give_back(&mut s, &mut island);
+        assert_eq!(come(&mut s, &[], &held), goes_on);
+        assert_eq!((s.state("c1"), s.state("c2")), ("connected", "queued"));
+        s.pass(seconds(5));
+        s.complete("c1");
+        let record = s.record("c1");
+        assert_eq!((record.outcome, &record.agent), (Outcome::Handled, &Some(agent("lesia"))));
+        assert_eq!((record.talk, record.transfers), (Millis(s.now - answered), 0));
+        assert_eq!(record.disposition, Some(label("moving")));
+        assert_eq!(s.with("c2").as_deref(), Some("lesia"));
+        check_time(&s).expect("only the cluster counts the remote agent's time");
+    }
+}
+
+#[test]
+fn conversation_that_ends_on_the_island_has_one_record_with_its_agent() {
+    let (mut s, token) = talking();
+    let mut island = cut(&mut s);
+    come(&mut island, &[], &[("c1", Some(token))]);
+    island.pass(seconds(20));
+    island.hang_up("c1", "kyiv");
+    s.pass(seconds(29));
+    s.must("edge-lviv", end(token));
+    s.pass(Millis::minutes(1));
+    assert_eq!(*s.presence("lesia"), Presence::Ready, "her connector saw the line end");
+
+    give_back(&mut s, &mut island);
+    assert_eq!(closed(&s), ["c1"]);
+    let record = s.record("c1");
+    assert_eq!((record.outcome, &record.agent), (Outcome::Handled, &Some(agent("lesia"))));
+    assert_eq!((record.talk, record.transfers), (seconds(30), 0));
+}
+
+#[test]
+fn caller_keeps_their_place_when_the_trunk_fails() {
+    // A connector that was restarted meanwhile only knows that the agent's line is gone.
+    for was_restarted in [false, true] {
+        let (mut s, token) = talking();
+        s.pass(seconds(1));
+        s.call("later", "billing", "kyiv");
+        let place = s.contact("c1").place();
+        let mut island = cut(&mut s);
+        let held = [("c1", (!was_restarted).then_some(token)), ("later", None)];
+        come(&mut island, &["anna"], &held);
+        let id = contact("c1");
+        match was_restarted {
+            true => island.must("edge-kyiv", ContactCommand::BridgeFailed { contact: id, token }),
+            false => {
+                let to = to_queue("billing");
+                island.must("edge-kyiv", WorkCommand::Transfer { contact: id, token, to })
+            }
+        };
+        assert_eq!(island.contact("c1").place(), place);
+        island.ready("anna");
+        assert_eq!(island.with("c1").as_deref(), Some("anna"));
+        island.connect("c1");
+        s.work("c1", |contact, token| WorkCommand::Complete {
+            contact,
+            token,
+            disposition: Some(label("moving")),
+            resolved: None,
+        });
+
+        let held = [("c1", Some(island.token("c1")))];
+        give_back(&mut s, &mut island);
+        come(&mut s, &["anna"], &held);
+        s.complete("c1");
+        assert_eq!(closed(&s), ["c1"]);
+        assert_eq!(s.record("c1").disposition, Some(label("moving")), "as Lesia entered it");
+    }
+}
+
+#[test]
+fn accepted_call_continues_only_if_it_was_bridged() {
+    for is_bridged in [false, true] {
+        let (mut s, token) = accepted(centre());
+        let mut island = cut(&mut s);
+        let held = [("c1", is_bridged.then_some(token))];
+        let verdict = if is_bridged { Verdict::WithAgent(token) } else { Verdict::Waiting };
+        assert_eq!(come(&mut island, &[], &held), [verdict]);
+        if is_bridged {
+            island.bridge("c1");
+        }
+        s.pass(Millis::minutes(1));
+        assert!(is_in_other_call(&s), "the cluster cannot know whether she talks");
+
+        give_back(&mut s, &mut island);
+        assert_eq!(come(&mut s, &[], &held), [verdict]);
+        assert_eq!(is_in_other_call(&s), !is_bridged, "otherwise her connector frees her");
+    }
+}
+
+#[test]
+fn agent_who_leaves_the_call_at_the_desktop_gets_no_offer_while_the_line_is_up() {
+    let to = to_queue("billing");
+    let (_, token) = talking();
+    for command in [end(token), WorkCommand::Transfer { contact: contact("c1"), token, to }] {
+        let (mut s, _) = talking();
+        cut(&mut s);
+        s.call("c2", "billing", "lviv");
+        s.must("lesia", command);
+        s.pass(Millis::minutes(2));
+        assert!(is_in_other_call(&s));
+        assert_eq!(s.state("c2"), "queued");
+    }
+}
+
+#[test]
+fn merge_does_not_log_out_an_unreachable_remote_agent() {
+    let (mut s, token) = talking();
+    let mut island = cut(&mut s);
+    come(&mut island, &[], &[("c1", Some(token))]);
+    island.pass(seconds(20));
+    s.lose_session("lesia");
+    give_back(&mut s, &mut island);
+    s.log_in("lesia", "lviv");
+    assert_eq!(*s.presence("lesia"), Presence::Ready);
+}
+
+#[test]
+fn level_4_still_parts_the_two_when_the_island_starts() {
+    let mut s = Scene::of_rules(3);
+    s.must("olena", ClusterCommand::RaiseVersion { to: 4 });
+    let_serve_alone(&mut s);
+    s.put_queue(queue_config("billing"));
+    let (mut s, token) = accepted(s);
+    s.bridge("c1");
+    let mut island = apart(&s);
+    island.must("node-1", isolated(7));
+    assert_eq!(come(&mut island, &[], &[("c1", Some(token))]), [Verdict::Closed]);
+}

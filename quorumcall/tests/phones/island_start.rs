@@ -1,0 +1,163 @@
+//! Calls that are in progress when an island starts: cross-site conversations, and events in the gap before the island.
+
+use std::time::{Duration, Instant};
+
+use phone_lab::{Asterisk, Config, Dial, network, with_asterisk};
+use serde_json::Value;
+
+use crate::between_cities::TWO_CITIES;
+use crate::centre::{Centre, Connector};
+use crate::talk;
+
+const ISLAND: &str = r#"
+[[site]]
+id = "kyiv"
+name = "kyiv"
+island = "10s"
+return_after = "1s"
+"#;
+const ISLAND_STARTED: &str = "it serves its own callers";
+/// The allowed difference between a record and what the phones saw. An event dated at the island's start is 10 s off.
+const TOLERANCE: Duration = Duration::from_secs(4);
+
+/// Starts the Asterisks of Kyiv, with Borys, and of Lviv, with Lena, and their connectors.
+fn start_sites(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
+    centre.apply(ISLAND);
+    let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
+    let lviv = Config::new("lviv", 2).queue("600", "support").phone("lena", "301");
+    let kyiv = Asterisk::start(kyiv.city("lviv", 2));
+    let lviv = Asterisk::start(lviv.city("kyiv", 1));
+    let connectors = [centre.connect("kyiv", &kyiv), centre.connect_lviv(&lviv)];
+    kyiv.until_reaches("lviv");
+    ([kyiv, lviv], connectors)
+}
+
+fn millis(record: &Value, field: &str) -> Duration {
+    Duration::from_millis(record[field].as_u64().unwrap_or_else(|| panic!("{field}: {record}")))
+}
+
+#[track_caller]
+fn assert_close(recorded: Duration, real: Duration) {
+    assert!(recorded.abs_diff(real) < TOLERANCE, "recorded {recorded:?}, but it was {real:?}");
+}
+
+#[test]
+fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
+    with_asterisk(async || {
+        let centre = Centre::with_lines("trunk-works", TWO_CITIES);
+        let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
+        let (ann, ivan, lena) = (kyiv.caller("ann"), lviv.caller("ivan"), lviv.phone("lena"));
+        lena.call("*45").until_over().await;
+        centre.until_ready("lena");
+        let (call, lenas) = talk(&ann, &lena, "lena").await;
+        let (answered, contact) = (Instant::now(), centre.contact());
+        centre.until_stage(&contact, "connected");
+
+        centre.cut_off();
+        at_kyiv.until_says(ISLAND_STARTED);
+        network::mend();
+        at_kyiv.until_says("this city works with the others again");
+        let second = ivan.call("600");
+        second.until_hears("music").await;
+        centre.until_waiting(1);
+        centre.until_stage(&contact, "connected");
+        lenas.until_hears("ann").await;
+        assert_eq!(lena.called(), 1, "her phone does not ring while she talks");
+
+        call.hang_up();
+        let talked = answered.elapsed();
+        assert_eq!(centre.until_closed(&contact), ("handled".into(), "lena".into()));
+        lena.until_rings().await.answer();
+        second.until_hears("lena").await;
+        let report = centre.report();
+        let [record] = &report[..] else { panic!("{report:?}") };
+        assert_eq!(record["transfers"], 0, "{record}");
+        assert_close(millis(record, "talk_ms"), talked);
+    });
+}
+
+#[test]
+fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
+    with_asterisk(async || {
+        let centre = Centre::with_lines("trunk-fails", TWO_CITIES);
+        let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
+        let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
+        let (borys, lena) = (kyiv.phone("borys"), lviv.phone("lena"));
+        lena.call("*45").until_over().await;
+        centre.until_ready("lena");
+        let (call, _lenas) = talk(&ann, &lena, "lena").await;
+        let contact = centre.contact();
+        centre.until_stage(&contact, "connected");
+        let later = oleh.call("600");
+        centre.until_waiting(1);
+
+        // The trunk fails last, so the connector still claims the conversation on the island.
+        centre.cut_off();
+        at_kyiv.until_says(ISLAND_STARTED);
+        network::cut(kyiv.sip().ip(), lviv.sip().ip());
+        call.until_hears("music").await;
+        borys.call("*45").until_over().await;
+        let boryss = borys.until_rings().await;
+        boryss.answer();
+        boryss.until_hears("ann").await;
+        later.hang_up();
+        call.hang_up();
+
+        network::mend();
+        at_kyiv.until_says("this city works with the others again");
+        centre.until_no_contact();
+        assert_eq!(centre.until_closed(&contact), ("handled".into(), "borys".into()));
+        assert_eq!(centre.report().len(), 2, "each caller has one record");
+    });
+}
+
+#[test]
+fn drill_sees_the_real_times_of_calls_in_the_gap_before_the_island() {
+    with_asterisk(async || {
+        let centre = Centre::with_three_nodes("drill-gap", TWO_CITIES);
+        centre.apply(ISLAND);
+        let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
+        let kyiv = Asterisk::start(kyiv);
+        let _connector = centre.connect("kyiv", &kyiv);
+        let (ann, oleh, borys) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("borys"));
+        borys.call("*45").until_over().await;
+        centre.until_ready("borys");
+        let (first, _boryss) = talk(&ann, &borys, "borys").await;
+        let (answered, contact) = (Instant::now(), centre.contact());
+        centre.until_stage(&contact, "connected");
+
+        let drill = "drill run site-loss --site kyiv --island --duration 2m --abort-if longest-wait=5s \
+                     --accept-load --no-wait --reason test --yes";
+        centre.must(&drill.split(' ').collect::<Vec<_>>());
+        first.hang_up();
+        let talked = answered.elapsed();
+        let second = oleh.dial(Dial::to("600").from("+380441110002"));
+        borys.until_rings().await.answer();
+        second.until_hears("borys").await;
+        let waited = second.began().elapsed();
+        let (operator, show) = (centre.operator(), ["drill", "show", "1"]);
+        let shown = operator.until(&show, |json| json["drill"]["phase"] != "failing");
+        let why = shown["drill"]["aborted"]["why"].as_str().unwrap_or_default();
+        assert!(why.starts_with("in support somebody has been waiting"), "{shown}");
+
+        second.hang_up();
+        operator.until(&show, |json| {
+            let service = &json["drill"]["service"];
+            service["during"]["answered"] == 1 || service["after"]["answered"] == 1
+        });
+        centre.until_no_contact();
+        let report = centre.report();
+        assert_eq!(report.len(), 2, "{report:?}");
+        for record in &report {
+            match record["contact"] == contact.as_str() {
+                true => assert_close(millis(record, "talk_ms"), talked),
+                false => {
+                    assert_close(
+                        millis(record, "answered_ms") - millis(record, "arrived_ms"),
+                        waited,
+                    );
+                }
+            }
+        }
+    });
+}
