@@ -428,18 +428,12 @@ quorumcall-cluster-status-shows-the-current-state = текущее состоя�
 # Drills in which a city is cut off, and not lost.
 cut-it-off-for-the-drill = отрезать его для учений
 plan-drill-cut-site-off-for-time = план: учения: отрезать { $site } на { $time }
-its-nodes-and-telephone-systems-REACH-NO-OTHER-CITY-for-time = его узлы и телефонные системы { $time } НЕ ИМЕЮТ СВЯЗИ С ДРУГИМИ ГОРОДАМИ
 it-serves-its-own-callers-alone-and-then-hands-them-back = он сам обслуживает своих клиентов, а потом их передаёт
 site-serves-its-own-callers-after-time-without-the-others = { $site } сам обслуживает своих клиентов после { $time } без других городов
 site-serves-its-own-callers-only-after-time-when-the-drill-is-over = { $site } сам обслуживает своих клиентов лишь после { $time }, когда учения уже закончатся
 site-would-serve-nobody-island-is-not-set-for-it = { $site } никого не обслуживал бы: для него не задано `island`
 What-site-did-alone = ## Что { $site } делал сам
 It-served-its-own-callers-from-from-after-the-fault-on = - Сам обслуживал своих клиентов с { $from } после сбоя
-It-served-calls-calls-and-had-handed-them-back-at-after-the-fault = { $calls ->
-    [one] - Обслужил { $calls } звонок и передал его за { $at } после сбоя
-    [few] - Обслужил { $calls } звонка и передал их за { $at } после сбоя
-   *[other] - Обслужил { $calls } звонков и передал их за { $at } после сбоя
-}
 It-has-handed-back-calls-calls-so-far = - Пока передал звонков: { $calls }
 Of-these-live-went-on-in-the-cluster = - Из них в кластере продолжились: { $live }
 It-has-handed-back-nothing = - Ничего не передал

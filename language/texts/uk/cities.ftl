@@ -428,18 +428,12 @@ quorumcall-cluster-status-shows-the-current-state = поточний стан п
 # Drills in which a city is cut off, and not lost.
 cut-it-off-for-the-drill = відрізати його для навчань
 plan-drill-cut-site-off-for-time = план: навчання: відрізати { $site } на { $time }
-its-nodes-and-telephone-systems-REACH-NO-OTHER-CITY-for-time = його вузли й телефонні системи { $time } НЕ МАЮТЬ ЗВ’ЯЗКУ З ІНШИМИ МІСТАМИ
 it-serves-its-own-callers-alone-and-then-hands-them-back = воно саме обслуговує своїх клієнтів, а потім їх передає
 site-serves-its-own-callers-after-time-without-the-others = { $site } сам обслуговує своїх клієнтів після { $time } без інших міст
 site-serves-its-own-callers-only-after-time-when-the-drill-is-over = { $site } сам обслуговує своїх клієнтів лише після { $time }, коли навчання вже скінчаться
 site-would-serve-nobody-island-is-not-set-for-it = { $site } нікого не обслуговував би: для нього не задано `island`
 What-site-did-alone = ## Що { $site } робив сам
 It-served-its-own-callers-from-from-after-the-fault-on = - Сам обслуговував своїх клієнтів з { $from } після збою
-It-served-calls-calls-and-had-handed-them-back-at-after-the-fault = { $calls ->
-    [one] - Обслужив { $calls } дзвінок і передав його за { $at } після збою
-    [few] - Обслужив { $calls } дзвінки й передав їх за { $at } після збою
-   *[other] - Обслужив { $calls } дзвінків і передав їх за { $at } після збою
-}
 It-has-handed-back-calls-calls-so-far = - Поки що передав дзвінків: { $calls }
 Of-these-live-went-on-in-the-cluster = - З них у кластері тривали далі: { $live }
 It-has-handed-back-nothing = - Нічого не передав

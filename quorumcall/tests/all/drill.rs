@@ -173,7 +173,7 @@ fn a_drill_of_the_leaders_city_ends_by_itself_although_the_terminal_was_killed()
     let report = operator.run(&["drill", "show", "1"]);
     for words in [
         "- It served its own callers from ",
-        "- It served 2 calls, and had handed them back ",
+        "- It had 2 calls, answered or not; the merge ended ",
         "- Parted from their agent or front end for good: 0\n",
     ] {
         assert!(text(&report.stdout).contains(words), "{words}: {report:?}");

@@ -14,7 +14,10 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
         report.push_str(&plain(words));
         report.push('\n');
     };
-    line(&tr!("# Drill {drill}: loss of {site}", drill = drill.id, site = drill.site));
+    line(&match drill.island {
+        Some(_) => tr!("# Drill {drill}: partition of {site}", drill = drill.id, site = drill.site),
+        None => tr!("# Drill {drill}: loss of {site}", drill = drill.id, site = drill.site),
+    });
     line("");
     line(&match &drill.objective {
         Some(objective) => tr!("- Objective: {objective}", objective),
@@ -143,8 +146,8 @@ fn alone(drill: &DrillTold, island: &Island) -> Vec<String> {
         let (at, calls) = (since(*at_ms), closed + live);
         all.push(match whole {
             true => tr!(
-                "- It served {calls} call, and had handed it back {at} after the fault"
-                    | "- It served {calls} calls, and had handed them back {at} after the fault",
+                "- It had {calls} call, answered or not; the merge ended {at} after the fault"
+                    | "- It had {calls} calls, answered or not; the merge ended {at} after the fault",
                 calls,
                 at
             ),

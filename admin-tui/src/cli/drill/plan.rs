@@ -204,7 +204,8 @@ fn consequences(
     let time = duration(span.0);
     let mut all = match args.island {
         true => vec![
-            tr!("its nodes and telephone systems REACH NO OTHER CITY for {time}", time),
+            tr!("its nodes and gateways REACH NO OTHER SITE for {time}", time),
+            tr!("trunks between the PBXs stay up, so cross-site conversations continue").into(),
             tr!("it serves its own callers alone, and then hands them back").into(),
         ],
         false => vec![tr!(

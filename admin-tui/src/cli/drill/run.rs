@@ -252,7 +252,20 @@ fn failure_of(drill: &DrillTold, number: u64) -> Option<Failure> {
         );
         Failure::new(ErrorCode::DrillLost, what, why, remedy)
     });
-    lost.or(aborted)
+    lost.or(aborted).or_else(|| missing_island(drill, number))
+}
+
+/// Fails an island drill whose site is back in service without having run an island.
+fn missing_island(drill: &DrillTold, number: u64) -> Option<Failure> {
+    let island = drill.island.as_ref()?;
+    (island.given_back.is_empty() && drill.times.full_return_ms.is_some()).then(|| {
+        Failure::new(
+            ErrorCode::DrillNoIsland,
+            tr!("drill {drill} failed", drill = number),
+            tr!("{site} started no island, so its callers were not served", site = drill.site),
+            tr!("check that the site's connector is running, then repeat the drill"),
+        )
+    })
 }
 
 #[cfg(test)]
