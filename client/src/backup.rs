@@ -17,6 +17,8 @@ const PIECE_WITHIN: Duration = Duration::from_secs(60);
 /// Rounds over all nodes before the client gives up: a node that is behind may have caught up.
 const ROUNDS: usize = 3;
 const PAUSE: Duration = Duration::from_secs(2);
+/// Identifies the error of a node without the CA key. Nodes of earlier releases give no other sign of it.
+const NO_CA_KEY: &str = "does not keep the authority's key";
 
 /// A backup that a node is sending.
 pub struct Backup {
@@ -33,6 +35,31 @@ impl Client {
         &self,
         passphrase: Option<&str>,
         reason: Option<&str>,
+    ) -> Result<Backup, ClientError> {
+        self.request_backup(passphrase, reason, &mut false).await
+    }
+
+    /// Like [`backup`](Self::backup), but leaves the CA key out if no reachable node has it, as when the key is kept offline.
+    pub async fn backup_with_ca_key_if_available(
+        &self,
+        passphrase: Option<&str>,
+        reason: Option<&str>,
+    ) -> Result<Backup, ClientError> {
+        let mut lacks_key = false;
+        match self.request_backup(passphrase, reason, &mut lacks_key).await {
+            Err(ClientError::Unavailable { .. } | ClientError::NotYet { .. }) if lacks_key => {
+                self.backup(None, reason).await
+            }
+            result => result,
+        }
+    }
+
+    /// Sets `lacks_key` if a node declines because it has no CA key.
+    async fn request_backup(
+        &self,
+        passphrase: Option<&str>,
+        reason: Option<&str>,
+        lacks_key: &mut bool,
     ) -> Result<Backup, ClientError> {
         let (mut last, mut are_all_too_early) = (String::new(), false);
         for round in 0..ROUNDS {
@@ -60,7 +87,10 @@ impl Client {
                         return Ok(Backup { endpoint: endpoint.to_owned(), stream, first });
                     }
                     Ok(Err(status)) if is_elsewhere(&status) => {
-                        are_all_too_early &= is_too_early(status.metadata());
+                        let has_no_key = status.message().contains(NO_CA_KEY);
+                        *lacks_key |= has_no_key;
+                        // Another round would not help in either case.
+                        are_all_too_early &= has_no_key || is_too_early(status.metadata());
                         last.push_str(&format!("{endpoint}: {}; ", words(&status)));
                     }
                     Ok(Err(status)) => return Err(failed(&status)),

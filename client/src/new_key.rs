@@ -19,6 +19,7 @@ use acd::ids::PrincipalId;
 use data_encoding::HEXLOWER;
 use pem::{EncodeConfig, LineEnding, Pem};
 use proto::api::v1 as api;
+use proto::files;
 use proto::stored::v1 as stored;
 use rcgen::{
     CertificateParams, KeyPair, PKCS_ECDSA_P256_SHA256, PKCS_ED25519, PublicKeyData,
@@ -76,6 +77,8 @@ pub struct NewKey {
     out: PathBuf,
     replace: bool,
     is_resumed: bool,
+    /// Whether `out` is a pipe or a device. The key then stays in memory, and an interrupted run cannot be resumed.
+    is_streamed: bool,
 }
 
 impl NewKey {
@@ -89,8 +92,9 @@ impl NewKey {
         replace: bool,
         request: stored::Request,
     ) -> Result<Self, NewKeyError> {
-        let pending = beside(out, "pending");
+        let (pending, is_streamed) = (beside(out, "pending"), files::is_stream(out));
         match read_private(&pending) {
+            _ if is_streamed => {}
             Ok(text) => {
                 let other = || NewKeyError::OtherPending { path: pending.clone() };
                 let known = Self::parse(&text, out, replace).ok_or_else(other)?;
@@ -114,10 +118,18 @@ impl NewKey {
             out: out.to_owned(),
             replace,
             is_resumed: false,
+            is_streamed,
         };
-        key.check_place()?;
-        write_private(&pending, &key.to_text(), false)?;
+        if !is_streamed {
+            key.check_place()?;
+            write_private(&pending, &key.to_text(), false)?;
+        }
         Ok(key)
+    }
+
+    /// Whether the key is kept in the [pending](Self::pending) file, so that an interrupted run can be resumed.
+    pub fn is_resumable(&self) -> bool {
+        !self.is_streamed
     }
 
     /// Whether the key is Ed25519, which not every TLS library can use.
@@ -131,6 +143,9 @@ impl NewKey {
         self.pair = generate(&PKCS_ED25519)?;
         self.request.id = new_request().id;
         self.is_resumed = false;
+        if self.is_streamed {
+            return Ok(());
+        }
         write_private(&self.pending(), &self.to_text(), true)
     }
 
@@ -182,12 +197,15 @@ impl NewKey {
         if identity.cluster != of.cluster || identity.principal != self.principal {
             return Err(bad("names somebody else"));
         }
-        write_private(&self.out, &text, self.replace || self.is_written())?;
+        write_private(&self.out, &text, self.is_streamed || self.replace || self.is_written())?;
         Ok(identity)
     }
 
     /// Deletes the pending key. The identity stays.
     pub fn end(self) -> Result<(), NewKeyError> {
+        if self.is_streamed {
+            return Ok(());
+        }
         let path = beside(&self.out, "pending");
         let removed = fs::remove_file(&path).and_then(|()| sync_folder(&path));
         removed.map_err(|error| NewKeyError::File { path, error })
@@ -247,6 +265,7 @@ impl NewKey {
             out: out.to_owned(),
             replace,
             is_resumed: true,
+            is_streamed: false,
         })
     }
 }
@@ -282,6 +301,9 @@ fn sync_folder(path: &Path) -> io::Result<()> {
 fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
     let new = beside(path, "new");
     let write = || {
+        if replace {
+            return files::Output::create_secret(path)?.commit_with(text.as_bytes());
+        }
         match fs::remove_file(&new) {
             // The rest of an interrupted run.
             Ok(()) => {}
@@ -291,14 +313,10 @@ fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyErr
         let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&new)?;
         file.write_all(text.as_bytes())?;
         file.sync_all()?;
-        if replace {
-            fs::rename(&new, path)?;
-        } else {
-            // Unlike a rename, a link fails if the file exists.
-            let linked = fs::hard_link(&new, path);
-            fs::remove_file(&new)?;
-            linked?;
-        }
+        // Unlike a rename, a link fails if the file exists.
+        let linked = fs::hard_link(&new, path);
+        fs::remove_file(&new)?;
+        linked?;
         sync_folder(path)
     };
     write().map_err(|error| match error.kind() {

@@ -266,6 +266,18 @@ groups:
           description: "It ends in {{ $value | humanizeDuration }}. The other nodes refuse this one then."
           runbook: docs/operations.md#a-certificate-ends
 
+      # Each node reports the backups that it sent. The range keeps the value of a node that is down.
+      - alert: QuorumcallBackupTooOld
+        expr: >-
+          time() - max by (job) (max_over_time(quorumcall_backup_last_timestamp_seconds[26h])) > 26 * 3600
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.job }} has no backup from the last 26 hours"
+          description: >-
+            No node has sent a complete backup. Check the backup job: journalctl -u quorumcall-backup.
+          runbook: docs/operations.md#the-last-backup-is-too-old
+
       - alert: QuorumcallFilesRunOut
         expr: process_open_fds{job=~"quorumcall.*"} / process_max_fds > 0.8
         for: 1m

@@ -180,6 +180,21 @@ tests:
           - { labels: '{alertname="QuorumcallCertificateEndsIn30Days",instance="lviv-1",alertstate="pending"}', value: 1 }
           - { labels: '{alertname="QuorumcallCertificateEndsIn30Days",instance="dnipro-1",alertstate="pending"}', value: 1 }
 
+  # Lviv sends a backup at 10 h and goes down at 12 h. Kyiv never sends one.
+  - name: the last backup ages, although its node is down
+    interval: 5m
+    input_series:
+      - { series: 'quorumcall_backup_last_timestamp_seconds{job="quorumcall",instance="kyiv-1"}', values: "0x460" }
+      - { series: 'quorumcall_backup_last_timestamp_seconds{job="quorumcall",instance="lviv-1"}', values: "0x119 36000x24 stale" }
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorumcallBackupTooOld"}'
+        eval_time: 35h
+        exp_samples: []
+      - expr: 'count by (alertstate) (ALERTS{alertname="QuorumcallBackupTooOld"})'
+        eval_time: 38h
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+
   # Both queues get 10 contacts a minute; billing answers 4 of them in time, sales 9. At 60 m the
   # reporting day turns, and both begin at 0.
   - name: a queue that misses its target, and the turn of the day

@@ -26,6 +26,8 @@ const SALT_BYTES: usize = 16;
 const HEAD_BYTES: usize = MAGIC.len() + 4 + SALT_BYTES;
 /// Bytes of a part before it is encrypted.
 const PART_BYTES: usize = 64 << 10;
+/// Bytes of a full part with its tag.
+const ENCRYPTED_BYTES: usize = PART_BYTES + MAX_TAG_LEN;
 
 /// The key for a passphrase and a salt. None: the number of iterations is impossible. Blocks for a third of a second.
 pub fn key(passphrase: &[u8], iterations: u32, salt: &[u8]) -> Option<LessSafeKey> {
@@ -135,26 +137,54 @@ impl std::error::Error for Unreadable {}
 ///
 /// [`Unreadable`].
 pub fn open(
-    mut file: impl Read + 'static,
+    file: impl Read + 'static,
     passphrase: Option<&[u8]>,
+) -> Result<Box<dyn Read>, Unreadable> {
+    open_with_any(file, passphrase.as_slice())
+}
+
+/// Whether a file is encrypted. Returns a reader that starts at the beginning again, so that the file can be a pipe.
+///
+/// # Errors
+///
+/// Those of the reader.
+pub fn is_encrypted<R: Read>(mut file: R) -> io::Result<(bool, impl Read + use<R>)> {
+    let mut magic = Vec::new();
+    (&mut file).take(MAGIC.len() as u64).read_to_end(&mut magic)?;
+    Ok((magic == MAGIC, Cursor::new(magic).chain(file)))
+}
+
+/// Like [`open`], with several passphrases that are tried in turn, for a third of a second each.
+///
+/// # Errors
+///
+/// [`Unreadable`].
+pub fn open_with_any(
+    mut file: impl Read + 'static,
+    passphrases: &[impl AsRef<[u8]>],
 ) -> Result<Box<dyn Read>, Unreadable> {
     let mut head = Vec::new();
     (&mut file).take(HEAD_BYTES as u64).read_to_end(&mut head).map_err(Unreadable::Io)?;
     let Some(rest) = head.strip_prefix(&MAGIC) else {
         return Ok(Box::new(Cursor::new(head).chain(file)));
     };
-    let passphrase = passphrase.ok_or(Unreadable::NoPassphrase)?;
-    let key = rest
-        .split_first_chunk()
-        .and_then(|(iterations, salt)| key(passphrase, u32::from_be_bytes(*iterations), salt));
-    let key = key.ok_or(Unreadable::WrongPassphrase)?;
-    let (ahead, part) = (Vec::new(), Cursor::default());
-    let mut decrypter = Decrypter { file, key, ahead, part, number: 0, is_over: false };
-    decrypter.read_part().map_err(|error| match error.kind() {
-        ErrorKind::InvalidData => Unreadable::WrongPassphrase,
-        _ => Unreadable::Io(error),
-    })?;
-    Ok(Box::new(decrypter))
+    if passphrases.is_empty() {
+        return Err(Unreadable::NoPassphrase);
+    }
+    let (iterations, salt) = rest.split_first_chunk().ok_or(Unreadable::WrongPassphrase)?;
+    let mut ahead = Vec::new();
+    let first = (&mut file).take(ENCRYPTED_BYTES as u64 + 1).read_to_end(&mut ahead);
+    let is_last = first.map_err(Unreadable::Io)? <= ENCRYPTED_BYTES;
+    let opens_first_part = |key: &LessSafeKey| {
+        let mut part = ahead[..ahead.len().min(ENCRYPTED_BYTES)].to_vec();
+        key.open_in_place(nonce(0, is_last), Aad::empty(), &mut part).is_ok()
+    };
+    let key = passphrases
+        .iter()
+        .filter_map(|passphrase| key(passphrase.as_ref(), u32::from_be_bytes(*iterations), salt))
+        .find(opens_first_part)
+        .ok_or(Unreadable::WrongPassphrase)?;
+    Ok(Box::new(Decrypter { file, key, ahead, part: Cursor::default(), number: 0, is_over: false }))
 }
 
 struct Decrypter<R> {
@@ -169,7 +199,6 @@ struct Decrypter<R> {
 
 impl<R: Read> Decrypter<R> {
     fn read_part(&mut self) -> io::Result<()> {
-        const ENCRYPTED_BYTES: usize = PART_BYTES + MAX_TAG_LEN;
         let wanted = ENCRYPTED_BYTES + 1 - self.ahead.len();
         (&mut self.file).take(wanted as u64).read_to_end(&mut self.ahead)?;
         let is_last = self.ahead.len() <= ENCRYPTED_BYTES;

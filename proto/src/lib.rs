@@ -4,7 +4,9 @@ pub mod backup;
 pub mod codec;
 pub mod encrypted;
 pub mod erased;
+pub mod files;
 pub mod older;
+pub mod passphrase;
 mod secrets;
 
 use ring::hmac;
@@ -70,6 +72,8 @@ pub const CONTACT_OVER: &str = "quorumcall-contact-over";
 
 /// Metadata of a `Work` call that a gateway sends late: the milliseconds since the reported event.
 pub const EVENT_AGE: &str = "quorumcall-age-ms";
+/// Metadata of `Reads.ListRecords` and `Reads.ListContacts`: the client saves the result, so the audit log records an export.
+pub const EXPORT: &str = "quorumcall-export";
 
 /// Metadata of a call that a gateway makes for a program: the address from which that asks the gateway.
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";

@@ -4,10 +4,10 @@
 //! never replaced.
 
 use std::collections::BTreeMap;
-use std::fs::{self, DirBuilder, File, OpenOptions};
-use std::io::{self, ErrorKind, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
+use std::fs::{DirBuilder, File};
+use std::io::{self, ErrorKind, Read};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::PathBuf;
 
 use language::tr;
 use serde::{Deserialize, Serialize};
@@ -118,22 +118,8 @@ impl Store {
         let done = change(&mut contexts)?;
         let text =
             toml::to_string(&contexts).map_err(|error| unwritten(io::Error::other(error)))?;
-        replace(&self.file, &text).and_then(|()| folder.sync_all()).map_err(unwritten)?;
+        let output = proto::files::Output::create(&self.file).map_err(unwritten)?;
+        output.commit_with(text.as_bytes()).map_err(unwritten)?;
         Ok(done)
     }
-}
-
-/// Writes a new file completely, then gives it the name of the old one.
-fn replace(path: &Path, text: &str) -> io::Result<()> {
-    let new = path.with_extension("toml.new");
-    match fs::remove_file(&new) {
-        // An interrupted program left it.
-        Ok(()) => {}
-        Err(error) if error.kind() == ErrorKind::NotFound => {}
-        Err(error) => return Err(error),
-    }
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&new)?;
-    file.write_all(text.as_bytes())?;
-    file.sync_all()?;
-    fs::rename(&new, path)
 }

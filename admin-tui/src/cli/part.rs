@@ -1,68 +1,58 @@
-//! Files that are there when they are complete.
+//! Output arguments of commands. [`proto::files`] has the conventions.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{ErrorKind, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::File;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use crate::failure::Failure;
+use proto::files::{self, Output};
 
-/// A file that only its owner can read, under a temporary name until it is complete. If dropped earlier, it is deleted.
+use crate::failure::{Answer, Failure};
+use crate::terminal::Terminal;
+
+/// An output argument that is being written. A regular file is unchanged unless this is published.
 pub(super) struct Part {
-    /// The temporary name.
-    pub path: PathBuf,
-    to: PathBuf,
-    file: File,
-    published: bool,
+    path: PathBuf,
+    output: Output,
 }
 
 impl Part {
-    pub fn create(to: &Path) -> Result<Self, Failure> {
-        let mut path = to.as_os_str().to_owned();
-        path.push(".part");
-        let path = PathBuf::from(path);
-        match fs::remove_file(&path) {
-            Err(error) if error.kind() != ErrorKind::NotFound => {
-                return Err(Failure::unwritable(&path, &error));
-            }
-            _ => {}
-        }
-        let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path);
-        let file = file.map_err(|error| Failure::unwritable(&path, &error))?;
-        Ok(Self { path, to: to.to_owned(), file, published: false })
+    pub fn create(path: &Path) -> Result<Self, Failure> {
+        let output = Output::create(path).map_err(|error| Failure::unwritable(path, &error))?;
+        Ok(Self { path: path.to_owned(), output })
+    }
+
+    pub fn output(&self) -> &Output {
+        &self.output
     }
 
     pub fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
-        self.file.write_all(bytes).map_err(|error| self.failed(error))
+        self.output.write_all(bytes).map_err(|error| self.failed(error))
     }
 
     /// The failure for what should be in it, and is not.
-    pub fn failed(&self, error: std::io::Error) -> Failure {
+    pub fn failed(&self, error: io::Error) -> Failure {
         Failure::unwritable(&self.path, &error)
     }
 
-    pub fn sync(&mut self) -> Result<(), Failure> {
-        self.file.sync_all().map_err(|error| self.failed(error))
+    /// See [`Output::read_back`].
+    pub fn read_back(&mut self) -> Result<File, Failure> {
+        self.output.read_back().map_err(|error| self.failed(error))
     }
 
-    /// Gives it its name. A file that has it is replaced.
-    pub fn publish(mut self) -> Result<(), Failure> {
-        fs::rename(&self.path, &self.to).map_err(|error| Failure::unwritable(&self.to, &error))?;
-        self.published = true;
-        let folder = match self.to.parent() {
-            Some(folder) if !folder.as_os_str().is_empty() => folder,
-            _ => Path::new("."),
-        };
-        let synced = File::open(folder).and_then(|folder| folder.sync_all());
-        synced.map_err(|error| Failure::unwritable(folder, &error))
+    /// Makes the content durable under the target's name.
+    pub fn publish(self) -> Result<(), Failure> {
+        self.output.commit().map_err(|error| Failure::unwritable(&self.path, &error))
     }
 }
 
-impl Drop for Part {
-    fn drop(&mut self) {
-        if !self.published {
-            // If this fails, the next attempt removes it.
-            let _ = fs::remove_file(&self.path);
-        }
+/// Moves a command's summary to standard error if its data went to standard output.
+pub(super) fn keep_stdout_for_data(
+    path: &Path,
+    mut answer: Answer,
+    terminal: &mut dyn Terminal,
+) -> Answer {
+    if files::is_stdout(path) && !answer.text.is_empty() {
+        terminal.say(std::mem::take(&mut answer.text).trim_end());
     }
+    answer
 }

@@ -111,6 +111,7 @@ impl ImportVerb {
                 error.remedy(),
             )
         })?;
+        let out = out.as_ref().filter(|path| !proto::files::is_stdout(path));
         if let Some(path) = out {
             save(path, &toml, *force)?;
         }
@@ -151,6 +152,7 @@ fn save(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
     let mut options = OpenOptions::new();
     options.write(true);
     match force {
+        _ if proto::files::is_stream(path) => options.append(true),
         true => options.create(true).truncate(true),
         false => options.create_new(true),
     };

@@ -4,7 +4,6 @@
 //! city. They are read in the order of their first times, so lines are counted as if all were one
 //! file.
 
-use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 
@@ -58,11 +57,7 @@ pub(super) fn read_log(
 impl<'a> LogFile<'a> {
     fn open(path: &'a Path, encoding: Option<&'static Encoding>) -> Result<Self, Failure> {
         let begin = || -> io::Result<(Vec<u8>, Box<dyn Read>)> {
-            let file = File::open(path)?;
-            if file.metadata()?.is_dir() {
-                return Err(io::ErrorKind::IsADirectory.into());
-            }
-            let mut file = BufReader::new(file);
+            let mut file = BufReader::new(proto::files::open(path)?);
             let mut rest: Box<dyn Read> = match file.fill_buf()?.starts_with(&GZIP) {
                 true => Box::new(MultiGzDecoder::new(file)),
                 false => Box::new(file),

@@ -20,7 +20,7 @@ use super::administration::NO_REQUEST;
 use super::intake::{asked_by, who};
 use super::lacking::{ASK_ANOTHER, too_early};
 use super::permissions::may_go_on;
-use crate::backup::{Parts, Passphrase, Pieces, seal};
+use crate::backup::{Parts, Passphrase, Pieces, record_backup, seal};
 use crate::identity::{ClusterId, Keeper};
 use crate::node::Node;
 use crate::replica::{State, loses_events};
@@ -179,6 +179,8 @@ struct Sending {
     state: State,
     principal: PrincipalId,
     to: mpsc::Sender<Next>,
+    disk: Arc<dyn Disk>,
+    taken_ms: u64,
     _place: OwnedSemaphorePermit,
 }
 
@@ -211,10 +213,18 @@ impl Sending {
                 },
                 Err(error) => Some(Err(failed(error))),
             };
-            let is_last = !matches!(next, Some(Ok(_)));
+            let (is_last, is_complete) = (!matches!(next, Some(Ok(_))), next.is_none());
             match RT::timeout(TAKE_WITHIN.min(left.max(LOOK_EVERY)), self.to.send(next)).await {
                 Ok(Ok(())) if !is_last => {}
-                // Everything was sent, or the client has left.
+                Ok(Ok(())) if is_complete => {
+                    let Self { disk, taken_ms, .. } = self;
+                    let recorded = RT::spawn_blocking(move || record_backup(&*disk, taken_ms));
+                    if let Ok(Err(error)) = recorded.await {
+                        tracing::warn!(%error, "storing the time of the last backup failed");
+                    }
+                    return;
+                }
+                // The backup failed, or the client has left.
                 Ok(_) => return,
                 Err(_) => {
                     let principal = self.principal.as_str();
@@ -278,11 +288,12 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
             let view = self.node.state().view();
             view.centre().cluster().map(|name| name.as_str().to_owned()).unwrap_or_default()
         };
+        let taken_ms = self.node.wall_ms();
         let parts = Parts {
             cluster: ClusterId(self.node.directory().own().cluster),
             name,
             node: self.node.number(),
-            taken_ms: self.node.wall_ms(),
+            taken_ms,
             snapshot,
             disk: self.disk.clone(),
             segments,
@@ -292,7 +303,8 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         let pieces = pieces.map_err(failed)?.map_err(failed)?;
         let (to, from) = mpsc::channel(1);
         let state = self.node.state().clone();
-        let sending = Sending { pieces, state, principal: caller.principal, to, _place: place };
+        let (principal, disk) = (caller.principal, self.disk.clone());
+        let sending = Sending { pieces, state, principal, to, disk, taken_ms, _place: place };
         // The task ends when the client leaves or takes too long.
         drop(RT::spawn(sending.send::<RT>()));
         Ok(Response::new(messages(from)))

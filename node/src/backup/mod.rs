@@ -11,6 +11,7 @@
 //! after the loss of the quorum (crate::recovery), with a new node.
 
 mod error;
+mod last;
 mod pieces;
 mod restore;
 mod sealed;
@@ -18,6 +19,7 @@ mod sealed;
 mod tests;
 
 pub use error::BackupError;
+pub(crate) use last::{last_backup_ms, record_backup};
 pub(crate) use pieces::{Parts, Pieces};
 pub use restore::{Request, Restored, restore};
 pub use sealed::Passphrase;

@@ -1,7 +1,7 @@
 //! Creates the folder of a new node from a backup.
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, ErrorKind, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -108,7 +108,8 @@ pub async fn restore(
     rng: &mut (impl Rng + ?Sized),
 ) -> Result<Restored, BackupError> {
     let path = request.file.clone();
-    let mut contents = read(&path, request.passphrase.as_ref())?;
+    let source = Source::open(&path, request.passphrase.as_ref())?;
+    let mut contents = read(&source)?;
     take_off_known(&contents.centre, &mut request.erased);
     leave_out(&mut contents.centre, &request.erased);
     if let Some(restored) = complete(&request, &contents)? {
@@ -158,7 +159,7 @@ pub async fn restore(
         identity.save_with_endpoints(&folder.join(OPERATOR_FILE), &nodes)?;
     }
     let disk = RealDisk::new(folder);
-    write_records((&path, request.passphrase.as_ref()), &disk, at.index)?;
+    write_records(&source, &disk, at.index)?;
     forget(&disk, centre, &request.erased, at.index + 1)?;
     let reason = match request.reason {
         Some(reason) => reason,
@@ -191,18 +192,35 @@ pub async fn restore(
     Ok(restored)
 }
 
+/// An open backup. It is read twice: to verify it, and to extract its records.
+struct Source<'a> {
+    path: &'a Path,
+    file: File,
+    passphrases: Vec<String>,
+}
+
+impl<'a> Source<'a> {
+    fn open(path: &'a Path, passphrase: Option<&Passphrase>) -> Result<Self, BackupError> {
+        let file = proto::files::open_seekable(path)
+            .map_err(|error| BackupError::File { path: path.to_owned(), error })?;
+        let passphrases = passphrase.map(Passphrase::candidates).unwrap_or_default();
+        Ok(Self { path, file, passphrases })
+    }
+}
+
 /// Passes the items of a backup to `each`, and verifies the whole file.
 fn items(
-    path: &Path,
-    passphrase: Option<&Passphrase>,
+    source: &Source<'_>,
     mut each: impl FnMut(Item) -> Result<(), BackupError>,
 ) -> Result<(), BackupError> {
+    let path = source.path;
     let failed = |error: io::Error| match error.kind() {
         ErrorKind::InvalidData => BackupError::bad(path, error.to_string()),
         _ => BackupError::File { path: path.to_owned(), error },
     };
-    let file = File::open(path).map_err(failed)?;
-    let file = encrypted::open(file, passphrase.map(Passphrase::as_bytes));
+    let mut file = source.file.try_clone().map_err(failed)?;
+    file.rewind().map_err(failed)?;
+    let file = encrypted::open_with_any(file, &source.passphrases);
     let mut file = file.map_err(|why| match why {
         Unreadable::Io(error) => failed(error),
         Unreadable::NoPassphrase => BackupError::Encrypted { given: false },
@@ -226,11 +244,11 @@ fn items(
 }
 
 /// Reads a backup, without its records.
-fn read(path: &Path, passphrase: Option<&Passphrase>) -> Result<Contents, BackupError> {
+fn read(source: &Source<'_>) -> Result<Contents, BackupError> {
     let (mut head, mut authority) = (None, None);
     let mut restorer = Some(Restorer::new());
-    let bad = |what: String| BackupError::bad(path, what);
-    items(path, passphrase, |item| {
+    let bad = |what: String| BackupError::bad(source.path, what);
+    items(source, |item| {
         match item {
             Item::Head(found) => head = Some(found),
             Item::State(bytes) => {
@@ -356,17 +374,14 @@ fn gone(removed: io::Result<()>) -> io::Result<()> {
 }
 
 /// Writes the files of records, and checks that they are complete.
-fn write_records(
-    (path, passphrase): (&Path, Option<&Passphrase>),
-    disk: &RealDisk,
-    to: u64,
-) -> Result<(), BackupError> {
+fn write_records(source: &Source<'_>, disk: &RealDisk, to: u64) -> Result<(), BackupError> {
+    let path = source.path;
     let mut open: Option<(String, Box<dyn crate::seams::DiskFile>, u64)> = None;
     let close = |file: Option<(String, Box<dyn crate::seams::DiskFile>, u64)>| match file {
         None => Ok(()),
         Some((name, mut file, _)) => file.sync().map_err(StorageError::io("sync", &name)),
     };
-    items(path, passphrase, |item| {
+    items(source, |item| {
         match item {
             Item::Segment(segment) => {
                 close(open.take())?;

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::Path;
 
 use proto::encrypted::{ITERATIONS, key};
+use proto::passphrase;
 use proto::stored::v1::SealedAuthority;
 use ring::aead::{Aad, NONCE_LEN, Nonce};
 use ring::rand::{SecureRandom, SystemRandom};
@@ -12,9 +13,9 @@ use super::BackupError;
 use crate::identity::{Authority, ClusterId, IdentityError};
 
 const SALT_BYTES: usize = 16;
-const PASSPHRASE_BYTES: std::ops::RangeInclusive<usize> = 12..=1_024;
 
-pub struct Passphrase(Vec<u8>);
+/// A passphrase as it was entered. Clients normalise the passphrase of a new backup.
+pub struct Passphrase(String);
 
 impl fmt::Debug for Passphrase {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -30,14 +31,16 @@ impl Passphrase {
     /// [`BackupError::Passphrase`].
     pub fn new(text: &str) -> Result<Self, BackupError> {
         let bytes = text.len();
-        if !PASSPHRASE_BYTES.contains(&bytes) {
+        let is_valid = |bytes| passphrase::BYTES.contains(&bytes);
+        if !is_valid(bytes) && !is_valid(passphrase::normalise(text).len()) {
             return Err(BackupError::Passphrase { what: format!("it has {bytes} bytes") });
         }
-        Ok(Self(text.as_bytes().to_vec()))
+        Ok(Self(text.to_owned()))
     }
 
-    pub(super) fn as_bytes(&self) -> &[u8] {
-        &self.0
+    /// The spellings to try when a backup is opened.
+    pub(super) fn candidates(&self) -> Vec<String> {
+        passphrase::candidates(&self.0)
     }
 }
 
@@ -59,7 +62,7 @@ pub(crate) fn seal(
     let drawn = chance.fill(&mut salt).and_then(|()| chance.fill(&mut nonce));
     let failed = |_| IdentityError::Crypto { reason: "nothing can be sealed".to_owned() };
     drawn.map_err(failed)?;
-    let key = key(passphrase.as_bytes(), ITERATIONS, &salt);
+    let key = key(passphrase.0.as_bytes(), ITERATIONS, &salt);
     let key = key.ok_or(ring::error::Unspecified).map_err(failed)?;
     let mut sealed = authority.to_pem().into_bytes();
     let bound = bound_to(authority.cluster(), ITERATIONS, &salt);
@@ -85,12 +88,15 @@ pub(super) fn open(
     path: &Path,
 ) -> Result<Authority, BackupError> {
     let strange = || BackupError::bad(path, "the authority in it is not sealed as it should be");
-    let nonce = Nonce::try_assume_unique_for_key(&sealed.nonce).map_err(|_| strange())?;
-    let key = key(passphrase.as_bytes(), sealed.iterations, &sealed.salt).ok_or_else(strange)?;
-    let mut pem = sealed.sealed.to_vec();
-    let bound = bound_to(cluster, sealed.iterations, &sealed.salt);
-    let opened = key.open_in_place(nonce, bound, &mut pem);
-    let pem = opened.map_err(|_| BackupError::Sealed { given: true })?;
-    let authority = Authority::from_pem(path, pem)?;
-    if authority.cluster() != cluster { Err(strange()) } else { Ok(authority) }
+    for candidate in passphrase.candidates() {
+        let nonce = Nonce::try_assume_unique_for_key(&sealed.nonce).map_err(|_| strange())?;
+        let key = key(candidate.as_bytes(), sealed.iterations, &sealed.salt).ok_or_else(strange)?;
+        let mut pem = sealed.sealed.to_vec();
+        let bound = bound_to(cluster, sealed.iterations, &sealed.salt);
+        if let Ok(pem) = key.open_in_place(nonce, bound, &mut pem) {
+            let authority = Authority::from_pem(path, pem)?;
+            return if authority.cluster() != cluster { Err(strange()) } else { Ok(authority) };
+        }
+    }
+    Err(BackupError::Sealed { given: true })
 }

@@ -161,6 +161,11 @@ impl Identity {
         path: &Path,
         endpoints: &[String],
     ) -> Result<(), IdentityError> {
+        write_private(path, self.to_text(endpoints).as_bytes())
+    }
+
+    /// The content of an identity file, including the private key.
+    pub(crate) fn to_text(&self, endpoints: &[String]) -> String {
         let mut text: String =
             endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect();
         text += &to_pem(&[
@@ -168,7 +173,7 @@ impl Identity {
             (CERTIFICATE, self.authority.as_ref()),
             (PRIVATE_KEY, self.key.secret_pkcs8_der()),
         ]);
-        write_private(path, text.as_bytes())
+        text
     }
 
     /// Reads a file that [`Identity::save`] wrote. [`Identity::check`] checks dates and signatures.
@@ -236,7 +241,7 @@ pub(super) fn parse_pem(
 /// have any right to it.
 pub fn read_private(path: &Path) -> Result<Vec<u8>, IdentityError> {
     let failed = |error| IdentityError::File { path: path.to_owned(), tried: "read", error };
-    let file = File::open(path).map_err(failed)?;
+    let file = proto::files::open(path).map_err(failed)?;
     // The mode of the open file, not of the path, so that the checked file is the one that is read.
     let metadata = file.metadata().map_err(failed)?;
     let mode = metadata.mode() & 0o777;

@@ -88,6 +88,12 @@ pub(super) fn write(
         "Size of what is kept of boards for the timeline.",
         Some(node.screens().bytes()),
     )?;
+    page.gauge(
+        "quorumcall_backup_last_timestamp_seconds",
+        "Time of the last backup that this node sent completely, in seconds since 1970; 0: none. \
+         The maximum over all nodes is the cluster's last backup.",
+        Some(crate::backup::last_backup_ms(&RealDisk::new(data)).unwrap_or(0) / 1_000),
+    )?;
     // Other parts report a folder that does not answer.
     let room = RealDisk::new(data).room().ok();
     page.gauge(

@@ -1,6 +1,5 @@
 //! The list of erased customers for `quorumcall node restore`: a file that is given, or that a person names.
 
-use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
@@ -14,7 +13,7 @@ const LIST_BYTES_MAX: u64 = 64 << 20;
 pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
     let failed = |error| BackupError::File { path: path.to_owned(), error };
     let mut text = String::new();
-    File::open(path)
+    proto::files::open(path)
         .and_then(|file| file.take(LIST_BYTES_MAX).read_to_string(&mut text))
         .map_err(failed)?;
     text.parse().map_err(|what| BackupError::List { path: path.to_owned(), what })

@@ -18,7 +18,8 @@ pub fn found(arguments: &FoundArguments) -> ExitCode {
 }
 
 fn try_found(arguments: &FoundArguments) -> Result<(), Failure> {
-    let plan = Plan::load(&arguments.plan)?;
+    let is_dash = proto::files::is_dash(&arguments.plan);
+    let plan = Plan::load(if is_dash { "/dev/stdin".as_ref() } else { &arguments.plan })?;
     // These certificates are not renewed while the authority's key is kept elsewhere. If the
     // operator brings it to the voters, they renew them in time.
     let validity = Validity::lasting(SystemClock.now_ms());

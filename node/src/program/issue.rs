@@ -3,10 +3,11 @@
 use std::process::ExitCode;
 
 use crate::explain::Explanation;
-use crate::identity::{Authority, Validity};
+use crate::identity::{Authority, IdentityError, Validity};
 use crate::seams::{SystemClock, WallClock};
 use acd::ids::NodeId;
 use language::tr;
+use proto::files::{self, Output};
 
 use super::IssueArguments;
 use super::failure::Failure;
@@ -21,7 +22,7 @@ pub fn issue(arguments: &IssueArguments) -> ExitCode {
 
 pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
     let IssueArguments { authority, principal, node, p256, endpoints, out } = arguments;
-    if out.exists() {
+    if files::would_overwrite(out) {
         // The existing identity may be in use.
         return Err(Explanation::new(
             "E-IDENTITY-EXISTS",
@@ -45,7 +46,12 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
             }
         }
     };
-    identity.save_with_endpoints(out, endpoints)?;
+    Output::create_secret(out)
+        .and_then(|output| output.commit_with(identity.to_text(endpoints).as_bytes()))
+        .map_err(|error| IdentityError::File { path: out.clone(), tried: "written", error })?;
+    if files::is_stdout(out) {
+        return Ok(());
+    }
     let (file, whose, cluster) = (out.display(), identity.principal(), authority.cluster());
     say(&tr!("{file} is {whose}'s, of cluster {cluster}", file, whose, cluster));
     detail(&match node {

@@ -1,6 +1,5 @@
 //! `quorumcall node recover`.
 
-use std::fs;
 use std::io::Read;
 use std::path::Path;
 use std::process::ExitCode;
@@ -97,7 +96,7 @@ fn report(path: &Path, now_ms: u64) -> Result<Report, Failure> {
         survey(path, now_ms)?.report
     } else {
         let mut text = String::new();
-        let read = fs::File::open(path)
+        let read = proto::files::open(path)
             .and_then(|file| file.take(REPORT_BYTES_MAX).read_to_string(&mut text));
         read.map_err(|error| failed(error.to_string()))?;
         serde_json::from_str(&text).map_err(|error| failed(error.to_string()))?

@@ -1,7 +1,6 @@
 //! `quorumcall node restore`.
 
-use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read};
+use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -10,6 +9,7 @@ use crate::founding::{OPERATOR_FILE, Terms};
 use crate::identity::{Authority, Validity};
 use crate::seams::{SystemClock, WallClock};
 use language::tr;
+use proto::files;
 use rand::RngExt;
 
 use super::RestoreArguments;
@@ -21,11 +21,6 @@ use super::owner::check_owner;
 use super::run::runtime;
 use super::say::{detail, say};
 
-/// The longest line with a passphrase, in bytes.
-const LINE_BYTES_MAX: u64 = 4_096;
-/// The file that stands for standard input.
-const INPUT: &str = "-";
-
 /// Creates a new node's folder from a backup.
 pub fn restore(arguments: &RestoreArguments) -> ExitCode {
     match try_restore(arguments) {
@@ -35,16 +30,14 @@ pub fn restore(arguments: &RestoreArguments) -> ExitCode {
 }
 
 fn passphrase(path: &Path) -> Result<Passphrase, BackupError> {
-    let failed = |error| BackupError::File { path: path.to_owned(), error };
-    let mut line = String::new();
-    let read = if path == Path::new(INPUT) {
-        io::stdin().lock().take(LINE_BYTES_MAX).read_line(&mut line)
-    } else {
-        let file = File::open(path).map_err(failed)?;
-        BufReader::new(file).take(LINE_BYTES_MAX).read_line(&mut line)
-    };
-    read.map_err(failed)?;
-    Passphrase::new(line.trim())
+    match files::open(path).and_then(proto::passphrase::read_line) {
+        Ok(line) => Passphrase::new(&line),
+        Err(error) if error.kind() == ErrorKind::InvalidData => {
+            let what = tr!("its file is neither UTF-8 nor UTF-16 with a byte-order mark").into();
+            Err(BackupError::Passphrase { what })
+        }
+        Err(error) => Err(BackupError::File { path: path.to_owned(), error }),
+    }
 }
 
 fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
@@ -63,9 +56,15 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         reason,
     } = arguments;
     check_owner(data)?;
+    let inputs = [passphrase_file, authority, erased].into_iter().flatten().chain([file]);
+    let from_stdin = inputs.filter(|path| files::is_stdin(path)).count();
+    if from_stdin > 1 {
+        let error = io::Error::other(tr!("only one argument can be standard input"));
+        return Err(BackupError::File { path: "-".into(), error }.into());
+    }
     let erased = match erased {
         // Otherwise the passphrase would be the answer.
-        None if passphrase_file.as_deref() != Some(Path::new(INPUT)) => erased_list::ask()?,
+        None if from_stdin == 0 => erased_list::ask()?,
         given => given.clone(),
     };
     if erased.is_none() {

@@ -1,8 +1,10 @@
 //! The formats of files, and what messages print.
 
+mod arguments;
 mod backup;
 mod codec;
 mod encrypted;
 mod erased;
 mod island;
+mod passphrase;
 mod secrets;

@@ -14,7 +14,7 @@ use super::erased::all;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal, Sent};
 use crate::cli::outcome::Outcome;
-use crate::cli::part::Part;
+use crate::cli::part::{Part, keep_stdout_for_data};
 use crate::cli::plan::{Plan, Report, outline};
 use crate::conversation::Conversation;
 use crate::failure::{Answer, ErrorCode, Failure};
@@ -175,7 +175,11 @@ pub(super) fn run(
         obstacle,
         needs_reason: false,
     };
-    Flow { options, consent, terminal, out }.carry_out(proposal, |report, reason, _| {
+    let mut stderr = std::io::stderr();
+    let list_to_stdout = erased.as_deref().filter(|path| proto::files::is_stdout(path));
+    let out: &mut dyn Write = if list_to_stdout.is_some() { &mut stderr } else { out };
+    let flow = Flow { options, consent, terminal: &mut *terminal, out };
+    let answer = flow.carry_out(proposal, |report, reason, _| {
         // A file that cannot be written is found out before anybody is erased.
         let part = erased.as_deref().map(Part::create).transpose()?;
         let sent = Sent::by(&conversation, |client, request| async move {
@@ -195,6 +199,10 @@ pub(super) fn run(
         });
         report.plan.listed_in = erased.clone().filter(|_| kept.is_ok());
         Ok(kept.err())
+    })?;
+    Ok(match list_to_stdout {
+        Some(path) => keep_stdout_for_data(path, answer, terminal),
+        None => answer,
     })
 }
 
@@ -217,7 +225,6 @@ fn named(contacts: &[&api::ContactStatus]) -> Option<String> {
 fn keep(conversation: &Conversation, mut file: Part) -> Result<(), Failure> {
     let list = all(conversation, ReadArgs { linearizable: true })?;
     file.write(list.to_string().as_bytes())?;
-    file.sync()?;
     file.publish()
 }
 

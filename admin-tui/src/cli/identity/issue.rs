@@ -19,6 +19,7 @@ use super::{
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal, Sent, request_id};
 use crate::cli::outcome::{Outcome, hex};
+use crate::cli::part::keep_stdout_for_data;
 use crate::conversation::Conversation;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
@@ -109,7 +110,7 @@ fn not_issued(key: NewKey, error: &ClientError) -> Failure {
         _ => false,
     };
     let pending = key.pending().display().to_string();
-    if is_over {
+    if is_over || !key.is_resumable() {
         return match key.end() {
             Ok(()) => failure,
             Err(error) => error.into(),
@@ -150,7 +151,8 @@ pub(super) fn issue(
     let planned = ToIssue::of(&conversation, &args.new)?;
     // Only for plans. A real run continues an interrupted one, which may have written the file
     // already.
-    let is_taken = args.dry_run && args.new.out.exists() && !args.new.replace;
+    let is_taken =
+        args.dry_run && proto::files::would_overwrite(&args.new.out) && !args.new.replace;
     let proposal = Proposal {
         text: planned.table(),
         report: New::Planned(planned),
@@ -160,14 +162,15 @@ pub(super) fn issue(
         needs_reason: false,
     };
     let consent = Consent { reason: args.reason.clone(), yes: false, dry_run: args.dry_run };
-    let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |new, reason, terminal| {
+    let flow = Flow { options, consent: &consent, terminal: &mut *terminal, out: &mut io::sink() };
+    let answer = flow.carry_out(proposal, |new, reason, terminal| {
         let Made { key, issued, .. } = make(&conversation, &args.new, reason.as_ref())?;
         advise(&issued, &key, terminal);
         key.end()?;
         *new = New::Issued(issued);
         Ok(None)
-    })
+    })?;
+    Ok(keep_stdout_for_data(&args.new.out, answer, terminal))
 }
 
 /// The answer, before and after an identity is issued.
@@ -326,8 +329,9 @@ pub(super) fn rotate(
         needs_reason: true,
         report: Report { plan, issued: None, outcome: Outcome::planned() },
     };
-    let flow = Flow { options, consent: &args.consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |report, reason, terminal| {
+    let consent = &args.consent;
+    let flow = Flow { options, consent, terminal: &mut *terminal, out: &mut io::sink() };
+    let answer = flow.carry_out(proposal, |report, reason, terminal| {
         let made = make(&conversation, &args.new, reason.as_ref())?;
         let revision = as_planned(&conversation, args, &report.plan, &made)?;
         let sent = retire_others(&conversation, options, args, &made, revision, reason.as_ref())?;
@@ -346,11 +350,15 @@ pub(super) fn rotate(
         };
         report.issued = Some(issued);
         Ok(failure)
-    })
+    })?;
+    Ok(keep_stdout_for_data(&args.new.out, answer, terminal))
 }
 
 fn not_retired(key: &NewKey, issued: &Issued, failure: Failure, request: RequestId) -> Failure {
     let what = tr!("{file} is written, but the others may still be valid", file = issued.file);
+    if !key.is_resumable() {
+        return Failure { what, ..failure };
+    }
     let remedy = tr!(
         "run the same command again, with `--identity {file}` if it is your own: it continues \
          where it stopped (and forgets {pending})",

@@ -3,7 +3,7 @@
 //! The message is written here, because `lettre`, even with its builder alone, brings 25 more
 //! crates, most of them for international domain names.
 
-use std::fs;
+use std::io::Read;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -63,8 +63,12 @@ pub(super) fn run(args: &MailArgs) -> Result<String, Failure> {
     let mut files = Vec::new();
     let mut left = FILES_BYTES_MAX;
     for path in &args.files {
-        let size = fs::metadata(path).map_err(|error| Failure::unreadable(path, &error))?.len();
-        left = left.checked_sub(size).ok_or_else(|| {
+        // A pipe has no size, so the limit applies to what is read.
+        let mut bytes = Vec::new();
+        let size = proto::files::open(path)
+            .and_then(|file| file.take(left + 1).read_to_end(&mut bytes))
+            .map_err(|error| Failure::unreadable(path, &error))?;
+        left = left.checked_sub(size as u64).ok_or_else(|| {
             let megabytes = FILES_BYTES_MAX / 1_000_000;
             failed(
                 tr!(
@@ -74,7 +78,6 @@ pub(super) fn run(args: &MailArgs) -> Result<String, Failure> {
                 tr!("send fewer files, or reports with longer intervals"),
             )
         })?;
-        let bytes = fs::read(path).map_err(|error| Failure::unreadable(path, &error))?;
         files.push((name_of(path), bytes));
     }
     let message = message(&args.recipients, &args.subject, &files);
@@ -83,6 +86,10 @@ pub(super) fn run(args: &MailArgs) -> Result<String, Failure> {
 }
 
 fn name_of(path: &Path) -> String {
+    // Reports write CSV to standard output.
+    if proto::files::is_stdin(path) {
+        return "report.csv".to_owned();
+    }
     path.file_name().map_or_else(String::new, |name| name.to_string_lossy().into_owned())
 }
 
@@ -193,6 +200,7 @@ fn failed(why: String, remedy: &str) -> Failure {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
     use std::os::unix::fs::PermissionsExt;
 
     use super::*;

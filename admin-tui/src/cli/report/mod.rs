@@ -246,6 +246,7 @@ pub struct FileArgs {
 fn parse_file(text: &str) -> Result<PathBuf, String> {
     let file = PathBuf::from(text);
     SheetKind::of(&file)
+        .or_else(|| proto::files::is_stream(&file).then_some(SheetKind::Csv))
         .map(|_| file)
         .ok_or_else(|| tr!("its name must end with .csv, .xlsx or .parquet").into())
 }
@@ -307,14 +308,20 @@ impl FileArgs {
         if let Some(warning) = warning {
             terminal.say(warning);
         }
-        if file.as_os_str() == "-" {
+        let is_binary = matches!(SheetKind::of(file), Some(SheetKind::Xlsx | SheetKind::Parquet));
+        let is_stdout = proto::files::is_stdout(file);
+        if is_stdout && !is_binary {
             return String::from_utf8(bytes).map(Some).map_err(|error| failed(error.to_string()));
         }
         let mut new = OpenOptions::new();
         // Customers' numbers are in it. What its group may do is up to the umask, as of the service that makes reports.
-        let new = new.write(true).create(true).truncate(true).mode(0o660);
+        let is_stream = proto::files::is_stream(file);
+        let new = new.write(true).create(true).append(is_stream).truncate(!is_stream).mode(0o660);
         let written = new.open(file).and_then(|mut file| file.write_all(&bytes));
         written.map_err(|error| failed(error.to_string()))?;
+        if is_stdout {
+            return Ok(Some(String::new()));
+        }
         let rows = sheet.rows.len();
         Ok(Some(
             tr!("{file}: {rows} row" | "{file}: {rows} rows", rows, file = file.display()) + "\n",

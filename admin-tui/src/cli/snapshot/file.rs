@@ -1,13 +1,16 @@
 //! Reads a backup: checks all of it, and restores the state in it.
 
+use std::cell::Cell;
 use std::fs::File;
-use std::io::{ErrorKind, Read};
+use std::io::{self, ErrorKind, IsTerminal, Read};
 use std::path::Path;
+use std::rc::Rc;
 
 use acd::snapshot::Restorer;
 use language::{received, tr};
 use proto::backup::{BadBackup, PIECE_BYTES, Reader};
 use proto::encrypted::{self, Unreadable};
+use proto::passphrase::candidates;
 use proto::stored::v1::BackupHead;
 use proto::stored::v1::backup_item::Item;
 use serde::Serialize;
@@ -102,107 +105,138 @@ impl Printed for Summary {
     }
 }
 
-/// Reads and checks a whole backup. `passphrase`: gives that of an encrypted one.
+/// Opens a backup argument with one of the functions of [`proto::files`].
+pub(super) fn open(path: &Path, open: fn(&Path) -> io::Result<File>) -> Result<File, Failure> {
+    let file = open(path).map_err(|error| Failure::unreadable(path, &error))?;
+    match file.is_terminal() {
+        false => Ok(file),
+        true => Err(Failure::new(
+            ErrorCode::InvalidArgument,
+            tr!("{file} cannot be read", file = path.display()),
+            tr!("a backup is binary data, and the input is a terminal"),
+            tr!("name a file, or use a pipe or a redirection"),
+        )),
+    }
+}
+
+/// Counts the bytes that are read, because a pipe has no size.
+struct Counted(File, Rc<Cell<u64>>);
+
+impl Read for Counted {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let read = self.0.read(buffer)?;
+        self.1.set(self.1.get() + read as u64);
+        Ok(read)
+    }
+}
+
+/// Reads and checks a whole backup in one pass. `passphrase`: gives that of an encrypted one.
 pub(super) fn read(
     path: &Path,
+    file: File,
     passphrase: impl FnOnce() -> Result<String, Failure>,
 ) -> Result<Summary, Failure> {
-    let failed = |error: std::io::Error| {
-        let code = match error.kind() {
-            ErrorKind::NotFound => ErrorCode::FileMissing,
-            ErrorKind::PermissionDenied => ErrorCode::FileForbidden,
-            ErrorKind::IsADirectory => ErrorCode::FileIsDirectory,
-            _ => ErrorCode::FileUnreadable,
-        };
-        Failure::new(
-            code,
-            tr!("{file} cannot be read", file = path.display()),
-            error.to_string(),
-            tr!("check the path and its owner; it is taken from the current directory"),
-        )
-    };
-    let bad = |why: &str| damaged(path, why);
-    let bad_state = |why: &str| bad(&tr!("its state: {why}", why = received(why)));
-    let open = || File::open(path).map_err(failed);
-    let bytes = open()?.metadata().map_err(failed)?.len();
-    let (file, encrypted) = match encrypted::open(open()?, None) {
-        Err(Unreadable::NoPassphrase) => {
-            (encrypted::open(open()?, Some(passphrase()?.as_bytes())), true)
-        }
-        file => (file, false),
-    };
-    let mut file = file.map_err(|why| match why {
+    let failed = |error: io::Error| Failure::unreadable(path, &error);
+    let bytes = Rc::new(Cell::new(0));
+    let (encrypted, file) =
+        encrypted::is_encrypted(Counted(file, bytes.clone())).map_err(failed)?;
+    let candidates = if encrypted { candidates(&passphrase()?) } else { Vec::new() };
+    let mut file = encrypted::open_with_any(file, &candidates).map_err(|why| match why {
         Unreadable::Io(error) => failed(error),
         Unreadable::NoPassphrase | Unreadable::WrongPassphrase => secret::wrong(path),
     })?;
-    let mut reader = Reader::new();
-    let mut restorer = Some(Restorer::new());
-    let (mut head, mut authority) = (None, false);
+    let mut verifier = Verifier::new(path);
     let mut piece = vec![0; PIECE_BYTES];
     loop {
-        let read = match file.read(&mut piece) {
-            Ok(0) => break,
-            Ok(read) => read,
-            Err(error) if error.kind() == ErrorKind::Interrupted => continue,
+        match file.read(&mut piece) {
+            Ok(0) => return verifier.finish(bytes.get(), encrypted),
+            Ok(read) => verifier.push(&piece[..read])?,
+            Err(error) if error.kind() == ErrorKind::Interrupted => {}
             Err(error) if error.kind() == ErrorKind::InvalidData => {
-                return Err(bad(&error.to_string()));
+                return Err(damaged(path, &error.to_string()));
             }
             Err(error) => return Err(failed(error)),
-        };
-        let pushed = reader.push(&piece[..read], |item| {
+        }
+    }
+}
+
+/// Checks the decrypted bytes of a backup and rebuilds its state.
+pub(super) struct Verifier<'a> {
+    path: &'a Path,
+    reader: Reader,
+    restorer: Option<Restorer>,
+    head: Option<BackupHead>,
+    authority: bool,
+}
+
+impl<'a> Verifier<'a> {
+    pub(super) fn new(path: &'a Path) -> Self {
+        let (reader, restorer) = (Reader::new(), Some(Restorer::new()));
+        Self { path, reader, restorer, head: None, authority: false }
+    }
+
+    pub(super) fn push(&mut self, piece: &[u8]) -> Result<(), Failure> {
+        let Self { path, reader, restorer, head, authority } = self;
+        let pushed = reader.push(piece, |item| {
             match item {
-                Item::Head(found) => head = Some(found),
+                Item::Head(found) => *head = Some(found),
                 Item::State(bytes) => {
                     let so_far = restorer.take().ok_or(Unread::State(tr!("it is torn").into()))?;
                     let more = so_far.push(&bytes);
-                    restorer = Some(more.map_err(|why| Unread::State(why.to_string()))?);
+                    *restorer = Some(more.map_err(|why| Unread::State(why.to_string()))?);
                 }
-                Item::Authority(_) => authority = true,
+                Item::Authority(_) => *authority = true,
                 Item::Segment(_) | Item::Records(_) | Item::End(_) => {}
             }
             Ok::<_, Unread>(())
         });
         pushed.map_err(|why| match why {
-            Unread::Backup(why) => bad(&why.to_string()),
-            Unread::State(why) => bad_state(&why),
-        })?;
+            Unread::Backup(why) => damaged(path, &why.to_string()),
+            Unread::State(why) => damaged_state(path, &why),
+        })
     }
-    reader.finish().map_err(|why| bad(&why.to_string()))?;
-    let centre = restorer.ok_or_else(|| bad(tr!("its state is torn")))?.finish();
-    let centre = centre.map_err(|why| bad_state(&why.to_string()))?;
-    let head: BackupHead = head.ok_or_else(|| bad(tr!("it has no head")))?;
-    let log_id = head.log_id.ok_or_else(|| bad(tr!("it is of no place in the log")))?;
-    let (contacts, agents, queues, sites) = centre.counts();
-    Ok(Summary {
-        file: path.display().to_string(),
-        bytes,
-        name: crate::output::plain(&head.name).into_owned(),
-        id: data_encoding::HEXLOWER.encode(&head.cluster),
-        taken_ms: head.taken_ms,
-        node: head.node,
-        index: log_id.index,
-        term: log_id.term,
-        log_time_ms: centre.now().0,
-        state_hash: format!("{:032x}", centre.state_hash()),
-        version: centre.version(),
-        contacts,
-        agents,
-        queues,
-        sites,
-        nodes: centre.nodes().count(),
-        segments: head.segments,
-        record_bytes: head.record_bytes,
-        authority,
-        encrypted,
-    })
+
+    /// `bytes` and `encrypted` describe the file as it is stored.
+    pub(super) fn finish(self, bytes: u64, encrypted: bool) -> Result<Summary, Failure> {
+        let Self { path, reader, restorer, head, authority } = self;
+        let bad = |why: &str| damaged(path, why);
+        let bad_state = |why: &str| damaged_state(path, why);
+        reader.finish().map_err(|why| bad(&why.to_string()))?;
+        let centre = restorer.ok_or_else(|| bad(tr!("its state is torn")))?.finish();
+        let centre = centre.map_err(|why| bad_state(&why.to_string()))?;
+        let head: BackupHead = head.ok_or_else(|| bad(tr!("it has no head")))?;
+        let log_id = head.log_id.ok_or_else(|| bad(tr!("it is of no place in the log")))?;
+        let (contacts, agents, queues, sites) = centre.counts();
+        Ok(Summary {
+            file: path.display().to_string(),
+            bytes,
+            name: crate::output::plain(&head.name).into_owned(),
+            id: data_encoding::HEXLOWER.encode(&head.cluster),
+            taken_ms: head.taken_ms,
+            node: head.node,
+            index: log_id.index,
+            term: log_id.term,
+            log_time_ms: centre.now().0,
+            state_hash: format!("{:032x}", centre.state_hash()),
+            version: centre.version(),
+            contacts,
+            agents,
+            queues,
+            sites,
+            nodes: centre.nodes().count(),
+            segments: head.segments,
+            record_bytes: head.record_bytes,
+            authority,
+            encrypted,
+        })
+    }
+}
+
+fn damaged_state(path: &Path, why: &str) -> Failure {
+    damaged(path, &tr!("its state: {why}", why = received(why)))
 }
 
 impl Summary {
-    /// The summary under the final name of the file.
-    pub(super) fn named(self, path: &Path) -> Self {
-        Self { file: path.display().to_string(), ..self }
-    }
-
     /// Whether it contains the authority's key.
     pub(super) fn has_authority(&self) -> bool {
         self.authority

@@ -14,7 +14,7 @@ use crate::terminal::Terminal;
 /// Which backup to look at.
 #[derive(Debug, Args)]
 pub struct InspectArgs {
-    /// The backup.
+    /// The backup. `-` is standard input.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// A file whose first line is the passphrase of an encrypted backup. Default: the file that QUORUMCALL_PASSPHRASE_FILE
@@ -30,5 +30,5 @@ pub(super) fn run(
 ) -> Result<String, Failure> {
     let InspectArgs { file: path, passphrase_file } = args;
     let passphrase = || secret::to_open(Opens::Backup, passphrase_file.as_deref(), terminal);
-    print(&file::read(path, passphrase)?, options.output)
+    print(&file::read(path, file::open(path, proto::files::open)?, passphrase)?, options.output)
 }

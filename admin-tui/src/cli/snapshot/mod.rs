@@ -6,14 +6,18 @@ mod restore;
 mod save;
 mod secret;
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
+use language::tr;
+use proto::files;
 
 pub use inspect::InspectArgs;
 pub use restore::RestoreArgs;
 pub use save::SaveArgs;
 
 use super::effect::Effect;
-use crate::failure::{Answer, Failure};
+use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::terminal::Terminal;
 
@@ -44,13 +48,33 @@ impl SnapshotVerb {
         }
     }
 
+    /// The arguments that name files to read.
+    pub(super) fn inputs(&self) -> impl Iterator<Item = &PathBuf> {
+        let inputs = match self {
+            Self::Save(args) => vec![args.passphrase_file.as_ref()],
+            Self::Inspect(args) => vec![Some(&args.file), args.passphrase_file.as_ref()],
+            Self::Restore(RestoreArgs { file, passphrase_file, authority, erased, .. }) => {
+                vec![Some(file), passphrase_file.as_ref(), authority.as_ref(), erased.as_ref()]
+            }
+        };
+        inputs.into_iter().flatten()
+    }
+
     pub(crate) fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
     ) -> Result<Answer, Failure> {
+        if self.inputs().filter(|path| files::is_stdin(path)).count() > 1 {
+            return Err(Failure::new(
+                ErrorCode::InvalidArgument,
+                tr!("nothing was done"),
+                tr!("only one argument can be standard input"),
+                tr!("name a file for the others"),
+            ));
+        }
         match self {
-            Self::Save(args) => save::run(options, args, terminal).map(Answer::from),
+            Self::Save(args) => save::run(options, args, terminal),
             Self::Inspect(args) => inspect::run(options, args, terminal).map(Answer::from),
             Self::Restore(args) => restore::run(args, terminal).map(Answer::from),
         }

@@ -1,14 +1,16 @@
 //! `quorumcall snapshot restore`: starts the daemon, which creates the folder of a node.
 
+use std::fs::File;
 use std::io::{self, Write};
-use std::path::PathBuf;
+use std::os::fd::{AsRawFd, OwnedFd};
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use clap::Args;
 use language::{Language, tr};
-use proto::erased;
+use proto::{erased, files};
 
 use super::secret::Opens;
 use super::{file, secret};
@@ -20,7 +22,7 @@ use crate::values::{parse_reason, parse_site};
 /// What to restore, and where.
 #[derive(Debug, Args)]
 pub struct RestoreArgs {
-    /// The backup.
+    /// The backup. `-` is standard input.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// The new node's city.
@@ -78,10 +80,41 @@ fn list_of_erased(
     terminal.ask_typist(question).map(|answer| erased::named(&answer))
 }
 
+/// Descriptors that the daemon inherits in place of streams that this process has consumed.
+#[derive(Default)]
+struct Inherited(Vec<OwnedFd>);
+
+impl Inherited {
+    /// Returns the path under which the daemon can open `file`.
+    fn pass(&mut self, file: &File) -> io::Result<PathBuf> {
+        // Unlike `try_clone`, `dup` does not set close-on-exec.
+        let descriptor = rustix::io::dup(file)?;
+        let path = format!("/dev/fd/{}", descriptor.as_raw_fd());
+        self.0.push(descriptor);
+        Ok(path.into())
+    }
+
+    /// The daemon's standard input carries the passphrase, so an argument that names standard input is passed as a copy.
+    fn argument(&mut self, path: &Path) -> io::Result<PathBuf> {
+        match files::is_stdin(path) {
+            true => self.pass(&files::open_seekable(path)?),
+            false => Ok(path.to_owned()),
+        }
+    }
+}
+
 pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
+    let unreadable = |error| Failure::unreadable(&args.file, &error);
+    let backup = file::open(&args.file, files::open_seekable)?;
+    let mut inherited = Inherited::default();
+    let backup_path = match files::is_stream(&args.file) {
+        true => inherited.pass(&backup).map_err(unreadable)?,
+        false => args.file.clone(),
+    };
     let mut ask = |what| secret::to_open(what, args.passphrase_file.as_deref(), terminal);
     let mut passphrase = None;
-    let summary = file::read(&args.file, || Ok(passphrase.insert(ask(Opens::Backup)?).clone()))?;
+    let summary =
+        file::read(&args.file, backup, || Ok(passphrase.insert(ask(Opens::Backup)?).clone()))?;
     let needs_key = summary.has_authority() && !args.new_authority && args.authority.is_none();
     if needs_key && passphrase.is_none() {
         passphrase = Some(ask(Opens::Key)?);
@@ -92,7 +125,7 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     let daemon = Daemon::this_program()
         .map_err(|error| not_restored(error.to_string(), tr!("run quorumcall by its full path")))?;
     let mut command = daemon.command("restore");
-    command.arg(&args.file).arg("--data").arg(&args.data);
+    command.arg(backup_path).arg("--data").arg(&args.data);
     command.args(["--site", args.site.as_str(), "--listen", &args.listen]);
     command.args(["--profile", &args.profile, "--lang", Language::current().code()]);
     let options = [
@@ -103,12 +136,12 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     for (name, value) in options {
         command.args(value.into_iter().flat_map(|value| [name, value]));
     }
-    if let Some(authority) = &args.authority {
-        command.arg("--authority").arg(authority);
-    }
     let system = |error: io::Error| not_restored(error.to_string(), tr!("try again"));
+    if let Some(authority) = &args.authority {
+        command.arg("--authority").arg(inherited.argument(authority).map_err(system)?);
+    }
     if let Some(list) = list_of_erased(args.erased.as_ref(), terminal).map_err(system)? {
-        command.arg("--erased").arg(list);
+        command.arg("--erased").arg(inherited.argument(&list).map_err(system)?);
     }
     if args.new_authority {
         command.arg("--new-authority");

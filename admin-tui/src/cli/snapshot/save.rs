@@ -8,13 +8,15 @@ use clap::Args;
 use language::tr;
 use proto::backup::{BadBackup, Reader};
 use proto::encrypted::Encrypter;
+use proto::files;
 use proto::stored::v1::backup_item::Item;
 
-use super::super::part::Part;
+use super::super::part::{Part, keep_stdout_for_data};
+use super::file::Verifier;
 use super::secret::Opens;
 use super::{file, secret};
 use crate::conversation::Conversation;
-use crate::failure::{ErrorCode, Failure};
+use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
@@ -26,7 +28,7 @@ const SAY_EVERY: Duration = Duration::from_secs(2);
 /// Where a backup goes.
 #[derive(Debug, Args)]
 pub struct SaveArgs {
-    /// The file; only you can read it.
+    /// The file to write. Only you can read a new file. `-` is standard output.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// A file whose first line is the passphrase that seals the authority's key. Default: the file
@@ -35,10 +37,10 @@ pub struct SaveArgs {
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
     /// Leaves the authority's key out: after a restore everybody needs a new identity.
-    #[arg(long, conflicts_with = "passphrase_file")]
+    #[arg(long)]
     pub without_authority: bool,
     /// Encrypts the whole file by the passphrase, which you need to read anything in it.
-    #[arg(long, conflicts_with = "without_authority")]
+    #[arg(long)]
     pub encrypt: bool,
     /// Replaces the file if it exists.
     #[arg(long)]
@@ -52,10 +54,19 @@ pub(super) fn run(
     options: &Options,
     args: &SaveArgs,
     terminal: &mut dyn Terminal,
-) -> Result<String, Failure> {
+) -> Result<Answer, Failure> {
     let SaveArgs { file: path, passphrase_file, without_authority, encrypt, force, reason } = args;
+    let needs_no_passphrase = *without_authority && !encrypt;
+    if needs_no_passphrase && passphrase_file.is_some() {
+        return Err(Failure::new(
+            ErrorCode::InvalidArgument,
+            tr!("no backup was taken"),
+            tr!("with --without-authority alone, the passphrase would protect nothing"),
+            tr!("add --encrypt, or leave out --passphrase-file"),
+        ));
+    }
     // Before the operator types a passphrase in vain.
-    if path.exists() && !force {
+    if files::would_overwrite(path) && !force {
         return Err(Failure::new(
             ErrorCode::FileExists,
             tr!("no backup was taken"),
@@ -64,7 +75,7 @@ pub(super) fn run(
         ));
     }
     let passphrase = match passphrase_file {
-        _ if *without_authority => None,
+        _ if needs_no_passphrase => None,
         Some(path) => Some(secret::from_file(path)?),
         None => match secret::from_environment()? {
             Some(passphrase) => Some(passphrase),
@@ -84,14 +95,18 @@ pub(super) fn run(
             }
         },
     };
+    let passphrase = passphrase.as_deref().map(secret::for_new_backup).transpose()?;
     let conversation = Conversation::open(options)?;
     let encrypts = passphrase.as_deref().filter(|_| *encrypt);
     let mut to = To::create(path, encrypts)?;
-    let (reason, seals) = (reason.as_ref().map(Label::as_str), passphrase.as_deref());
-    let mut backup =
-        conversation.ask(|client| async move { client.backup(seals, reason).await })?;
+    let reason = reason.as_ref().map(Label::as_str);
+    let seals = passphrase.as_deref().filter(|_| !without_authority);
+    let mut backup = conversation
+        .ask(|client| async move { client.backup_with_ca_key_if_available(seals, reason).await })?;
     terminal.say(&tr!("{node} sends the backup", node = backup.endpoint()));
     let mut came = Came::new(path);
+    // A stream cannot be read back, so the bytes are verified as they pass.
+    let mut verifier = to.part.output().is_direct().then(|| Verifier::new(path));
     loop {
         let (piece, sending) = conversation.ask(|_| async move {
             let piece = backup.piece().await;
@@ -100,57 +115,81 @@ pub(super) fn run(
         backup = sending;
         let Some(piece) = piece else { break };
         came.take(&piece, terminal)?;
+        if let Some(verifier) = &mut verifier {
+            verifier.push(&piece)?;
+        }
         to.write(&piece)?;
     }
     came.finish()?;
-    let part = to.finish()?;
-    // Checks the file on the disk, not the received bytes.
-    terminal.say(tr!("checks what was written"));
-    let summary = file::read(&part.path, || Ok(passphrase.unwrap_or_default()))?;
+    let (mut part, bytes) = to.finish()?;
+    let summary = match verifier {
+        Some(verifier) => verifier.finish(bytes, *encrypt)?,
+        None => {
+            // Checks the file on the disk, not the received bytes.
+            terminal.say(tr!("checks what was written"));
+            file::read(path, part.read_back()?, || Ok(passphrase.clone().unwrap_or_default()))?
+        }
+    };
     part.publish()?;
-    let summary = summary.named(path);
-    print(&summary, options.output)
+    if seals.is_some() && !summary.has_authority() {
+        terminal.say(tr!(
+            "warning: this backup does not include the CA key, because no reachable node has it. \
+             Restore it with --authority and your offline copy of the key"
+        ));
+    }
+    Ok(keep_stdout_for_data(path, print(&summary, options.output)?.into(), terminal))
 }
 
 /// The file on its way, which is encrypted or not.
 struct To {
     part: Part,
     encrypter: Option<Encrypter>,
+    /// The encryption header, held back until there is data: a failed request leaves a pipe empty.
+    header: Vec<u8>,
+    /// Bytes written so far.
+    bytes: u64,
 }
 
 impl To {
     fn create(path: &Path, passphrase: Option<&str>) -> Result<Self, Failure> {
-        let mut part = Part::create(path)?;
-        let encrypter = match passphrase {
-            None => None,
-            Some(passphrase) => {
-                let begun = Encrypter::begin(passphrase.as_bytes());
-                let (encrypter, head) = begun.map_err(|error| part.failed(error))?;
-                part.write(&head)?;
-                Some(encrypter)
-            }
-        };
-        Ok(Self { part, encrypter })
+        let part = Part::create(path)?;
+        if part.output().is_terminal() {
+            return Err(Failure::new(
+                ErrorCode::InvalidArgument,
+                tr!("no backup was taken"),
+                tr!("a backup is binary data, and the output is a terminal"),
+                tr!("name a file, or use a pipe or a redirection"),
+            ));
+        }
+        let begun = passphrase.map(|passphrase| Encrypter::begin(passphrase.as_bytes()));
+        let (encrypter, header) = begun.transpose().map_err(|error| part.failed(error))?.unzip();
+        Ok(Self { part, encrypter, header: header.unwrap_or_default(), bytes: 0 })
+    }
+
+    fn write_raw(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        let header = std::mem::take(&mut self.header);
+        self.bytes += (header.len() + bytes.len()) as u64;
+        self.part.write(&header)?;
+        self.part.write(bytes)
     }
 
     fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         match &mut self.encrypter {
-            None => self.part.write(bytes),
+            None => self.write_raw(bytes),
             Some(encrypter) => {
                 let ready = encrypter.push(bytes).map_err(|error| self.part.failed(error))?;
-                self.part.write(&ready)
+                self.write_raw(&ready)
             }
         }
     }
 
-    /// Makes all of it durable, under its temporary name.
-    fn finish(mut self) -> Result<Part, Failure> {
+    /// Writes the end of the backup. Returns the unpublished output and its size in bytes.
+    fn finish(mut self) -> Result<(Part, u64), Failure> {
         if let Some(encrypter) = self.encrypter.take() {
             let end = encrypter.end().map_err(|error| self.part.failed(error))?;
-            self.part.write(&end)?;
+            self.write_raw(&end)?;
         }
-        self.part.sync()?;
-        Ok(self.part)
+        Ok((self.part, self.bytes))
     }
 }
 

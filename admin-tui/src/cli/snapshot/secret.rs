@@ -1,18 +1,14 @@
 //! The passphrase that seals the authority's key, or encrypts a whole backup.
 
-use std::fs::File;
-use std::io::{BufRead, BufReader, ErrorKind, Read};
+use std::io::ErrorKind;
 use std::path::Path;
 
 use language::tr;
+use proto::files;
+use proto::passphrase::{BYTES, normalise, read_line};
 
 use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
-
-/// Valid lengths of a passphrase, in bytes.
-const BYTES: std::ops::RangeInclusive<usize> = 12..=1_024;
-/// Longest line with a passphrase, in bytes.
-const LINE_BYTES_MAX: u64 = 4_096;
 
 fn refused(why: String) -> Failure {
     Failure::new(
@@ -79,11 +75,26 @@ pub(super) fn from_environment() -> Result<Option<String>, Failure> {
 
 /// The first line of a file.
 pub(super) fn from_file(path: &Path) -> Result<String, Failure> {
-    let failed = |error: std::io::Error| refused(format!("{}: {error}", path.display()));
-    let file = File::open(path).map_err(failed)?;
-    let mut line = String::new();
-    BufReader::new(file.take(LINE_BYTES_MAX)).read_line(&mut line).map_err(failed)?;
-    proper(line.trim().to_owned())
+    match files::open(path).and_then(read_line) {
+        Ok(line) => proper(line),
+        Err(error) if error.kind() == ErrorKind::InvalidData => Err(wrong_encoding()),
+        Err(error) => Err(refused(format!("{}: {error}", path.display()))),
+    }
+}
+
+fn wrong_encoding() -> Failure {
+    let why = tr!("its file is neither UTF-8 nor UTF-16 with a byte-order mark");
+    Failure { remedy: tr!("save it as UTF-8").into(), ..refused(why.into()) }
+}
+
+/// The normalised passphrase for a new backup. Rejects one that nobody could type from a copy on paper.
+pub(super) fn for_new_backup(entered: &str) -> Result<String, Failure> {
+    let passphrase = normalise(entered);
+    // UTF-16 without a byte-order mark, and UTF-32, are read as control characters.
+    match passphrase.chars().any(|c| c.is_control() && c != '\t') {
+        true => Err(wrong_encoding()),
+        false => proper(passphrase),
+    }
 }
 
 /// Asks the operator. It asks twice if a typing error would go unnoticed.
@@ -112,7 +123,7 @@ pub(super) fn from_person(
 }
 
 fn proper(text: String) -> Result<String, Failure> {
-    match BYTES.contains(&text.len()) {
+    match BYTES.contains(&text.len()) || BYTES.contains(&normalise(&text).len()) {
         true => Ok(text),
         false => Err(refused(tr!("it has {bytes} bytes", bytes = text.len()))),
     }

@@ -1,0 +1,92 @@
+//! File arguments: links, modes, FIFOs and descriptors.
+
+use std::fs::{self, File, Permissions};
+use std::io::{ErrorKind, Read, Seek, Write};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::thread;
+
+use quorumcall_proto::files::{Output, is_stdin, is_stdout, open_seekable, would_overwrite};
+
+fn write(path: &Path, text: &str) {
+    Output::create(path).unwrap().commit_with(text.as_bytes()).unwrap();
+}
+
+fn mode(path: &Path) -> u32 {
+    fs::metadata(path).unwrap().mode() & 0o777
+}
+
+#[test]
+fn existing_file_keeps_its_mode_and_links() {
+    let directory = tempfile::tempdir().unwrap();
+    let [file, soft, hard] = ["file", "soft", "hard"].map(|name| directory.path().join(name));
+    symlink("file", &soft).unwrap();
+    write(&soft, "through a dangling link");
+    assert_eq!(mode(&file), 0o600);
+    fs::set_permissions(&file, Permissions::from_mode(0o640)).unwrap();
+    write(&soft, "second");
+    assert!(soft.is_symlink());
+    assert_eq!((fs::read_to_string(&file).unwrap().as_str(), mode(&file)), ("second", 0o640));
+    fs::hard_link(&file, &hard).unwrap();
+    write(&file, "3rd");
+    assert_eq!((fs::read_to_string(&hard).unwrap().as_str(), mode(&hard)), ("3rd", 0o640));
+    Output::create_secret(&file).unwrap().commit_with(b"key").unwrap();
+    assert_eq!(mode(&file), 0o600);
+    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 3);
+}
+
+#[test]
+fn uncommitted_output_changes_nothing_and_excludes_other_writers() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("file");
+    write(&file, "old");
+    let mut output = Output::create(&file).unwrap();
+    output.write_all(b"new").unwrap();
+    assert_eq!(Output::create(&file).unwrap_err().kind(), ErrorKind::ResourceBusy);
+    drop(output);
+    assert_eq!(fs::read_to_string(&file).unwrap(), "old");
+    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
+    assert_eq!(Output::create(directory.path()).unwrap_err().kind(), ErrorKind::IsADirectory);
+}
+
+#[test]
+fn fifo_is_written_in_place_and_can_be_read_twice() {
+    let directory = tempfile::tempdir().unwrap();
+    let fifo = directory.path().join("fifo");
+    assert!(Command::new("mkfifo").arg(&fifo).status().unwrap().success());
+    assert!(!would_overwrite(&fifo));
+    let mut copy = thread::scope(|scope| {
+        scope.spawn(|| write(&fifo, "streamed"));
+        open_seekable(&fifo).unwrap()
+    });
+    for _ in 0..2 {
+        let mut text = String::new();
+        copy.read_to_string(&mut text).unwrap();
+        assert_eq!(text, "streamed");
+        copy.rewind().unwrap();
+    }
+    assert!(fs::metadata(&fifo).unwrap().file_type().is_fifo());
+}
+
+#[test]
+fn descriptor_is_appended_to() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("log");
+    let mut log = File::create(&path).unwrap();
+    log.write_all(b"first ").unwrap();
+    write(&PathBuf::from(format!("/dev/fd/{}", log.as_raw_fd())), "second");
+    assert_eq!(fs::read_to_string(&path).unwrap(), "first second");
+}
+
+#[test]
+fn standard_streams_are_recognised_by_any_name() {
+    for name in ["-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"] {
+        assert!(is_stdout(Path::new(name)) && !would_overwrite(Path::new(name)), "{name}");
+    }
+    assert!(is_stdin(Path::new("/dev/stdin")) && !would_overwrite(Path::new("/dev/null")));
+    for name in ["./-", "1", "/dev/null", "/dev/stderr"] {
+        assert!(!is_stdout(Path::new(name)), "{name}");
+    }
+}
