@@ -124,6 +124,19 @@ pub fn needed(command: &Command) -> Roles {
     command.terms().roles
 }
 
+/// Like [`needed`], at a given feature level. Below level 5, the use of a wallboard's key is not a permitted sign-in.
+pub fn needed_at(command: &Command, level: u32) -> Roles {
+    let needed = needed(command);
+    match command {
+        Command::Duty(crate::command::DutyCommand::SignIn { .. })
+            if level < crate::rules::LEVEL_5 =>
+        {
+            Roles(needed.0 & !(1 << Role::Wallboard as u8))
+        }
+        _ => needed,
+    }
+}
+
 /// Whether this is administration: recorded in the audit trail, whatever comes of it.
 pub fn is_administration(command: &Command) -> bool {
     command.terms().is_administration()

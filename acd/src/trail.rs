@@ -94,13 +94,20 @@ pub struct AuditLink {
 impl AuditLink {
     /// The link of an act that follows another one; none: it is the first.
     pub fn after(before: Option<Self>, act: &AuditRecord) -> Self {
+        let number = before.map_or(1, |before| before.number + 1);
+        let before = before.map_or(0, |before| before.hash);
+        Self { number, hash: proto::keyed_hash(before, &Self::covered_bytes(number, act)) }
+    }
+
+    /// The bytes that the hash of entry `number` covers: the number and the time (8 bytes each, big-endian), the rejection
+    /// code, a zero byte, and the encoded submission.
+    pub fn covered_bytes(number: u64, act: &AuditRecord) -> Vec<u8> {
         let asked = Submission {
             request: act.request,
             reason: act.reason.clone(),
             way: act.way.clone(),
             ..Submission::new(act.principal.clone(), act.command.clone())
         };
-        let number = before.map_or(1, |before| before.number + 1);
         let refused = act.refused.as_ref().map_or("", |why| why.code());
         let mut bytes = Vec::from(number.to_be_bytes());
         bytes.extend(act.at.0.to_be_bytes());
@@ -108,8 +115,7 @@ impl AuditLink {
         // No code has it: it ends there.
         bytes.push(0);
         bytes.extend(encode_submission(&asked));
-        let before = before.map_or(0, |before| before.hash);
-        Self { number, hash: proto::keyed_hash(before, &bytes) }
+        bytes
     }
 }
 

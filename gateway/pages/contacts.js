@@ -2,6 +2,7 @@
 import {clock, keep, moment, write} from './figures.js'
 import {isSearch, showSearch, sought} from './finding.js'
 import {get, time} from './fresh.js'
+import {Refusal} from './link.js'
 import {getQueues, getSites} from './lists.js'
 import {inOrder} from './order.js'
 import {make} from './page.js'
@@ -105,7 +106,13 @@ function closed(contact) {
     beside([result ? nameOf(result) : disposition, shortened]) || ending({outcome, waited_ms}),
   ]
   const by = [arrived, name, cells[2], waited_ms, cells[4], answered ? contact.talk_ms : null, cells[6]]
-  const open = () => {
+  const open = async () => {
+    try {
+      // The list has the whole record already. This request puts it into the audit log as opened.
+      await get(`/v1/contacts/${encodeURIComponent(contact.contact)}`)
+    } catch (error) {
+      return write(find('.note'), whyNot(error))
+    }
     const headings = [...place.querySelectorAll('thead th')].map(({textContent}) => textContent ?? '')
     const known = /** @type {[string, string][]} */ (headings.map((heading, at) => [heading, cells[at] ?? '']))
     known[RESULT][1] = (result ? nameOf(result) : disposition) ?? ending({outcome, waited_ms})
@@ -176,6 +183,22 @@ async function addPage(answer, size) {
   Object.assign(answer, {contacts: [...answer.contacts, ...rest], next})
 }
 
+/**
+ * Reads the first page of a list again as an export, and marks the later pages alike, so that the audit log has the export.
+ * @param {any} answer
+ * @param {(query: URLSearchParams) => Promise<object>} readFirstPage
+ */
+async function restartAsExport(answer, readFirstPage) {
+  await answer.coming
+  const asked = new URLSearchParams({...Object.fromEntries(answer.asked), export: 'true'})
+  try {
+    Object.assign(answer, await readFirstPage(asked), {asked})
+  } catch (error) {
+    // A gateway of the previous release does not know the parameter.
+    if (!(error instanceof Refusal && error.status === 400)) throw error
+  }
+}
+
 /** Those that are closed. @type {import('./floor.js').View} */
 export const contacts = {
   place: 'contacts',
@@ -193,6 +216,10 @@ export const contacts = {
     while (isSearch(query) && found.next && found.contacts.length < FOUND && passed() < PATIENCE_MS) await goOn(found)
     return found
   },
+  startExport: answer =>
+    restartAsExport(answer, query =>
+      get(`/v1/reports/contacts?${new URLSearchParams({...Object.fromEntries(query), limit: SAVED_PAGE})}`),
+    ),
   async goOn(answer) {
     if (!answer.next || answer.contacts.length >= SAVED_MAX) return false
     await goOn(answer, {limit: SAVED_PAGE})
@@ -249,8 +276,10 @@ export const live = {
   place: 'contacts',
   isLive: true,
   read: async query => ({...(await readLive(query, 0, LIVE_MAX)), asked: query, next: 0}),
+  startExport: answer =>
+    restartAsExport(answer, async query => ({...(await readLive(query, 0, Number(SAVED_PAGE))), next: Number(SAVED_PAGE)})),
   async goOn(answer) {
-    if (answer.contacts.length >= Math.min(answer.total, SAVED_MAX)) return false
+    if (answer.next >= answer.total || answer.contacts.length >= Math.min(answer.total, SAVED_MAX)) return false
     const from = answer.next
     answer.next += Number(SAVED_PAGE)
     const {contacts, total} = await readLive(answer.asked, from, Number(SAVED_PAGE))

@@ -26,6 +26,7 @@ const TROUBLE_MS = 8_000
  * @typedef {{
  *   place: string, isLive: boolean, read: (query: URLSearchParams) => Promise<any>,
  *   show: (answer: any, query: URLSearchParams, me: Person) => void, goOn?: (answer: any) => Promise<boolean>,
+ *   startExport?: (answer: any) => Promise<void>,
  * }} View the element it stands in, and whether it is read again and again. `goOn` adds to a long list what files and paper have
  *   besides, a page at a time, and tells whether there was one
  */
@@ -135,6 +136,7 @@ async function readOn() {
   growing = answer
   show()
   try {
+    await view.startExport?.(answer)
     while ((await view.goOn(answer)) && isHere());
   } finally {
     growing = undefined

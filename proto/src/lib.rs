@@ -72,6 +72,7 @@ pub const CONTACT_OVER: &str = "quorumcall-contact-over";
 
 /// Metadata of a `Work` call that a gateway sends late: the milliseconds since the reported event.
 pub const EVENT_AGE: &str = "quorumcall-age-ms";
+
 /// Metadata of `Reads.ListRecords` and `Reads.ListContacts`: the client saves the result, so the audit log records an export.
 pub const EXPORT: &str = "quorumcall-export";
 

@@ -23,6 +23,7 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[9, 31], 4),  // ConfigCommand.put
     (&[12, 4], 4),  // DrillCommand.isolate
     (&[13, 10], 4), // DutyCommand.read
+    (&[13, 11], 5), // DutyCommand.access
     (&[14], 4),     // Submission.way
     (&[15], 5),     // Submission.age_ms
 ];

@@ -48,6 +48,12 @@ impl Centre {
             }
             // For the audit trail alone.
             DutyCommand::Read { .. } => Ok(Reply::Done),
+            DutyCommand::Access { key, .. } => {
+                if key.is_some() && self.erasures.key().is_none() {
+                    alloc::sync::Arc::make_mut(&mut self.erasures).key = key;
+                }
+                Ok(Reply::Done)
+            }
         }
     }
 

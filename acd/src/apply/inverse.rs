@@ -123,6 +123,7 @@ impl Centre {
             | DutyCommand::SignOut { .. }
             | DutyCommand::SetPassword { .. }
             | DutyCommand::Read { .. }
+            | DutyCommand::Access { .. }
             | DutyCommand::RaiseAlarm { .. }
             | DutyCommand::ClearAlarm { .. } => None,
         }

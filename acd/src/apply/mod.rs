@@ -392,7 +392,7 @@ impl Centre {
                 Some(_) => Err(Rejection::AlreadyInitialised),
             };
         }
-        let outcome = match self.require_any(principal, roles::needed(command)) {
+        let outcome = match self.require_any(principal, roles::needed_at(command, self.version)) {
             Err(Rejection::NotPermitted { .. }) if self.begins_anew(principal, command) => Ok(()),
             // Of administration, only what was not asked before.
             Ok(()) if !roles::is_administration(command) => self.check_limit(principal, command),
@@ -530,6 +530,7 @@ fn without_secrets(mut command: Command, rules: u32) -> Command {
             contacts.clear();
         }
         Command::Duty(DutyCommand::SetPassword { password, .. }) => *password = None,
+        Command::Duty(DutyCommand::Access { key, .. }) => *key = None,
         Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) => {
             config.url = if rules >= 4 { config.url.veiled() } else { config.url.server() };
             *secret = None;

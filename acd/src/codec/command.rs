@@ -7,6 +7,7 @@ use proto::stored::v1::config_command::put;
 
 use super::stored::{Stored, malformed, no_choice, required, stored_messages, stored_words};
 use crate::channel::Channel;
+use crate::command::AccessKind;
 use crate::command::{
     AgentCommand, BridgeFailure, CheckpointVote, ClusterCommand, Command, ConfigCommand,
     ContactCommand, DrillCommand, DutyCommand, Enqueue, HeldContact, IdentityCommand, LeaderChoice,
@@ -496,7 +497,17 @@ stored_commands! {
         SignOut { session }
         SetPassword { invitation, password }
         Read { contact, customer; at as at_ms }
+        Access { kind, contact, filter => few_criteria, count, key; at as at_ms }
     }
+}
+
+stored_words! {
+    AccessKind { Record, Customer, Search, Export }
+}
+
+fn few_criteria(filter: Vec<Label>) -> Result<Vec<Label>, Rejection> {
+    limit("criteria of a search", filter.len(), AccessKind::CRITERIA_MAX)?;
+    Ok(filter)
 }
 
 stored_messages! {

@@ -1,5 +1,7 @@
 //! Being on duty: elevations and alarms.
 
+use alloc::vec::Vec;
+
 use crate::ids::{AlarmId, ContactId, Seq};
 use crate::password::PasswordHash;
 use crate::ssh_key::PublicKey;
@@ -81,6 +83,41 @@ pub enum DutyCommand {
         /// When they did.
         at: LogTime,
     },
+    /// Audits a search, an opened record or an export of customer data. Replaces [`Read`](Self::Read) from feature level 5,
+    /// except for event streams and status polls.
+    Access {
+        /// How the data was read.
+        kind: AccessKind,
+        /// The contact that was opened, or the first contact of the customer who was looked up.
+        contact: Option<ContactId>,
+        /// The criteria, each as `name=value`; at most [`AccessKind::CRITERIA_MAX`]. Search terms are keyed hashes.
+        filter: Vec<Label>,
+        /// The number of contacts in the response.
+        count: u64,
+        /// The key of the hashes, if the cluster had none yet. It becomes the key of [erasures](crate::erasure), and is
+        /// removed from the audit entry.
+        key: Option<u128>,
+        /// The time of the read.
+        at: LogTime,
+    },
+}
+
+/// How customer data was read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AccessKind {
+    /// One contact was opened.
+    Record,
+    /// The contacts of one customer were looked up.
+    Customer,
+    /// Contacts were searched or listed.
+    Search,
+    /// Contacts were saved to a file or printed.
+    Export,
+}
+
+impl AccessKind {
+    /// The most criteria in the filter of one audit entry.
+    pub const CRITERIA_MAX: usize = 32;
 }
 
 /// A session that begins.

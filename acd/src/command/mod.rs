@@ -20,7 +20,7 @@ pub use contact::{
     BridgeFailure, ContactCommand, Enqueue, HeldContact, ListenerPhone, Overhearing,
 };
 pub use drill::DrillCommand;
-pub use duty::{DutyCommand, NewSession};
+pub use duty::{AccessKind, DutyCommand, NewSession};
 pub use identity::IdentityCommand;
 pub use put::Put;
 pub use site::SiteCommand;

@@ -438,7 +438,7 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
     let on_duty = |name| administration(name, 2, &[Supervisor, Operator, Admin]);
     let for_oneself = |terms| Terms { limit: Limit::Own, ..terms };
     let for_anybody = |name| {
-        // Screens on the wall neither sign in nor read of customers.
+        // Wallboards have no sessions and read no customer data.
         let anybody = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
         for_oneself(administration(name, 3, &anybody))
     };
@@ -450,8 +450,14 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
         D::ShelveAlarm { alarm, duration: Millis::ZERO } => on_duty("alarm unshelve").about(alarm),
         D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve").about(alarm),
         D::RaiseAlarm { .. } | D::ClearAlarm { .. } => reported(2, IS_WRONG),
-        D::SignIn { .. } => {
-            for_anybody("sign in").by_nodes("only the SSH log-in of a node reports sign-ins")
+        D::SignIn { session, .. } => {
+            let terms =
+                for_anybody("sign in").by_nodes("only the SSH log-in of a node reports sign-ins");
+            match session {
+                Some(_) => terms,
+                // The use of a key. See `roles::needed_at` for earlier feature levels.
+                None => Terms { roles: terms.roles.with(Wallboard), ..terms },
+            }
         }
         D::SignOut { .. } => for_anybody("sign out"),
         D::SetPassword { .. } => for_anybody("choose a password")
@@ -465,6 +471,18 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
                 Some(contact) => terms("contact show").about(contact),
                 None => terms("report contacts"),
             }
+        }
+        D::Access { kind, contact, .. } => {
+            let name = match (kind, contact) {
+                (super::AccessKind::Record, _) => "contact show",
+                (super::AccessKind::Customer, _) => "customer show",
+                (super::AccessKind::Search, _) => "report contacts",
+                (super::AccessKind::Export, Some(_)) => "customer export",
+                (super::AccessKind::Export, None) => "contact export",
+            };
+            let subject = contact.as_ref().map_or(Subject::Centre, Subject::Contact);
+            Terms { since: crate::rules::LEVEL_5, subject, ..for_anybody(name) }
+                .by_nodes("nodes tell who reads what")
         }
     };
     // An elevation is how one comes on duty. To say that one knows hides nothing from the others; to shelve does.

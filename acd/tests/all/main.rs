@@ -13,6 +13,7 @@ mod choices;
 mod configuration;
 mod corners;
 mod customers;
+mod data_access;
 mod determinism;
 mod drains;
 mod drills;

@@ -267,8 +267,18 @@ table! {
     // People on duty. What is wrong the leader says.
     C::Duty(Y::Elevate { .. }) =>
         Y::Elevate { duration: Millis::minutes(15) } => [Supervisor, Operator, Admin];
-    C::Duty(Y::SignIn { .. }) => Y::SignIn { way: label("ssh from 10.0.0.1"), session: None } =>
-        [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
+    C::Duty(Y::SignIn { session: None, .. }) => Y::SignIn { way: label("key tv"), session: None } =>
+        [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway, Wallboard];
+    C::Duty(Y::SignIn { .. }) => Y::SignIn {
+        way: label("ssh from 10.0.0.1"),
+        session: Some(acd::command::NewSession {
+            key: PublicKey::of_session([7; 32]), expires: at(9_999), ssh_key: None, vouched: false,
+        }),
+    } => [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
+    C::Duty(Y::Access { .. }) => Y::Access {
+        kind: acd::command::AccessKind::Search, contact: None, filter: vec![label("queue=billing")],
+        count: 3, key: Some(7), at: at(9_999),
+    } => [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
     C::Duty(Y::SignOut { .. }) => Y::SignOut { session: PublicKey::of_session([7; 32]) } =>
         [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
     C::Duty(Y::SetPassword { .. }) => Y::SetPassword {

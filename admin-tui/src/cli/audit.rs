@@ -1,13 +1,16 @@
 //! `quorumcall audit`.
 
+mod cursor;
 mod export;
+mod line;
 mod syslog;
 mod undo;
+mod verify;
 
 use std::cell::Cell;
 
 use acd::codec::command_from_stored;
-use acd::command::Command;
+use acd::command::{Command, DutyCommand};
 use acd::ids::PrincipalId;
 use acd::time::LogTime;
 use clap::{Args, Subcommand};
@@ -19,6 +22,7 @@ use serde::Serialize;
 
 pub use self::export::AuditExportArgs;
 pub use self::undo::AuditUndoArgs;
+pub use self::verify::AuditVerifyArgs;
 use super::command_line::{line_of, name_of, shell_line};
 use super::effect::Effect;
 use crate::conversation::Conversation;
@@ -41,6 +45,8 @@ pub enum AuditVerb {
     List(AuditListArgs),
     /// Copies the whole audit trail into a file, and checks that no act is missing.
     Export(AuditExportArgs),
+    /// Verifies the hash chain of an exported audit log, and prints its last hash. Needs no cluster.
+    Verify(AuditVerifyArgs),
     /// Takes back all that an act did, such as a move of several agents.
     Undo(AuditUndoArgs),
 }
@@ -84,6 +90,7 @@ impl AuditVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Export(_) => Effect::Reads,
+            Self::Verify(_) => Effect::None,
             Self::Undo(args) => Effect::unless(args.consent.dry_run),
         }
     }
@@ -93,6 +100,7 @@ impl AuditVerb {
         match self {
             Self::List(_) | Self::Undo(_) => false,
             Self::Export(args) => args.touches_files(),
+            Self::Verify(args) => !args.files.iter().all(|file| proto::files::is_dash(file)),
         }
     }
 
@@ -103,7 +111,8 @@ impl AuditVerb {
     ) -> Result<Answer, Failure> {
         let AuditListArgs { since, principal, request, last, read } = match self {
             Self::List(args) => args,
-            Self::Export(args) => return export::run(options, args),
+            Self::Export(args) => return export::run(options, args, terminal),
+            Self::Verify(args) => return verify::run(options, args),
             Self::Undo(args) => return undo::run(options, args, terminal),
         };
         let conversation = Conversation::open(options)?;
@@ -280,6 +289,11 @@ pub(crate) struct Act {
     pub changes: Vec<Field>,
     /// Its place in the trail, from 1 on. Null: it is older than version 4 of the rules.
     pub number: Option<u64>,
+    /// The hash of this entry and all before it, in hex. Null: the entry predates feature level 4.
+    pub hash: Option<String>,
+    /// Present for a search, an opened record or an export of customer data.
+    #[serde(flatten)]
+    pub access: Option<Access>,
     /// The id of its object.
     #[serde(skip)]
     pub about: String,
@@ -289,6 +303,25 @@ pub(crate) struct Act {
     /// Earlier commands of the same act. Only the console joins them.
     #[serde(skip)]
     pub others: Vec<Self>,
+}
+
+/// The filter and the result size of a read of customer data.
+#[derive(Debug, Serialize)]
+pub(crate) struct Access {
+    /// The criteria, each as `name=value`. Search terms are keyed hashes.
+    filter: Vec<String>,
+    count: u64,
+}
+
+impl Access {
+    fn of(command: &Command) -> Option<Self> {
+        let Command::Duty(DutyCommand::Access { filter, count, .. }) = command else { return None };
+        Some(Self { filter: filter.iter().map(ToString::to_string).collect(), count: *count })
+    }
+
+    fn details(&self) -> Vec<String> {
+        self.filter.iter().cloned().chain([format!("count={}", self.count)]).collect()
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -305,6 +338,7 @@ pub(crate) struct Inverse {
 
 impl Act {
     pub(crate) fn of(entry: api::AuditEntry) -> Result<Self, Failure> {
+        let hash = line::link_of(&entry).map(|link| line::hex(link.hash));
         let record =
             entry.record.ok_or_else(|| incomplete(tr!("lists an act without saying which")))?;
         let stored::AuditRecord {
@@ -332,6 +366,7 @@ impl Act {
             _ => Vec::new(),
         };
         let about = command.as_ref().map(|command| command.terms().subject.to_string());
+        let access = command.as_ref().and_then(Access::of);
         let (command, subject) = words(command.as_ref());
         let undo = inverse.iter().flatten().find_map(line_of).map(|line| shell_line(&line));
         let back = inverse.clone().flatten().filter(|_| undo.is_some());
@@ -355,6 +390,8 @@ impl Act {
             undo,
             changes,
             number: link.map(|link| link.number),
+            hash,
+            access,
             about: about.unwrap_or_default(),
             back,
             others: Vec::new(),
@@ -433,6 +470,10 @@ impl Printed for Trail {
                 Some(why) => tr!("REFUSED {code}", code = plain(&why.code)),
                 None => tr!("done").to_owned(),
             };
+            let details = match &act.access {
+                Some(access) => access.details(),
+                None => act.changes.iter().map(Field::to_string).collect(),
+            };
             table.row([
                 time(act.at_ms),
                 act.principal.clone(),
@@ -441,7 +482,7 @@ impl Printed for Trail {
                 act.reason.clone().unwrap_or_default(),
                 act.undo.clone().unwrap_or_default(),
                 act.way.clone().unwrap_or_default(),
-                act.changes.iter().map(Field::to_string).collect::<Vec<_>>().join(", "),
+                details.join(", "),
             ]);
         }
         let mut text = table.text("no acts");

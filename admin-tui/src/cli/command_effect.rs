@@ -33,12 +33,15 @@ impl Command {
     }
 
     pub(crate) fn reads_standard_input(&self) -> bool {
-        let file = match self {
-            Self::Apply(args) => &args.file,
-            Self::Diff(args) => &args.file,
-            _ => return false,
-        };
-        file == Path::new(STANDARD_INPUT)
+        let is_stdin = |file: &std::path::PathBuf| proto::files::is_stdin(file);
+        match self {
+            Self::Apply(args) => is_stdin(&args.file),
+            Self::Diff(args) => is_stdin(&args.file),
+            Self::Audit(super::audit::AuditVerb::Verify(args)) => args.files.iter().any(is_stdin),
+            Self::Report(super::report::ReportVerb::Mail(args)) => args.files.iter().any(is_stdin),
+            Self::Snapshot(verb) => verb.inputs().any(is_stdin),
+            _ => false,
+        }
     }
 
     fn effect(&self) -> Effect {
@@ -74,7 +77,7 @@ mod tests {
     use crate::cli::Cli;
 
     /// A command line for each command, with its effect.
-    const LINES: [(&str, Effect); 89] = [
+    const LINES: &[(&str, Effect)] = &[
         ("cluster status", Effect::Reads),
         ("cluster join-token --site lviv", Effect::Changes),
         ("cluster tokens", Effect::Reads),
@@ -129,6 +132,7 @@ mod tests {
         ("audit list", Effect::Reads),
         ("audit export trail.jsonl", Effect::Reads),
         ("audit undo 5f2b01c47a9e", Effect::Changes),
+        ("audit verify audit.log", Effect::None),
         ("alarm list", Effect::Reads),
         ("alarm acknowledge site-lost:lviv", Effect::Changes),
         ("alarm shelve site-lost:lviv --for 1h", Effect::Changes),

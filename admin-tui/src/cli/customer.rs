@@ -108,12 +108,15 @@ impl CustomerVerb {
             }
             Self::Export(CustomerExportArgs { customer, read }) => {
                 let conversation = Conversation::open(options)?;
-                let wanted = api::ListRecordsRequest {
+                let request = api::ListRecordsRequest {
+                    linearizable: read.linearizable,
+                    customer: Some(customer.clone()),
                     consultations: true,
                     live: true,
                     ..api::ListRecordsRequest::default()
                 };
-                let mut records = records(&conversation, customer, usize::MAX, *read, wanted)?;
+                let clock = Clock::of(&conversation, *read)?;
+                let mut records = Records::export(&conversation, request, usize::MAX, clock)?;
                 // Whoever exports into a file may not read the field.
                 if let Some(warning) = records.warning() {
                     terminal.say(&warning);

@@ -42,7 +42,7 @@ enum Kind {
 impl Kind {
     fn of(event: &Event) -> Self {
         use stored::any_command::Command::Duty;
-        use stored::duty_command::Command::{Read, SignIn, SignOut};
+        use stored::duty_command::Command::{Access, Read, SignIn, SignOut};
         match event {
             Event::Site(changed) => Self::City(labels::site_state(changed.state.as_ref())),
             Event::AlarmCleared(_) => Self::AlarmEnds,
@@ -51,7 +51,7 @@ impl Kind {
                     Some(stored::AnyCommand {
                         command:
                             Some(Duty(stored::DutyCommand {
-                                command: Some(SignIn(_) | SignOut(_) | Read(_)),
+                                command: Some(SignIn(_) | SignOut(_) | Read(_) | Access(_)),
                             })),
                     }),
                 refused: None,

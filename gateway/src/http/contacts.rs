@@ -292,7 +292,10 @@ impl Visit {
             skip: query.number("skip")?,
             page_size: query.number("limit")?,
         };
-        let page = self.contacts_now(ask).await?;
+        let page = match query.is_true("export")? {
+            true => self.ask(client::Export(ask)).await?,
+            false => self.contacts_now(ask).await?,
+        };
         let contacts = page.contacts.iter().map(views::contact).collect();
         let list = Contacts { contacts, total: page.total };
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))

@@ -106,7 +106,11 @@ impl Visit {
         let wanted = wanted(&query)?;
         let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
         let ask = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
-        let page = self.ask(ask.clone()).await.map_err(|error| match error {
+        let page = match query.is_true("export")? {
+            true => self.ask(client::Export(ask.clone())).await,
+            false => self.ask(ask.clone()).await,
+        };
+        let page = page.map_err(|error| match error {
             // The first page had the same other parameters.
             ClientError::Failed { code: Code::InvalidArgument, message } if ask.after.is_some() => {
                 Problem::bad_request(format!("the parameter \"after\": {message}"))

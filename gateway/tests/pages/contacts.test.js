@@ -29,6 +29,26 @@ test('a file has all pages of a list, each of them once', async () => {
   assert.deepEqual(asked, ['billing 1000 1', 'billing 1000 2'])
 })
 
+test('every page of a saved list is requested as an export', async () => {
+  const {answer} = list(0, 0)
+  const marks = []
+  globalThis.fetch = async address => {
+    const query = new URL(address).searchParams
+    marks.push(query.get('export'))
+    return Response.json(query.has('after') ? {contacts: ['b'], next: null} : {contacts: ['a'], next: '1'})
+  }
+  await contacts.startExport(answer)
+  while (await contacts.goOn(answer));
+  assert.deepEqual([answer.contacts, marks], [['a', 'b'], ['true', 'true']])
+})
+
+test('a list is saved through a gateway of the previous release', async () => {
+  const {answer} = list(0, 0)
+  globalThis.fetch = async () => Response.json({code: 'bad-request'}, {status: 400})
+  await contacts.startExport(answer)
+  assert.deepEqual([answer.contacts, answer.asked.has('export')], [[0], false])
+})
+
 test('a file of a very long list ends somewhere', async () => {
   const {answer} = list(Infinity, 1_000)
   while (await contacts.goOn(answer));

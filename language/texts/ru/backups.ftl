@@ -1,1 +1,36 @@
 # Backups and the audit log.
+
+its-file-is-neither-UTF-8-nor-UTF-16-with-a-byte-order-mark = его файл в кодировке, отличной от UTF-8 и UTF-16 с BOM
+only-one-argument-can-be-standard-input = только один аргумент может быть стандартным вводом
+name-a-file-for-the-others = для остальных укажите файлы
+with-without-authority-alone-the-passphrase-would-protect-nothing = с одним --without-authority парольная фраза ничего не защищает
+add-encrypt-or-leave-out-passphrase-file = добавьте --encrypt или уберите --passphrase-file
+warning-this-backup-does-not-include-the-CA-key-because-no-reachable-node-has-it-Restore-it-with-authority-and-your-offline-copy-of-the-key = предупреждение: резервная копия не содержит ключа центра сертификации, так как его нет ни на одном доступном узле. Восстанавливайте её с --authority и своей офлайн-копией ключа
+a-backup-is-binary-data-and-the-output-is-a-terminal = резервная копия — двоичные данные, а вывод идёт в терминал
+a-backup-is-binary-data-and-the-input-is-a-terminal = резервная копия — двоичные данные, а ввод идёт с терминала
+name-a-file-or-use-a-pipe-or-a-redirection = укажите файл либо используйте конвейер или перенаправление
+it-is-not-the-cursor-of-an-audit-export = это не курсор экспорта журнала аудита
+name-another-cursor-file-or-delete-this-one-to-export-from-the-start = укажите другой файл курсора или удалите этот, чтобы экспортировать с начала
+warning-file-cannot-be-written-error-so-the-export-starts-over-after-a-rotation-use-cursor-file = предупреждение: не удаётся записать { $file } ({ $error }), поэтому после ротации экспорт начнётся сначала; используйте --cursor-file
+Verifies-the-hash-chain-of-an-exported-audit-log-and-prints-its-last-hash-Needs-no-cluster = Проверяет цепочку хешей экспортированного журнала аудита и выводит последний хеш. Кластер не нужен
+verified-entries = проверенные записи
+unverifiable-leading-entries = начальные записи без проверки
+chain = цепочка
+last-hash = последний хеш
+entries-1-to-last = записи с 1 по { $last }
+entries-first-to-last-EARLIER-ENTRIES-ARE-NOT-INCLUDED = записи с { $first } по { $last }; БОЛЕЕ РАННИХ ЗАПИСЕЙ ЗДЕСЬ НЕТ
+Compare-the-last-hash-with-that-of-entry-last-in-quorumcall-audit-list-o-json = Сравните последний хеш с хешем записи { $last } в `quorumcall audit list -o json`.
+the-line-is-not-an-exported-audit-entry = строка не является экспортированной записью аудита
+the-entry-has-no-hash = у записи нет хеша
+entry-number-does-not-match-its-hash = запись { $number } не соответствует своему хешу
+entry-number-is-damaged-or-of-a-later-release = запись { $number } повреждена или создана более новой версией
+the-field-field-of-entry-number-was-altered = поле { $field } записи { $number } изменено
+entry-number-appears-with-two-hashes-as-after-a-restore-from-a-backup = запись { $number } встречается с двумя хешами, как после восстановления из резервной копии
+entry-from-is-missing = отсутствует запись { $from }
+entries-from-to-to-are-missing = отсутствуют записи с { $from } по { $to }
+entry-number-is-repeated-or-out-of-order = запись { $number } повторяется или нарушает порядок
+lines-without-the-bytes-that-their-hash-covers-as-earlier-releases-wrote-them-count = строк без хешируемых байтов, как их записывали прежние версии: { $count }
+the-audit-export-failed-verification = экспорт журнала аудита не прошёл проверку
+it-has-no-verifiable-entries = в нём нет записей, которые можно проверить
+keep-these-files-export-the-audit-log-to-a-new-file-and-compare-the-two = сохраните эти файлы, экспортируйте журнал аудита в новый файл и сравните
+criteria-of-a-search = критерии поиска

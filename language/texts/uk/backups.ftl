@@ -1,1 +1,36 @@
 # Backups and the audit log.
+
+its-file-is-neither-UTF-8-nor-UTF-16-with-a-byte-order-mark = його файл має кодування, відмінне від UTF-8 і UTF-16 з BOM
+only-one-argument-can-be-standard-input = лише один аргумент може бути стандартним введенням
+name-a-file-for-the-others = для решти вкажіть файли
+with-without-authority-alone-the-passphrase-would-protect-nothing = лише з --without-authority парольна фраза нічого не захищає
+add-encrypt-or-leave-out-passphrase-file = додайте --encrypt або приберіть --passphrase-file
+warning-this-backup-does-not-include-the-CA-key-because-no-reachable-node-has-it-Restore-it-with-authority-and-your-offline-copy-of-the-key = попередження: резервна копія не містить ключа центру сертифікації, бо його немає на жодному доступному вузлі. Відновлюйте її з --authority і своєю офлайн-копією ключа
+a-backup-is-binary-data-and-the-output-is-a-terminal = резервна копія — двійкові дані, а виведення йде в термінал
+a-backup-is-binary-data-and-the-input-is-a-terminal = резервна копія — двійкові дані, а введення йде з термінала
+name-a-file-or-use-a-pipe-or-a-redirection = вкажіть файл або скористайтеся конвеєром чи перенаправленням
+it-is-not-the-cursor-of-an-audit-export = це не курсор експорту журналу аудиту
+name-another-cursor-file-or-delete-this-one-to-export-from-the-start = вкажіть інший файл курсора або видаліть цей, щоб експортувати з початку
+warning-file-cannot-be-written-error-so-the-export-starts-over-after-a-rotation-use-cursor-file = попередження: не вдається записати { $file } ({ $error }), тож після ротації експорт почнеться з початку; скористайтеся --cursor-file
+Verifies-the-hash-chain-of-an-exported-audit-log-and-prints-its-last-hash-Needs-no-cluster = Перевіряє ланцюжок хешів експортованого журналу аудиту й виводить останній хеш. Кластер не потрібен
+verified-entries = перевірені записи
+unverifiable-leading-entries = початкові записи без перевірки
+chain = ланцюжок
+last-hash = останній хеш
+entries-1-to-last = записи з 1 по { $last }
+entries-first-to-last-EARLIER-ENTRIES-ARE-NOT-INCLUDED = записи з { $first } по { $last }; ПОПЕРЕДНІХ ЗАПИСІВ ТУТ НЕМАЄ
+Compare-the-last-hash-with-that-of-entry-last-in-quorumcall-audit-list-o-json = Порівняйте останній хеш із хешем запису { $last } у `quorumcall audit list -o json`.
+the-line-is-not-an-exported-audit-entry = рядок не є експортованим записом аудиту
+the-entry-has-no-hash = запис не має хешу
+entry-number-does-not-match-its-hash = запис { $number } не відповідає своєму хешу
+entry-number-is-damaged-or-of-a-later-release = запис { $number } пошкоджено або створено новішою версією
+the-field-field-of-entry-number-was-altered = поле { $field } запису { $number } змінено
+entry-number-appears-with-two-hashes-as-after-a-restore-from-a-backup = запис { $number } трапляється з двома хешами, як після відновлення з резервної копії
+entry-from-is-missing = бракує запису { $from }
+entries-from-to-to-are-missing = бракує записів з { $from } по { $to }
+entry-number-is-repeated-or-out-of-order = запис { $number } повторюється або порушує порядок
+lines-without-the-bytes-that-their-hash-covers-as-earlier-releases-wrote-them-count = рядків без хешованих байтів, як їх записували попередні версії: { $count }
+the-audit-export-failed-verification = експорт журналу аудиту не пройшов перевірку
+it-has-no-verifiable-entries = у ньому немає записів, які можна перевірити
+keep-these-files-export-the-audit-log-to-a-new-file-and-compare-the-two = збережіть ці файли, експортуйте журнал аудиту в новий файл і порівняйте
+criteria-of-a-search = критерії пошуку

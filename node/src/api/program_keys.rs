@@ -125,6 +125,15 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
         let way = Label::new(&format!("key {name}")).unwrap_or_else(|_| name.clone());
         let signs_in =
             Submission::new(principal.clone(), DutyCommand::SignIn { way, session: None }.into());
+        let is_permitted = {
+            let view = self.node.state().view();
+            let needed = acd::roles::needed_at(&signs_in.command, view.centre().version());
+            view.centre().roles_of(principal).any_of(needed)
+        };
+        // Below feature level 5, a working wallboard would be audited as a rejected sign-in.
+        if !is_permitted {
+            return;
+        }
         let answer = RT::timeout(MAJORITY_WITHIN, self.node.router().call(&signs_in)).await;
         if matches!(answer, Ok(Answer::Committed { .. })) {
             self.told().insert(key.clone(), now + TELL_EVERY);

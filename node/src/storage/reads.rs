@@ -8,7 +8,7 @@
 //! So no answer waits for a majority, and what was read is in the trail although the node stops in between.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use acd::codec::{decode_submission, encode_submission};
 use acd::command::Submission;
@@ -36,13 +36,21 @@ pub struct ReadTraces {
     told: Mutex<Told>,
     /// Held while files are written or looked at: half a file is then one of a node that stopped.
     files: Mutex<()>,
+    proposed_key: OnceLock<u128>,
     /// Notified when there is something for the log.
     pub added: Notify,
 }
 
 impl ReadTraces {
     pub fn new(disk: Arc<dyn Disk>) -> Self {
-        Self { disk, told: Mutex::default(), files: Mutex::default(), added: Notify::new() }
+        let (told, files) = (Mutex::default(), Mutex::default());
+        Self { disk, told, files, proposed_key: OnceLock::new(), added: Notify::new() }
+    }
+
+    /// The key for hashes of search terms while the cluster has none. It is drawn once, so that all searches of this node
+    /// use the key that its first one proposes.
+    pub fn proposed_key(&self, draw: impl FnOnce() -> u128) -> u128 {
+        *self.proposed_key.get_or_init(draw)
     }
 
     /// What is told of the hour of this time.
@@ -76,21 +84,39 @@ impl ReadTraces {
     ///
     /// [`StorageError::Io`]: it would be forgotten.
     pub fn add(&self, read: &Submission, what: String, now_ms: u64) -> Result<(), StorageError> {
-        let bytes = encode_submission(read);
-        let path = format!("{READ_FOLDER}/{now_ms:016x}-{}", checksum(&bytes));
         let files = self.files();
         // Somebody may read several things at once.
         if self.is_told(&read.principal, &what, now_ms) {
             return Ok(());
         }
-        let mut file = self.disk.create(&path).map_err(StorageError::io("create", &path))?;
-        file.write_at(0, &bytes).map_err(StorageError::io("write", &path))?;
-        file.sync().map_err(StorageError::io("sync", &path))?;
-        self.disk.sync_folder(READ_FOLDER).map_err(StorageError::io("sync", READ_FOLDER))?;
+        self.write(read, now_ms)?;
         self.told(now_ms).by.entry(read.principal.clone()).or_default().insert(what);
         drop(files);
         self.added.notify_one();
         Ok(())
+    }
+
+    /// Like [`add`](Self::add), but also if the principal has read the same before.
+    ///
+    /// # Errors
+    ///
+    /// [`StorageError::Io`].
+    pub fn add_always(&self, read: &Submission, now_ms: u64) -> Result<(), StorageError> {
+        let files = self.files();
+        self.write(read, now_ms)?;
+        drop(files);
+        self.added.notify_one();
+        Ok(())
+    }
+
+    /// Writes a pending audit entry durably. The caller holds the lock on the files.
+    fn write(&self, read: &Submission, now_ms: u64) -> Result<(), StorageError> {
+        let bytes = encode_submission(read);
+        let path = format!("{READ_FOLDER}/{now_ms:016x}-{}", checksum(&bytes));
+        let mut file = self.disk.create(&path).map_err(StorageError::io("create", &path))?;
+        file.write_at(0, &bytes).map_err(StorageError::io("write", &path))?;
+        file.sync().map_err(StorageError::io("sync", &path))?;
+        self.disk.sync_folder(READ_FOLDER).map_err(StorageError::io("sync", READ_FOLDER))
     }
 
     /// What has been there for longest, with the name of its file. None: the log has everything. Blocks.

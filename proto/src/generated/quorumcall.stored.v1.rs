@@ -3,11 +3,33 @@
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DutyCommand {
     /// Required.
-    #[prost(oneof = "duty_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "duty_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     pub command: ::core::option::Option<duty_command::Command>,
 }
 /// Nested message and enum types in `DutyCommand`.
 pub mod duty_command {
+    /// A search, an opened record or an export of customer data. Written by the node that served it. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Access {
+        /// Required.
+        #[prost(enumeration = "super::AccessKind", tag = "1")]
+        pub kind: i32,
+        /// The contact that was opened, or the first contact of the customer who was looked up.
+        #[prost(string, optional, tag = "2")]
+        pub contact: ::core::option::Option<::prost::alloc::string::String>,
+        /// The criteria, each as `name=value` of 1-200 bytes; at most 32. Search terms are keyed hashes.
+        #[prost(string, repeated, tag = "3")]
+        pub filter: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+        /// The number of contacts in the response.
+        #[prost(uint64, tag = "4")]
+        pub count: u64,
+        /// The key of the hashes, 16 bytes, if the cluster had none yet. Absent in the audit log.
+        #[prost(bytes = "bytes", optional, tag = "5")]
+        pub key: ::core::option::Option<::prost::bytes::Bytes>,
+        /// The time of the read: ms since 1970-01-01T00:00:00Z.
+        #[prost(uint64, tag = "6")]
+        pub at_ms: u64,
+    }
     /// Somebody has read what is recorded of a customer. Written by the node where they did. Since version 4 of the rules.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Read {
@@ -124,6 +146,8 @@ pub mod duty_command {
         SetPassword(SetPassword),
         #[prost(message, tag = "10")]
         Read(Read),
+        #[prost(message, tag = "11")]
+        Access(Access),
     }
 }
 /// A session that begins.
@@ -182,6 +206,47 @@ pub struct Alarm {
     /// A note for the next shift. Absent: there is none.
     #[prost(string, optional, tag = "8")]
     pub note: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// How customer data was read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum AccessKind {
+    /// Rejected.
+    Unspecified = 0,
+    /// One contact was opened.
+    Record = 1,
+    /// The contacts of one customer were looked up.
+    Customer = 2,
+    /// Contacts were searched or listed.
+    Search = 3,
+    /// Contacts were saved to a file or printed.
+    Export = 4,
+}
+impl AccessKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "ACCESS_KIND_UNSPECIFIED",
+            Self::Record => "ACCESS_KIND_RECORD",
+            Self::Customer => "ACCESS_KIND_CUSTOMER",
+            Self::Search => "ACCESS_KIND_SEARCH",
+            Self::Export => "ACCESS_KIND_EXPORT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ACCESS_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "ACCESS_KIND_RECORD" => Some(Self::Record),
+            "ACCESS_KIND_CUSTOMER" => Some(Self::Customer),
+            "ACCESS_KIND_SEARCH" => Some(Self::Search),
+            "ACCESS_KIND_EXPORT" => Some(Self::Export),
+            _ => None,
+        }
+    }
 }
 /// An answer.
 #[derive(Clone, PartialEq, ::prost::Message)]

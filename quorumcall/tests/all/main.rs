@@ -16,6 +16,7 @@ mod demo;
 mod deploy;
 mod drain;
 mod drill;
+mod files;
 mod from_nothing;
 mod guides;
 mod http;

@@ -76,6 +76,14 @@ pub(super) fn duties() -> Vec<DutyCommand> {
         D::SignOut { session: PublicKey::of_session([7; 32]) },
         D::Read { contact: Some(contact()), customer: true, at: STAMP },
         D::Read { contact: None, customer: false, at: STAMP },
+        D::Access {
+            kind: crate::command::AccessKind::Customer,
+            contact: Some(contact()),
+            filter: alloc::vec![label()],
+            count: 7,
+            key: Some(9),
+            at: STAMP,
+        },
         D::SetPassword { invitation: invitation(), password: None },
         D::SetPassword {
             invitation: invitation(),

@@ -54,6 +54,7 @@ impl Model {
                 }
             }
             DutyCommand::Read { .. } => {}
+            DutyCommand::Access { key, .. } => self.erased.0 = self.erased.0.or(key),
             DutyCommand::SignOut { session } => {
                 let known = self.sign_ins.get(&session);
                 if known.is_none_or(|known| known.principal != *principal) {

@@ -264,6 +264,9 @@ impl Model {
             Command::Cluster(ClusterCommand::Erase { customers, recordings, .. }) => {
                 ClusterCommand::Erase { key: 0, customers, recordings, contacts: Vec::new() }.into()
             }
+            Command::Duty(DutyCommand::Access { kind, contact, filter, count, at, .. }) => {
+                DutyCommand::Access { kind, contact, filter, count, key: None, at }.into()
+            }
             Command::Duty(DutyCommand::SetPassword { invitation, .. }) => {
                 DutyCommand::SetPassword { invitation, password: None }.into()
             }
@@ -347,7 +350,7 @@ impl Model {
         if self.is_revoked(principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.as_str().into() });
         }
-        let needed = roles::needed(command);
+        let needed = roles::needed_at(command, self.version);
         let held = self.roles_of(principal);
         if needed.iter().any(|role| held.contains(role)) {
             return Ok(());

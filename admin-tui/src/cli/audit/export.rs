@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{File, OpenOptions, TryLockError};
-use std::io::{self, BufRead, BufReader, Seek, SeekFrom, Write};
+use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
@@ -12,14 +12,17 @@ use acd::trail::{AuditLink, Broken, Followed};
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
-use serde::{Deserialize, Serialize};
+use proto::files;
 
-use super::{Act, PAGE_SIZE, syslog};
-use crate::cli::STANDARD_INPUT;
+use super::cursor::{self, Cursor};
+use super::line::{Line, json_of, link_of};
+use super::{PAGE_SIZE, syslog};
+use crate::cli::part::{Part, keep_stdout_for_data};
 use crate::conversation::Conversation;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::plain;
+use crate::terminal::Terminal;
 
 /// Two lines of a file at least: one has the old and the new value of an object, of 128 KiB each, and the command that undoes it.
 const TAIL_BYTES: u64 = 4 << 20;
@@ -38,57 +41,41 @@ pub struct AuditExportArgs {
     /// Also sends new acts to this log server: `/dev/log`, or HOST:PORT by TCP.
     #[arg(long, value_name = "SERVER")]
     pub send_to: Option<String>,
+    /// Continues after the entry recorded in this file, and updates it. Default: `.NAME.cursor` beside a regular file.
+    #[arg(long, value_name = "FILE")]
+    pub cursor_file: Option<PathBuf>,
 }
 
 impl AuditExportArgs {
     pub(super) fn touches_files(&self) -> bool {
-        self.file != Path::new(STANDARD_INPUT) || self.send_to.is_some()
-    }
-}
-
-/// An act on a line of its own.
-#[derive(Serialize)]
-struct Line<'a> {
-    #[serde(flatten)]
-    act: &'a Act,
-    /// The hash of the act and of all before it, in hex. Null: it is older than version 4 of the rules.
-    hash: Option<String>,
-}
-
-/// What the last line of a file says of the act on it.
-#[derive(Default, Deserialize)]
-struct Last {
-    at_ms: u64,
-    index: u64,
-    ordinal: u32,
-    number: Option<u64>,
-    hash: Option<String>,
-}
-
-impl Last {
-    fn link(&self) -> Option<AuditLink> {
-        let hash = u128::from_str_radix(self.hash.as_deref()?, 16).ok()?;
-        Some(AuditLink { number: self.number?, hash })
+        !files::is_dash(&self.file) || self.send_to.is_some() || self.cursor_file.is_some()
     }
 }
 
 /// Where the lines go.
 enum To {
     File(PathBuf, File),
-    /// Standard output.
+    /// A pipe, a device or an open descriptor.
+    Stream(Part),
+    /// The command's answer.
     Text(String),
 }
 
 impl To {
-    /// Opens a file behind its last whole line, and tells that line. One that was cut short is written again.
-    fn open(path: &Path) -> Result<(Self, Option<Last>), Failure> {
-        if path == Path::new(STANDARD_INPUT) {
+    /// Opens the target. Also returns the last entry of a regular file.
+    fn open(args: &AuditExportArgs) -> Result<(Self, Option<Cursor>), Failure> {
+        let path = &args.file;
+        // A cursor may advance only after the lines are written, and the answer is printed later.
+        if files::is_stdout(path) && args.cursor_file.is_none() {
             return Ok((Self::Text(String::new()), None));
         }
+        if files::is_stream(path) {
+            return Ok((Self::Stream(Part::create(path)?), None));
+        }
         let failed = |error| Failure::unwritable(path, &error);
-        let mut options = OpenOptions::new();
-        let options = options.read(true).write(true).create(true).truncate(false).mode(0o600);
-        let mut file = options.open(path).map_err(failed)?;
+        // Appending leaves no hole if the file is truncated meanwhile, and works on append-only files.
+        let file = OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(path);
+        let file = file.map_err(failed)?;
         // Where files have no locks, nobody can tell.
         if let Err(TryLockError::WouldBlock) = file.try_lock() {
             return Err(not_written(path, tr!("another export writes it now"), tr!("try again")));
@@ -99,20 +86,17 @@ impl To {
         file.read_exact_at(&mut tail, from).map_err(failed)?;
         let whole = tail.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
         let (lines, rest) = tail.split_at(whole);
-        let known = match lines.strip_suffix(b"\n") {
-            None => None,
-            Some(lines) => {
-                let last = lines.rsplit(|byte| *byte == b'\n').next().and_then(read);
-                Some(last.ok_or_else(|| no_export(path))?)
-            }
-        };
-        // Only a line of ours is taken away.
+        let mut lines = lines.rsplit(|byte| *byte == b'\n');
+        let last = lines.find(|line| !line.trim_ascii().is_empty());
+        let last = last.map(|line| read(line).ok_or_else(|| no_export(path))).transpose()?;
+        // An incomplete last line is written again, but only a line of ours is removed.
         if !BEGINNINGS.iter().any(|ours| ours.starts_with(rest) || rest.starts_with(ours)) {
             return Err(no_export(path));
         }
-        let end = from + whole as u64;
-        file.set_len(end).and_then(|()| file.seek(SeekFrom::Start(end))).map_err(failed)?;
-        Ok((Self::File(path.to_owned(), file), known))
+        if !rest.is_empty() {
+            file.set_len(from + whole as u64).map_err(failed)?;
+        }
+        Ok((Self::File(path.to_owned(), file), last))
     }
 
     fn write(&mut self, lines: &str) -> Result<(), Failure> {
@@ -120,6 +104,7 @@ impl To {
             Self::File(path, file) => {
                 file.write_all(lines.as_bytes()).map_err(|error| Failure::unwritable(path, &error))
             }
+            Self::Stream(stream) => stream.write(lines.as_bytes()),
             Self::Text(text) => {
                 text.push_str(lines);
                 Ok(())
@@ -129,9 +114,8 @@ impl To {
 }
 
 /// The act on a line, whether it is for syslog or not.
-fn read(line: &[u8]) -> Option<Last> {
-    let json = line.iter().position(|byte| *byte == b'{')?;
-    serde_json::from_slice(&line[json..]).ok()
+fn read(line: &[u8]) -> Option<Cursor> {
+    serde_json::from_slice(json_of(line)?).ok()
 }
 
 /// The hashes of all acts in a file.
@@ -143,11 +127,6 @@ fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
         hashes.extend(act.and_then(|act| act.link()).map(|link| link.hash));
     }
     Ok(hashes)
-}
-
-fn link_of(entry: &api::AuditEntry) -> Option<AuditLink> {
-    let link = entry.record.as_ref()?.link.clone()?;
-    audit_link_from_stored(link).ok()
 }
 
 /// Whether the trail still has an act. If not, it was deleted, or the cluster began anew from a backup of before.
@@ -219,29 +198,64 @@ fn not_written(path: &Path, why: &str, remedy: &str) -> Failure {
     )
 }
 
-pub(super) fn run(options: &Options, args: &AuditExportArgs) -> Result<Answer, Failure> {
+/// A request for the entries from a log time on.
+fn entries_since(from_ms: u64) -> api::ListAuditRequest {
+    api::ListAuditRequest {
+        linearizable: true,
+        from_ms,
+        page_size: PAGE_SIZE,
+        ..Default::default()
+    }
+}
+
+pub(super) fn run(
+    options: &Options,
+    args: &AuditExportArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<Answer, Failure> {
     let conversation = Conversation::open(options)?;
     let known = conversation.read(api::GetClusterRequest { linearizable: false })?;
     let version = known.cluster.unwrap_or_default().version;
     if version > CLUSTER_VERSION_MAX {
         return Err(too_old(version));
     }
-    let (mut to, last) = To::open(&args.file)?;
-    let last = last.unwrap_or_default();
-    let end = last.link();
-    let mut followed = Followed::after(end);
-    let mut request = api::ListAuditRequest {
-        linearizable: true,
-        from_ms: last.at_ms,
-        page_size: PAGE_SIZE,
-        ..api::ListAuditRequest::default()
+    let default_cursor = || (!files::is_stream(&args.file)).then(|| cursor::beside(&args.file));
+    let cursor_file = args.cursor_file.clone().or_else(default_cursor);
+    let was_deleted =
+        args.cursor_file.is_none() && !args.file.exists() && !cursor::has_rotated_copy(&args.file);
+    let (mut to, in_file) = To::open(args)?;
+    let saved = match cursor_file.as_deref().map(Cursor::load).transpose() {
+        // The file's last line makes up for a damaged default cursor, which is then replaced.
+        Err(_) if in_file.is_some() && args.cursor_file.is_none() => None,
+        saved => saved?.flatten(),
     };
+    // The number of the last entry that the log server has already.
+    let mut sent = None;
+    let last = match (in_file, &saved) {
+        (Some(last), _) => last,
+        // A file that was deleted rather than rotated is written again from the start, unless that would hide a gap.
+        (None, Some(saved)) if was_deleted => match saved.link() {
+            Some(link) if !has_still(&conversation, entries_since(saved.at_ms), link)? => {
+                saved.clone()
+            }
+            link => {
+                sent = link.map(|link| link.number);
+                Cursor::default()
+            }
+        },
+        (None, saved) => saved.clone().unwrap_or_default(),
+    };
+    let end = last.link();
+    let (mut followed, mut preceding, mut reached) = (Followed::after(end), end, last.clone());
+    let mut request = entries_since(last.at_ms);
     // A cluster that begins anew goes on at the time of the backup, with the numbers of the acts that it lacks.
     let mut known = BTreeSet::new();
     let mut is_behind = match end {
         Some(end) if has_still(&conversation, request.clone(), end)? => false,
         Some(_) => {
-            known = hashes_in(&args.file)?;
+            if matches!(to, To::File(..)) {
+                known = hashes_in(&args.file)?;
+            }
             request.from_ms = 0;
             true
         }
@@ -250,19 +264,21 @@ pub(super) fn run(options: &Options, args: &AuditExportArgs) -> Result<Answer, F
     let (mut count, mut broken) = (0_u64, Vec::new());
     loop {
         let page = conversation.read(request.clone())?;
-        if page.incomplete && matches!(to, To::File(..)) {
+        if page.incomplete && cursor_file.is_some() {
             return Err(incomplete());
         }
         let cluster = page.freshness.map(|freshness| freshness.cluster).unwrap_or_default();
         let mut acts = Vec::new();
         for entry in page.entries {
             let (link, record) = (link_of(&entry), entry.record.clone().unwrap_or_default());
+            let before = std::mem::replace(&mut preceding, link);
             // Islands hand back acts of an earlier time, so only the order of the trail counts.
             if !is_behind {
                 is_behind = link == end;
                 continue;
             }
-            let act = Act::of(entry)?;
+            let line = Line::of(entry, previous_hash(before, link))?;
+            let act = &line.act;
             let is_known = match link {
                 Some(link) => known.contains(&link.hash),
                 None => {
@@ -277,13 +293,16 @@ pub(super) fn run(options: &Options, args: &AuditExportArgs) -> Result<Answer, F
                 // It is of a later release.
                 Err(_) => followed = Followed::after(link),
             }
-            let json = json(&act, link)?;
-            acts.push((act, json));
+            reached = Cursor::at(act);
+            let json = json(&line)?;
+            acts.push((line.act, json));
         }
         count += acts.len() as u64;
         // What does not arrive does not come into the file, either: there, the next export goes on.
         if let Some(server) = &args.send_to {
-            syslog::send(server, &acts, &cluster).map_err(|error| not_sent(server, &error))?;
+            let new =
+                &acts[acts.partition_point(|(act, _)| sent.is_some() && act.number <= sent)..];
+            syslog::send(server, new, &cluster).map_err(|error| not_sent(server, &error))?;
         }
         let lines = acts.into_iter().map(|(act, json)| match args.syslog {
             true => syslog::line(&act, &json, &cluster) + "\n",
@@ -298,24 +317,46 @@ pub(super) fn run(options: &Options, args: &AuditExportArgs) -> Result<Answer, F
         }
     }
     let failure = (!broken.is_empty()).then(|| gaps(&broken));
-    let text = match to {
-        To::Text(text) => text,
+    match to {
+        To::Text(text) => return Ok(Answer { text, failure }),
+        To::Stream(stream) => stream.publish()?,
         To::File(path, file) => {
             file.sync_all().map_err(|error| Failure::unwritable(&path, &error))?;
-            let file = path.display();
-            let told =
-                tr!("{count} act added to {file}" | "{count} acts added to {file}", count, file);
-            format!("{told}\n")
         }
-    };
-    Ok(Answer { text, failure })
+    }
+    let mut text = tr!(
+        "{count} act added to {file}" | "{count} acts added to {file}",
+        count,
+        file = args.file.display()
+    ) + "\n";
+    if let Some(path) = cursor_file.filter(|_| reached != saved.unwrap_or_default())
+        && let Err(error) = reached.save(&path)
+    {
+        if args.cursor_file.is_some() {
+            return Err(Failure::unwritable(&path, &error));
+        }
+        text += &tr!(
+            "warning: {file} cannot be written ({error}), so the export starts over after a rotation; \
+             use --cursor-file",
+            file = path.display(),
+            error
+        );
+        text.push('\n');
+    }
+    Ok(keep_stdout_for_data(&args.file, Answer { text, failure }, terminal))
+}
+
+/// The hash from which that of an entry was computed, if `before` is its predecessor.
+fn previous_hash(before: Option<AuditLink>, link: Option<AuditLink>) -> Option<u128> {
+    match link?.number {
+        1 => Some(0),
+        number => before.filter(|before| before.number + 1 == number).map(|before| before.hash),
+    }
 }
 
 /// An act as JSON, on one line.
-fn json(act: &Act, link: Option<AuditLink>) -> Result<String, Failure> {
-    let hash = link.map(|link| format!("{:032x}", link.hash));
-    serde_json::to_string(&Line { act, hash })
-        .map_err(|error| Failure::unwritable(Path::new(STANDARD_INPUT), &error.into()))
+fn json(line: &Line) -> Result<String, Failure> {
+    serde_json::to_string(line).map_err(|error| Failure::unwritable(Path::new("-"), &error.into()))
 }
 
 /// The failure for a trail in which acts are missing or changed.
@@ -341,7 +382,7 @@ fn gaps(broken: &[Broken]) -> Failure {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use std::io::Read;
     use std::net::{Ipv4Addr, TcpListener};
     use std::os::unix::net::UnixDatagram;
@@ -361,7 +402,7 @@ mod tests {
     use crate::testing::Node;
 
     /// Acts that follow each other.
-    fn acts(count: u64) -> Vec<AuditRecord> {
+    pub fn acts(count: u64) -> Vec<AuditRecord> {
         let mut acts: Vec<AuditRecord> = Vec::new();
         for n in 1..=count {
             let skill = SkillId::new("language").expect("a skill");
@@ -378,7 +419,7 @@ mod tests {
     }
 
     /// Has a node tell these acts. The state has the last one of `all`.
-    fn has(node: &Node, acts: &[AuditRecord], all: &[AuditRecord]) {
+    pub fn has(node: &Node, acts: &[AuditRecord], all: &[AuditRecord]) {
         let mut inside = node.inside();
         let entry = |act: &AuditRecord| {
             let index = act.link.expect("a place").number;
@@ -460,6 +501,72 @@ mod tests {
             assert!(export().starts_with("1 act added"), "{at:?}");
             assert!(export().starts_with("0 acts added"), "{at:?}");
         }
+    }
+
+    /// The numbers of the entries in an export.
+    fn numbers(path: &Path) -> Vec<u64> {
+        let text = fs::read_to_string(path).expect("a file");
+        text.lines().filter_map(|line| Some(read(line.as_bytes())?.link()?.number)).collect()
+    }
+
+    #[test]
+    fn export_continues_and_detects_gaps_after_rotation() {
+        let rotations: [fn(&Path) -> io::Result<()>; 4] = [
+            |path| fs::rename(path, path.with_extension("log.1")),
+            |path| fs::rename(path, path.with_file_name("audit-20270101.log")),
+            |path| fs::rename(path, path.with_file_name("old")).and_then(|()| fs::write(path, "")),
+            |path| fs::write(path, ""),
+        ];
+        let (node, all) = (Node::start(), acts(7));
+        for rotate in rotations {
+            let directory = tempfile::tempdir().expect("a directory");
+            let path = directory.path().join("audit.log");
+            let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
+            has(&node, &all[..2], &all[..2]);
+            export().ok();
+            rotate(&path).expect("rotated");
+            assert!(export().ok().out.starts_with("0 acts added"));
+            has(&node, &all[..4], &all[..4]);
+            export().ok();
+            assert_eq!(numbers(&path), [3, 4]);
+            node.run(&["audit", "verify", path.to_str().expect("a path")]).ok();
+            rotate(&path).expect("rotated");
+            has(&node, &all[5..], &all);
+            assert!(export().err.contains("act 5 is missing"));
+            assert_eq!(numbers(&path), [6, 7]);
+        }
+    }
+
+    #[test]
+    fn deleted_export_is_rewritten_without_resending() {
+        let (node, all, folder) = (Node::start(), acts(6), tempfile::tempdir().expect("a folder"));
+        let [path, log] = ["audit.log", "socket"].map(|name| folder.path().join(name));
+        let socket = UnixDatagram::bind(&log).expect("a socket");
+        socket.set_nonblocking(true).expect("a socket");
+        let [file, server] = [&path, &log].map(|path| path.to_str().expect("a path"));
+        let export = || node.run(&["audit", "export", file, "--send-to", server]);
+        for count in [2, 3] {
+            has(&node, &all[..count], &all[..count]);
+            export().ok();
+            assert_eq!(numbers(&path).len(), count);
+            fs::remove_file(&path).expect("deleted");
+        }
+        assert_eq!(std::iter::from_fn(|| socket.recv(&mut [0; 8192]).ok()).count(), 3);
+        has(&node, &all[4..], &all);
+        assert!(export().err.contains("act 4 is missing"));
+    }
+
+    #[test]
+    fn cursor_file_resumes_an_export_to_a_device() {
+        let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
+        let cursor = folder.path().join("cursor").display().to_string();
+        let export = || node.run(&["audit", "export", "/dev/null", "--cursor-file", &cursor]);
+        has(&node, &all[..2], &all[..2]);
+        assert!(export().ok().out.starts_with("2 acts added"));
+        has(&node, &all, &all);
+        assert!(export().ok().out.starts_with("1 act added"));
+        fs::write(&cursor, "something else").expect("a file");
+        assert_eq!(export().error(), "E-PRECONDITION");
     }
 
     #[test]
@@ -552,6 +659,7 @@ mod tests {
         let sent = server.join().expect("it has read all");
         let (length, line) = sent.split_once(' ').expect("a length");
         assert_eq!(length, line.len().to_string());
+        assert!(line.ends_with("}\n"), "{line}");
         assert!(line.starts_with("<109>1 2026-12-21T12:00:00"), "{line}");
         assert_eq!(read(line.as_bytes()).expect("an act").link(), all[2].link);
     }
@@ -566,10 +674,10 @@ mod tests {
         let told = |(record, changes): (&AuditRecord, usize)| {
             let stored = Some(audit_record_to_stored(record));
             let entry = api::AuditEntry { index: 1, ordinal: 0, record: stored };
-            let mut act = Act::of(entry).expect("an act");
-            act.changes = (0..changes).map(|n| change(format!("queues.{n}"))).collect();
-            let json = json(&act, record.link).expect("JSON");
-            (act, json)
+            let mut line = Line::of(entry, None).expect("an act");
+            line.act.changes = (0..changes).map(|n| change(format!("queues.{n}"))).collect();
+            let json = json(&line).expect("JSON");
+            (line.act, json)
         };
         let all = acts(3);
         let lines: Vec<_> = all.iter().zip([1, 12, 0]).map(told).collect();

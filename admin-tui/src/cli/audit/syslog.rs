@@ -31,10 +31,17 @@ pub(super) fn line(act: &Act, json: &str, cluster: &str) -> String {
     let severity = severity(act);
     let time = i64::try_from(act.at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     let time = time.map_or_else(|| "-".to_owned(), |time| time.to_string());
-    // Names of machines have no spaces there, and only ASCII.
-    let is_name = !cluster.is_empty() && cluster.bytes().all(|byte| byte.is_ascii_graphic());
-    let host = if is_name { cluster } else { "-" };
-    format!("<{severity}>1 {time} {host} quorumcall - audit - {json}")
+    format!("<{severity}>1 {time} {} quorumcall - audit - {json}", host_name(cluster))
+}
+
+/// The cluster's name as an RFC 5424 HOSTNAME: at most 255 printable ASCII characters. Readers of an export take the first `{`
+/// for the start of the JSON, so the name has none.
+fn host_name(cluster: &str) -> String {
+    let ascii = deunicode::deunicode(cluster);
+    let words = ascii.split(|c: char| !c.is_ascii_graphic() || c == '{');
+    let mut name = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-");
+    name.truncate(255);
+    if name.is_empty() { "-".to_owned() } else { name }
 }
 
 /// Sends acts with their JSON to a socket of this machine, or to `HOST:PORT`.
@@ -70,6 +77,10 @@ fn is_too_long(error: &io::Error) -> bool {
 /// An act that says that it was cut: long texts end with `…`, and changes are left out for which there is no room.
 fn cut(json: &str) -> serde_json::Result<String> {
     let mut act: Value = serde_json::from_str(json)?;
+    if let Some(fields) = act.as_object_mut() {
+        // A shortened entry cannot be verified.
+        fields.retain(|name, _| !super::line::PROOF_FIELDS.contains(&name.as_str()));
+    }
     shorten(&mut act);
     act["cut"] = true.into();
     let changes = act["changes"].take();
@@ -103,7 +114,8 @@ fn send_by_tcp(address: &str, acts: &[(Act, String)], cluster: &str) -> io::Resu
     let mut lines = Vec::new();
     for (act, json) in acts {
         let line = line(act, json, cluster);
-        write!(lines, "{} {line}", line.len())?;
+        // The line feed is part of the frame. Receivers that ignore the length, such as syslog-ng's `network()`, split on it.
+        writeln!(lines, "{} {line}", line.len() + 1)?;
     }
     let mut server = connect(address)?;
     server.set_write_timeout(Some(ANSWERS_WITHIN))?;
@@ -125,4 +137,22 @@ fn connect(name: &str) -> io::Result<TcpStream> {
         }
     }
     Err(failure)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn any_cluster_name_becomes_a_host_name() {
+        for (cluster, host) in [
+            ("Three cities", "Three-cities"),
+            ("Одеса", "Odesa"),
+            ("centre.example", "centre.example"),
+            (" a {b ", "a-b"),
+            ("", "-"),
+        ] {
+            assert_eq!(host_name(cluster), host);
+        }
+    }
 }

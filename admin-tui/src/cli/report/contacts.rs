@@ -125,6 +125,7 @@ pub(in crate::cli) fn read(
     let last = args.last as usize;
     let mut records = match is_for_people {
         true => Records::read_by_end(conversation, request, last, clock)?,
+        false if args.file.file.is_some() => Records::export(conversation, request, last, clock)?,
         false => Records::read(conversation, request, last, clock)?,
     };
     records.to_call_back = args.call_back;
@@ -228,6 +229,25 @@ impl Records {
     /// The last `last` matching contacts.
     pub(in crate::cli) fn read(
         conversation: &Conversation,
+        request: api::ListRecordsRequest,
+        last: usize,
+        clock: Clock,
+    ) -> Result<Self, Failure> {
+        Self::collect(|page| conversation.read(page), request, last, clock)
+    }
+
+    /// Like [`read`](Self::read), but audited as an export.
+    pub(in crate::cli) fn export(
+        conversation: &Conversation,
+        request: api::ListRecordsRequest,
+        last: usize,
+        clock: Clock,
+    ) -> Result<Self, Failure> {
+        Self::collect(|page| conversation.read(client::Export(page)), request, last, clock)
+    }
+
+    fn collect(
+        fetch: impl Fn(api::ListRecordsRequest) -> Result<api::ListRecordsResponse, Failure>,
         mut request: api::ListRecordsRequest,
         last: usize,
         clock: Clock,
@@ -237,7 +257,7 @@ impl Records {
         request.newest_first = true;
         let (mut contacts, mut live, mut incomplete) = (Vec::new(), Vec::new(), false);
         loop {
-            let page = conversation.read(request.clone())?;
+            let page = fetch(request.clone())?;
             incomplete |= page.incomplete;
             live.extend(page.live);
             request.live = false;

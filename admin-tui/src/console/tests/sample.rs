@@ -619,6 +619,8 @@ pub(super) fn act() -> Act {
             after: Some(time(NOW_MS + 3_600_000)),
         }],
         number: Some(7),
+        hash: None,
+        access: None,
         about: "vip".into(),
         back: None,
         others: Vec::new(),

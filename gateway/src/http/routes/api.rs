@@ -106,6 +106,7 @@ pub const ROUTES: &[Route] = &[
             text("site", "Only those of this city."),
             text("state", "Only those in this state."),
             text("text", "Only those whose id contains this."),
+            EXPORT,
             SKIP,
             LIMIT,
         ])
@@ -278,6 +279,7 @@ pub const ROUTES: &[Route] = &[
                 "Only those with all these words, or parts of them, in an attribute or in the notes: `refund 4567`.",
             ),
             text("disposition", "Only those with this result, as an agent noted it last."),
+            EXPORT,
             Parameter {
                 name: "newest_first",
                 about: "The latest first, and pages go back in time. Otherwise the oldest come first.",
@@ -339,3 +341,9 @@ pub const ROUTES: &[Route] = &[
         .with(&[text("reason", "Why, for the audit trail.")])
         .ends(&[(204, "It is done.")]),
 ];
+
+const EXPORT: Parameter = Parameter {
+    name: "export",
+    about: "Set it if the result is saved to a file or printed: the audit log then records an export.",
+    schema: || json!({ "type": "boolean", "default": false }),
+};

@@ -10,6 +10,7 @@
 //! (some 0.1 ms), never for a scan of all agents or contacts, nor for the state hash. At most four
 //! threads scan; further reads wait for a turn.
 
+mod access;
 pub(super) mod agents;
 mod audit;
 pub(super) mod cluster;
@@ -249,7 +250,11 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::ListContactsRequest>,
     ) -> Result<Response<api::ListContactsResponse>, Status> {
-        self.contacts(&caller(&request)?, request.into_inner()).await.map(Response::new)
+        let (caller, is_export) = (who(&request)?, access::is_export(&request));
+        let request = request.into_inner();
+        let found = self.contacts(&caller.principal, request.clone()).await?;
+        access::audit_live_list(&self.node, &caller, request, is_export, &found).await?;
+        Ok(Response::new(found))
     }
 
     async fn get_contact(
@@ -259,9 +264,7 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         let (caller, request) = (who(&request)?, request.into_inner());
         let id = request.contact.clone();
         let found = self.contact(&caller.principal, request).await?;
-        if found.live.is_some() || !found.records.is_empty() {
-            leave_trace(&self.node, &caller, Some(&id), None).await?;
-        }
+        access::audit_record(&self.node, &caller, &id, &found).await?;
         Ok(Response::new(found))
     }
 
@@ -330,17 +333,10 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::ListRecordsRequest>,
     ) -> Result<Response<api::ListRecordsResponse>, Status> {
-        let (caller, request) = (who(&request)?, request.into_inner());
-        let customer = request.customer.clone();
-        let found = self.closed_contacts(&caller.principal, request).await?;
-        let closed = found.contacts.first().and_then(|contact| contact.record.as_ref());
-        let first = closed.map(|record| &record.contact);
-        let first = first.or_else(|| found.live.first().map(|live| &live.id));
-        if let Some(contact) = first {
-            // A list has many customers, and one of them says nothing of the others.
-            let contact = customer.is_some().then_some(contact.as_str());
-            leave_trace(&self.node, &caller, contact, customer).await?;
-        }
+        let (caller, is_export) = (who(&request)?, access::is_export(&request));
+        let request = request.into_inner();
+        let found = self.closed_contacts(&caller.principal, request.clone()).await?;
+        access::audit_search(&self.node, &caller, request, is_export, &found).await?;
         Ok(Response::new(found))
     }
 

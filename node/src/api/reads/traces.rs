@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use acd::command::{DutyCommand, Submission};
+use acd::command::{Command, DutyCommand, Submission};
 use acd::ids::ContactId;
 use acd::record::Record;
 use acd::roles::OF_MACHINES;
@@ -62,10 +62,13 @@ pub(in crate::api) async fn leave_trace<RT: AsyncRuntime>(
     let read = Submission { way: Some(way), ..Submission::new(caller.principal.clone(), read) };
     let kept = RT::spawn_blocking(move || traces.add(&read, what, now_ms)).await;
     let kept = kept.map_err(|error| Status::internal(error.to_string()))?;
-    kept.map_err(|error| {
-        tracing::error!(%error, "nobody reads what is recorded of customers here: it would leave no trace");
-        not_done("this node cannot note who reads what; ask another")
-    })
+    kept.map_err(not_recorded)
+}
+
+/// The error for a read whose audit entry cannot be stored.
+pub(super) fn not_recorded(error: StorageError) -> Status {
+    tracing::error!(%error, "nobody reads what is recorded of customers here: it would leave no trace");
+    not_done("this node cannot note who reads what; ask another")
 }
 
 /// Hands the traces over to the log, those first that the node had kept when it stopped.
@@ -154,9 +157,14 @@ fn has_trace(
         after: None,
         newest_first: true,
     };
+    let mut command = read.command.clone();
+    if let Command::Duty(DutyCommand::Access { key, .. }) = &mut command {
+        // Audit entries omit the key.
+        *key = None;
+    }
     let (found, _) = page(records, recent, wanted, |logged| {
         let Record::Audit(act) = &logged.record else { return None };
-        (act.principal == read.principal && act.command == read.command).then_some(logged.index)
+        (act.principal == read.principal && act.command == command).then_some(logged.index)
     })?;
     Ok(!found.is_empty())
 }

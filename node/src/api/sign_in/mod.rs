@@ -135,13 +135,19 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         principal: &PrincipalId,
         invitation: PublicKey,
         password: String,
+        address: IpAddr,
     ) -> Result<(), Status> {
         let turn = self.turn().await?;
         let salt: [u8; 16] = RT::thread_rng().random();
         let hash = Self::hash(turn, move || hashing::hash(&password, salt)).await?;
         let password = Some(hash.map_err(Status::internal)?);
         let chooses = DutyCommand::SetPassword { invitation, password }.into();
-        self.entrance.submit(&Submission::new(principal.clone(), chooses)).await
+        let is_audited = self.entrance.node.state().view().centre().version() >= acd::trail::SINCE;
+        let way = acd::text::Label::new(&format!("invitation from {address}")).ok();
+        let way = way.filter(|_| is_audited);
+        self.entrance
+            .submit(&Submission { way, ..Submission::new(principal.clone(), chooses) })
+            .await
     }
 
     /// Opens the session of somebody who knows their password.
@@ -200,7 +206,8 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let tried = Try { name: Some(principal.clone()), ..tried };
         if !used {
             password_policy::check(&password, &invited).map_err(Status::invalid_argument)?;
-            let chosen = self.choose(&principal, key.clone(), password.clone()).await;
+            let chosen =
+                self.choose(&principal, key.clone(), password.clone(), tried.address).await;
             match chosen {
                 // Another try with this invitation may have been quicker, perhaps by the same person.
                 Err(refused) if refused.code() == Code::FailedPrecondition => {

@@ -183,12 +183,16 @@ pub(super) fn read(act: &stored::AuditRecord) -> Option<(Option<&str>, bool, &st
     use stored::any_command::Command;
     use stored::duty_command::Command as Duty;
     let Command::Duty(duty) = act.command.as_ref()?.command.as_ref()? else { return None };
-    let Some(Duty::Read(read)) = &duty.command else { return None };
-    Some((read.contact.as_deref(), read.customer, act.way.as_deref()?))
+    let (contact, customer) = match duty.command.as_ref()? {
+        Duty::Read(read) => (&read.contact, read.customer),
+        Duty::Access(access) => (&access.contact, access.kind() == stored::AccessKind::Customer),
+        _ => return None,
+    };
+    Some((contact.as_deref(), customer, act.way.as_deref()?))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_looks_for_a_customer_is_in_the_audit_trail_once_an_hour_and_a_gateway_is_not() {
+async fn each_customer_search_is_audited_except_by_a_gateway() {
     let centre = Centre::open("").await;
     let customer = "+380441112233";
     let attributes = Attributes::default().behind("from", customer).unwrap();
@@ -203,8 +207,8 @@ async fn whoever_looks_for_a_customer_is_in_the_audit_trail_once_an_hour_and_a_g
         let told = patiently(async || reads.clone().list_records(request.clone()).await).await;
         assert_eq!(told.live.len(), 1, "{who}");
     }
-    let acts = acts_of(&centre, "vera", 1).await;
-    assert_eq!(acts.iter().map(|act| read(act).unwrap().0).collect::<Vec<_>>(), [Some("c1")]);
+    let acts = acts_of(&centre, "vera", 2).await;
+    assert_eq!(acts.iter().map(|act| read(act).unwrap().0).collect::<Vec<_>>(), [Some("c1"); 2]);
     // What a node was told is in the log in its order.
     let get = api::GetContactRequest { linearizable: true, contact: "c1".to_owned() };
     for who in ["desk", "vera"] {
@@ -212,8 +216,8 @@ async fn whoever_looks_for_a_customer_is_in_the_audit_trail_once_an_hour_and_a_g
         patiently(async || reads.clone().get_contact(get.clone()).await).await;
     }
     let whole: Vec<_> =
-        acts_of(&centre, "vera", 2).await.iter().map(|act| read(act).unwrap().1).collect();
-    assert_eq!(whole, [true, false]);
+        acts_of(&centre, "vera", 3).await.iter().map(|act| read(act).unwrap().1).collect();
+    assert_eq!(whole, [true, true, false]);
     assert!(acts_of(&centre, "desk", 0).await.is_empty());
 }
 

@@ -1,0 +1,84 @@
+//! The position of an audit export, kept outside the exported file so that it survives log rotation.
+
+use std::ffi::OsString;
+use std::fs;
+use std::io::{self, ErrorKind, Read};
+use std::path::{Path, PathBuf};
+
+use acd::trail::AuditLink;
+use language::tr;
+use proto::files::{self, Output};
+use serde::{Deserialize, Serialize};
+
+use super::Act;
+use crate::failure::{ErrorCode, Failure};
+
+/// A cursor is about 130 bytes.
+const FILE_BYTES_MAX: u64 = 4_096;
+
+/// The last exported entry. An exported line also deserialises as a cursor.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Cursor {
+    pub at_ms: u64,
+    pub index: u64,
+    pub ordinal: u32,
+    number: Option<u64>,
+    hash: Option<String>,
+}
+
+impl Cursor {
+    pub fn at(act: &Act) -> Self {
+        let Act { at_ms, index, ordinal, number, .. } = *act;
+        Self { at_ms, index, ordinal, number, hash: act.hash.clone() }
+    }
+
+    pub fn link(&self) -> Option<AuditLink> {
+        let hash = u128::from_str_radix(self.hash.as_deref()?, 16).ok()?;
+        Some(AuditLink { number: self.number?, hash })
+    }
+
+    /// Reads a cursor file. None: the file is missing or empty.
+    pub fn load(path: &Path) -> Result<Option<Self>, Failure> {
+        let mut bytes = Vec::new();
+        match files::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes)) {
+            Ok(0) => Ok(None),
+            Ok(_) => serde_json::from_slice(&bytes).map(Some).map_err(|_| {
+                Failure::new(
+                    ErrorCode::Precondition,
+                    tr!("{file} cannot be read", file = path.display()),
+                    tr!("it is not the cursor of an audit export"),
+                    tr!("name another cursor file, or delete this one to export from the start"),
+                )
+            }),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(Failure::unreadable(path, &error)),
+        }
+    }
+
+    pub fn save(&self, path: &Path) -> io::Result<()> {
+        Output::create(path)?.commit_with((serde_json::to_string(self)? + "\n").as_bytes())
+    }
+}
+
+/// The default cursor file of an export: `.NAME.cursor` beside it. It is hidden so that logrotate's wildcards skip it.
+pub(super) fn beside(export: &Path) -> PathBuf {
+    let mut name = OsString::from(".");
+    name.push(export.file_name().unwrap_or_default());
+    name.push(".cursor");
+    export.with_file_name(name)
+}
+
+/// Whether the directory has a rotated copy of an export, such as `audit.log.1`, `audit.log.gz` or `audit-20270101.log`.
+pub(super) fn has_rotated_copy(export: &Path) -> bool {
+    const SEPARATORS: [char; 3] = ['.', '-', '_'];
+    let name = export.file_name().unwrap_or_default().to_string_lossy();
+    let stem = export.file_stem().unwrap_or_default().to_string_lossy();
+    let is_copy = |other: &str| {
+        let after = |prefix: &str| other.strip_prefix(prefix)?.strip_prefix(SEPARATORS);
+        after(&name).is_some()
+            || after(&stem).is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
+    };
+    let directory = export.parent().filter(|parent| !parent.as_os_str().is_empty());
+    let entries = fs::read_dir(directory.unwrap_or(Path::new("."))).into_iter().flatten();
+    entries.flatten().any(|entry| is_copy(&entry.file_name().to_string_lossy()))
+}

@@ -1,0 +1,435 @@
+//! `quorumcall audit verify`: checks an exported audit log offline.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::io::{self, BufRead, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+use acd::trail::AuditLink;
+use clap::Args;
+use data_encoding::BASE64;
+use flate2::read::MultiGzDecoder;
+use language::tr;
+use proto::files;
+use serde::de::{self, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::line::{Line, hex, json_of};
+use crate::failure::{Answer, ErrorCode, Failure};
+use crate::options::Options;
+use crate::output::{Facts, Printed, plain, print};
+
+/// The longest line: an entry has at most three objects of 128 KiB, each as text and as base64.
+const LINE_BYTES_MAX: u64 = 4 << 20;
+/// Verification stops after this many problems.
+const PROBLEMS_MAX: usize = 20;
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+
+/// Arguments of `quorumcall audit verify`.
+#[derive(Debug, Args)]
+pub struct AuditVerifyArgs {
+    /// The export, or its rotated files in any order, plain or gzipped. `-` is standard input.
+    #[arg(value_name = "FILE", required = true)]
+    pub files: Vec<PathBuf>,
+}
+
+/// The result of a successful verification.
+#[derive(Debug, Serialize)]
+struct Verified {
+    /// Entries whose hash and fields were checked.
+    verified: u64,
+    /// Leading entries that cannot be checked: those that predate the chain, or the first one if its predecessor had expired.
+    unverified: u64,
+    first_number: u64,
+    last_number: u64,
+    last_hash: String,
+}
+
+impl Printed for Verified {
+    fn table(&self) -> String {
+        let Self { verified, unverified, first_number: first, last_number: last, last_hash } = self;
+        let mut facts = Facts::default();
+        facts.fact("verified entries", verified.to_string());
+        if *unverified > 0 {
+            facts.fact("unverifiable leading entries", unverified.to_string());
+        }
+        let range = match first {
+            1 => tr!("entries 1 to {last}", last),
+            _ => tr!("entries {first} to {last}; EARLIER ENTRIES ARE NOT INCLUDED", first, last),
+        };
+        facts.fact("chain", range).fact("last hash", last_hash);
+        let compare = tr!(
+            "Compare the last hash with that of entry {last} in `quorumcall audit list -o json`.",
+            last
+        );
+        format!("{}{compare}\n", facts.text())
+    }
+}
+
+/// The fields of a line that the chain is recomputed from.
+#[derive(Deserialize)]
+struct Proof {
+    index: u64,
+    number: Option<u64>,
+    hash: Option<String>,
+    previous: Option<String>,
+    covered: Option<String>,
+    context: Option<String>,
+}
+
+/// An input file, read one line ahead so that files can be sorted by their first entry.
+struct Input<'a> {
+    path: &'a Path,
+    reader: Box<dyn BufRead>,
+    /// The current line; empty at the end of the file.
+    line: Vec<u8>,
+    line_number: u64,
+}
+
+impl<'a> Input<'a> {
+    fn open(path: &'a Path) -> Result<Self, Failure> {
+        let open = || -> io::Result<Box<dyn BufRead>> {
+            let mut file = BufReader::new(files::open(path)?);
+            Ok(match file.fill_buf()?.starts_with(&GZIP_MAGIC) {
+                true => Box::new(BufReader::new(MultiGzDecoder::new(file))),
+                false => Box::new(file),
+            })
+        };
+        let reader = open().map_err(|error| Failure::unreadable(path, &error))?;
+        let mut input = Self { path, reader, line: Vec::new(), line_number: 0 };
+        input.advance()?;
+        if input.line.starts_with(&[0xff, 0xfe]) || input.line.starts_with(&[0xfe, 0xff]) {
+            return Err(Failure::new(
+                ErrorCode::FileUnreadable,
+                tr!("{file} cannot be read", file = path.display()),
+                tr!("it is not UTF-8"),
+                tr!("save it as UTF-8"),
+            ));
+        }
+        Ok(input)
+    }
+
+    /// Moves to the next line that is not blank.
+    fn advance(&mut self) -> Result<(), Failure> {
+        loop {
+            self.line.clear();
+            self.line_number += 1;
+            let read = (&mut self.reader).take(LINE_BYTES_MAX).read_until(b'\n', &mut self.line);
+            let read = read.map_err(|error| Failure::unreadable(self.path, &error))?;
+            if read == 0 || !self.line.trim_ascii().is_empty() {
+                return Ok(());
+            }
+        }
+    }
+
+    fn position(&self) -> Option<(Option<u64>, u64)> {
+        let proof: Proof = serde_json::from_slice(json_of(&self.line)?).ok()?;
+        Some((proof.number, proof.index))
+    }
+}
+
+/// The chain so far.
+#[derive(Default)]
+struct Chain {
+    /// The hash of each entry, by number: a later file may repeat entries of an earlier one.
+    hashes: BTreeMap<u64, u128>,
+    /// The preceding entry in the current file.
+    last_in_file: Option<AuditLink>,
+    verified: u64,
+    unverified: u64,
+    /// Lines without covered bytes, which releases before `audit verify` wrote.
+    without_proof: u64,
+}
+
+impl Chain {
+    /// Checks the next line. The error describes its problem.
+    fn push(&mut self, line: &[u8]) -> Result<(), String> {
+        let malformed = || tr!("the line is not an exported audit entry").to_owned();
+        let json = json_of(line).ok_or_else(malformed)?;
+        serde_json::from_slice::<UniqueKeys>(json).map_err(|_| malformed())?;
+        let fields: Value = serde_json::from_slice(json).map_err(|_| malformed())?;
+        let proof = Proof::deserialize(&fields).map_err(|_| malformed())?;
+        let parse = |hash: &str| u128::from_str_radix(hash, 16).map_err(|_| malformed());
+        let (Some(number), Some(hash)) = (proof.number, &proof.hash) else {
+            // Entries from before feature level 4 come first. Later, only a file that starts over repeats them.
+            let starts_over = self.last_in_file.is_none() && self.unverified > 0;
+            if !self.hashes.is_empty() && !starts_over {
+                return Err(tr!("the entry has no hash").into());
+            }
+            self.unverified += 1;
+            return Ok(());
+        };
+        let link = AuditLink { number, hash: parse(hash)? };
+        let stated = proof.previous.as_deref().map(parse).transpose()?;
+        let known = number.checked_sub(1).and_then(|number| self.hashes.get(&number).copied());
+        let previous = if number == 1 { Some(0) } else { known.or(stated) };
+        let is_new = !self.hashes.contains_key(&number);
+        let sequence = self.follow(link);
+        let (Some(covered), Some(context)) = (&proof.covered, &proof.context) else {
+            self.without_proof += 1;
+            return sequence;
+        };
+        sequence?;
+        let decode = |text: &str| BASE64.decode(text.as_bytes()).map_err(|_| malformed());
+        let (covered, context) = (decode(covered)?, decode(context)?);
+        let is_intact = |previous| proto::keyed_hash(previous, &covered) == link.hash;
+        if ![previous, stated].into_iter().flatten().all(is_intact) {
+            return Err(tr!("entry {number} does not match its hash", number));
+        }
+        let rebuilt = Line::rebuild(&covered, &context, link.hash, stated);
+        let expected = rebuilt.and_then(|line| serde_json::to_value(line).ok());
+        let expected = expected
+            .ok_or_else(|| tr!("entry {number} is damaged or of a later release", number))?;
+        if let Some(field) = first_difference(&fields, &expected) {
+            return Err(tr!("the field {field} of entry {number} was altered", field, number));
+        }
+        self.verified += u64::from(is_new && previous.is_some());
+        self.unverified += u64::from(is_new && previous.is_none());
+        Ok(())
+    }
+
+    /// Checks that an entry has the next number, and appends it.
+    fn follow(&mut self, link: AuditLink) -> Result<(), String> {
+        let AuditLink { number, hash } = link;
+        let highest = self.hashes.last_key_value().map(|(number, _)| *number);
+        let before = self.last_in_file.replace(link).map(|before| before.number);
+        if self.hashes.insert(number, hash).is_some_and(|other| other != hash) {
+            // The chain continues from this entry.
+            self.hashes.retain(|kept, _| *kept <= number);
+            return Err(tr!(
+                "entry {number} appears with two hashes, as after a restore from a backup",
+                number
+            ));
+        }
+        // Entries that predate the chain are followed by entry 1.
+        let start = (self.unverified > 0).then_some(0);
+        match before.or(highest).or(start).map(|last| last.saturating_add(1)) {
+            Some(from) if number > from => match number - 1 {
+                to if to == from => Err(tr!("entry {from} is missing", from)),
+                to => Err(tr!("entries {from} to {to} are missing", from, to)),
+            },
+            Some(next) if number < next && before.is_some() => {
+                Err(tr!("entry {number} is repeated or out of order", number))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The name of a field that is different, missing or additional.
+fn first_difference<'a>(found: &'a Value, expected: &'a Value) -> Option<&'a str> {
+    let names = [expected, found].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys());
+    names.map(String::as_str).find(|name| found.get(name) != expected.get(name))
+}
+
+/// Any JSON value without duplicate keys. Parsers disagree on which duplicate counts, so one could hide a forged field.
+struct UniqueKeys;
+
+impl<'de> Deserialize<'de> for UniqueKeys {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(Self)
+    }
+}
+
+impl<'de> Visitor<'de> for UniqueKeys {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("JSON")
+    }
+
+    fn visit_unit<E>(self) -> Result<Self, E> {
+        Ok(self)
+    }
+
+    fn visit_bool<E>(self, _: bool) -> Result<Self, E> {
+        Ok(self)
+    }
+
+    fn visit_u64<E>(self, _: u64) -> Result<Self, E> {
+        Ok(self)
+    }
+
+    fn visit_str<E>(self, _: &str) -> Result<Self, E> {
+        Ok(self)
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Self, A::Error> {
+        while items.next_element::<Self>()?.is_some() {}
+        Ok(self)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Self, A::Error> {
+        let mut names = BTreeSet::new();
+        while let Some((name, Self)) = fields.next_entry::<String, Self>()? {
+            if let Some(duplicate) = names.replace(name) {
+                return Err(de::Error::custom(duplicate));
+            }
+        }
+        Ok(self)
+    }
+}
+
+pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<Answer, Failure> {
+    let mut inputs: Vec<_> =
+        args.files.iter().map(|path| Input::open(path)).collect::<Result<_, _>>()?;
+    inputs.sort_by_cached_key(Input::position);
+    let (mut chain, mut problems) = (Chain::default(), Vec::new());
+    for mut input in inputs {
+        chain.last_in_file = None;
+        while !input.line.is_empty() && problems.len() < PROBLEMS_MAX {
+            if let Err(problem) = chain.push(&input.line) {
+                problems.push(format!("{}:{}: {problem}", input.path.display(), input.line_number));
+            }
+            input.advance()?;
+        }
+    }
+    if chain.without_proof > 0 {
+        problems.push(tr!(
+            "lines without the bytes that their hash covers, as earlier releases wrote them: {count}",
+            count = chain.without_proof
+        ));
+    }
+    let ends = chain.hashes.first_key_value().zip(chain.hashes.last_key_value());
+    match ends.filter(|_| problems.is_empty() && chain.verified > 0) {
+        Some(((first, _), (last, hash))) => {
+            let Chain { verified, unverified, .. } = chain;
+            let (first_number, last_number, last_hash) = (*first, *last, hex(*hash));
+            let verified = Verified { verified, unverified, first_number, last_number, last_hash };
+            print(&verified, options.output).map(Answer::from)
+        }
+        None => Err(Failure::new(
+            ErrorCode::AuditBroken,
+            tr!("the audit export failed verification"),
+            match problems.is_empty() {
+                true => tr!("it has no verifiable entries").to_owned(),
+                false => plain(&problems.join("; ")).into_owned(),
+            },
+            tr!("keep these files, export the audit log to a new file, and compare the two"),
+        )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::io::Write;
+
+    use flate2::write::GzEncoder;
+
+    use super::super::export::tests::{acts, has};
+    use super::*;
+    use crate::cli::tests::is_documented;
+    use crate::testing::{Node, Ran};
+
+    /// A node with six entries, and the lines of its export.
+    fn exported(options: &[&str]) -> (Node, Vec<String>) {
+        let (node, all) = (Node::start(), acts(6));
+        has(&node, &all, &all);
+        let text = node.run(&[&["audit", "export", "-"], options].concat()).ok().out;
+        let lines = text.lines().map(|line| format!("{line}\n")).collect();
+        (node, lines)
+    }
+
+    fn verify(node: &Node, contents: &[&[u8]]) -> Ran {
+        let directory = tempfile::tempdir().expect("a directory");
+        let mut args = ["audit", "verify", "-o", "json"].map(String::from).to_vec();
+        for (number, content) in contents.iter().enumerate() {
+            let path = directory.path().join(number.to_string());
+            fs::write(&path, content).expect("a file");
+            args.push(path.display().to_string());
+        }
+        node.run(&args.iter().map(String::as_str).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn intact_export_prints_the_last_hash_of_the_cluster() {
+        for options in [&[][..], &["--syslog"]] {
+            let (node, lines) = exported(options);
+            let from_notepad = format!("\u{feff}{}\r\n", lines.concat().replace('\n', "\r\n"));
+            for text in [lines.concat(), from_notepad] {
+                let result = verify(&node, &[text.as_bytes()]).ok().json();
+                is_documented(&result);
+                assert_eq!(result["last_hash"], hex(acts(6)[5].link.expect("a link").hash));
+                assert_eq!((&result["verified"], &result["unverified"]), (&6.into(), &0.into()));
+            }
+        }
+    }
+
+    #[test]
+    fn rotated_files_verify_in_any_order() {
+        let (node, lines) = exported(&[]);
+        let mut oldest = GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        oldest.write_all(lines[..2].concat().as_bytes()).expect("in memory");
+        let oldest = oldest.finish().expect("in memory");
+        let (middle, newest) = (lines[1..4].concat(), lines[4..].concat());
+        let all = verify(&node, &[b"", newest.as_bytes(), middle.as_bytes(), &oldest]);
+        assert_eq!(all.ok().json()["verified"], 6);
+        let alone = verify(&node, &[newest.as_bytes()]).ok().json();
+        assert_eq!((&alone["verified"], &alone["first_number"]), (&2.into(), &5.into()));
+        let gap = verify(&node, &[newest.as_bytes(), &oldest]);
+        assert!(gap.err.contains("entries 3 to 4 are missing"), "{gap:?}");
+    }
+
+    #[test]
+    fn altering_any_field_is_detected() {
+        let (node, lines) = exported(&[]);
+        let original: Value = serde_json::from_str(&lines[2]).expect("JSON");
+        let names = original.as_object().expect("an object").keys().cloned();
+        for name in names.chain(["added".to_owned()]) {
+            let mut altered = original.clone();
+            altered[&name] = match &original[&name] {
+                Value::Number(number) => (number.as_u64().expect("whole") + 1).into(),
+                _ => "abcd".into(),
+            };
+            let text = format!("{}{altered}\n{}", lines[..2].concat(), lines[3..].concat());
+            let ran = verify(&node, &[text.as_bytes()]);
+            assert_eq!(ran.error(), "E-AUDIT-BROKEN", "{name}");
+            assert!(ran.err.contains(":3: "), "{name}: {ran:?}");
+        }
+    }
+
+    #[test]
+    fn tampering_with_lines_is_detected() {
+        let (node, lines) = exported(&[]);
+        let picked = |numbers: &[usize]| numbers.iter().map(|n| &*lines[n - 1]).collect::<String>();
+        let mut stripped: Value = serde_json::from_str(&lines[1]).expect("JSON");
+        stripped["covered"].take();
+        let mut unchained = stripped.clone();
+        unchained["hash"].take();
+        let mut forged = acts(2);
+        forged[1].principal = acd::ids::PrincipalId::new("olena").expect("a name");
+        forged[1].link = Some(AuditLink::after(forged[0].link, &forged[1]));
+        has(&node, &forged, &forged);
+        let forged = node.run(&["audit", "export", "-"]).ok().out;
+        for (text, problem) in [
+            (picked(&[1, 2, 4]), "entry 3 is missing"),
+            (picked(&[1, 3, 2]), "entry 2 is repeated or out of order"),
+            (picked(&[1, 2, 2]), "entry 2 is repeated or out of order"),
+            (forged.clone() + &lines[2], "entry 3 does not match its hash"),
+            (picked(&[1, 2]) + forged.lines().last().expect("a line"), "two hashes"),
+            (format!("{}{stripped}", lines[0]), "as earlier releases wrote them: 1"),
+            (format!("{}{unchained}", lines[0]), "the entry has no hash"),
+            (lines[0].replacen('{', r#"{"principal":"olena","#, 1), "not an exported audit entry"),
+            (String::new(), "no verifiable entries"),
+        ] {
+            let ran = verify(&node, &[text.as_bytes()]);
+            assert_eq!(ran.error(), "E-AUDIT-BROKEN", "{problem}");
+            assert!(ran.err.contains(problem), "{problem}: {ran:?}");
+        }
+    }
+
+    #[test]
+    fn no_single_byte_of_a_line_can_change_unnoticed() {
+        let (_node, lines) = exported(&[]);
+        let line = lines[1].trim_end().as_bytes();
+        for at in 0..line.len() {
+            let (mut chain, mut damaged) = (Chain::default(), line.to_vec());
+            damaged[at] ^= 1;
+            chain.push(lines[0].as_bytes()).expect("intact");
+            let is_accepted = chain.push(&damaged).is_ok() && chain.without_proof == 0;
+            assert!(!is_accepted, "{}", damaged.escape_ascii());
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Reads of customer data that the audit log records as exports.
+
+use proto::api::v1 as api;
+use proto::api::v1::reads_client::ReadsClient;
+use tonic::metadata::MetadataValue;
+use tonic::transport::Channel;
+
+use super::bearer::on_behalf_of;
+use super::{ANSWER_BYTES_MAX, Bearer, Client, ClientError, Question};
+
+/// Marks a request for contacts as an export: its result is saved to a file or printed. The response is the same.
+#[derive(Clone, Debug)]
+pub struct Export<Q>(pub Q);
+
+macro_rules! exports {
+    ($($method:ident($request:ident) -> $response:ident,)+) => {
+        $(impl Question for Export<api::$request> {
+            type Answer = api::$response;
+
+            async fn put(
+                self,
+                client: &Client,
+                owner: Option<&Bearer>,
+            ) -> Result<Self::Answer, ClientError> {
+                let ask = |channel: Channel| {
+                    let node = ReadsClient::new(channel);
+                    let mut request = on_behalf_of(owner, self.0.clone());
+                    request.metadata_mut().insert(proto::EXPORT, MetadataValue::from_static("1"));
+                    async move {
+                        node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
+                    }
+                };
+                client.read_fresh(ask).await
+            }
+        })+
+    };
+}
+
+exports! {
+    list_contacts(ListContactsRequest) -> ListContactsResponse,
+    list_records(ListRecordsRequest) -> ListRecordsResponse,
+}

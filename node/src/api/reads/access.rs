@@ -1,0 +1,253 @@
+//! Audit entries for searches, opened records and exports of customer data, from feature level 5.
+//!
+//! The audit chain cannot be erased, so search terms appear only as keyed hashes. The key is that of erasures; the first search
+//! of a cluster that has erased nobody proposes it.
+
+use std::time::Duration;
+
+use acd::command::{AccessKind, DutyCommand, Submission};
+use acd::ids::{ChoiceId, ContactId};
+use acd::roles::OF_MACHINES;
+use acd::text::Label;
+use acd::time::LogTime;
+use openraft_rt::{AsyncRuntime, Instant as _};
+use proto::api::v1 as api;
+use proto::erased::hashed;
+use rand::RngExt;
+use tonic::{Request, Status};
+
+use super::traces::{leave_trace, not_recorded};
+use crate::node::Node;
+use crate::rpc::Caller;
+use crate::submit::way_in;
+
+/// Screens poll the contact that they show, so a repeat within the same minute is not a new entry.
+const POLLING_WINDOW_MS: u64 = 60_000;
+/// How long the first search waits for its key to commit. Clients try another node after 2 s.
+const KEY_WITHIN: Duration = Duration::from_secs(1);
+const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
+
+/// One read of customer data, to be audited before the response is sent.
+pub(super) struct Access {
+    kind: AccessKind,
+    contact: Option<String>,
+    /// Criteria that do not identify a customer, by name.
+    criteria: Vec<(&'static str, String)>,
+    /// Search terms in clear text, by name.
+    terms: Vec<(&'static str, String)>,
+    count: usize,
+    /// Whether clients repeat this read to keep a screen current.
+    is_polled: bool,
+}
+
+/// Whether the client has marked the request as an export.
+pub(super) fn is_export<T>(request: &Request<T>) -> bool {
+    request.metadata().contains_key(proto::EXPORT)
+}
+
+/// The criteria that are set.
+fn given<const N: usize>(all: [(&'static str, Option<String>); N]) -> Vec<(&'static str, String)> {
+    all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+}
+
+/// A protobuf enum value in lower case, without its type's prefix: `OUTCOME_TIMED_OUT` is `timed-out`.
+fn enum_word(name: &str, prefix: &str) -> String {
+    name.trim_start_matches(prefix).to_ascii_lowercase().replace('_', "-")
+}
+
+impl Access {
+    fn new(kind: AccessKind, count: usize) -> Self {
+        let (criteria, terms) = (Vec::new(), Vec::new());
+        Self { kind, contact: None, criteria, terms, count, is_polled: false }
+    }
+
+    /// The criteria and the hashed search terms, each as `name=value`.
+    fn filter(&self, key: u128) -> Vec<Label> {
+        let criteria = self.criteria.iter().map(|(name, value)| format!("{name}={value}"));
+        let terms =
+            self.terms.iter().map(|(name, term)| format!("{name}={:032x}", hashed(key, term)));
+        // The read has validated each value, so all of them fit.
+        criteria.chain(terms).filter_map(|item| Label::new(&item).ok()).collect()
+    }
+
+    /// Records the read durably. Below feature level 5 it does nothing and returns `false`.
+    async fn record<RT: AsyncRuntime>(
+        self,
+        node: &Node<RT>,
+        caller: &Caller,
+    ) -> Result<bool, Status> {
+        let (way, known_key) = {
+            let view = node.state().view();
+            let centre = view.centre();
+            if centre.version() < acd::rules::LEVEL_5 {
+                return Ok(false);
+            }
+            // Gateways and connectors read on behalf of others.
+            let is_exempt = !caller.proof.is_program()
+                && centre.roles_of(&caller.principal).any_of(OF_MACHINES);
+            if is_exempt {
+                return Ok(true);
+            }
+            (way_in(centre, caller), centre.erasures().key())
+        };
+        let (traces, now_ms) = (node.traces().clone(), node.wall_ms());
+        let key = known_key.unwrap_or_else(|| traces.proposed_key(|| RT::thread_rng().random()));
+        let proposed = (known_key.is_none() && !self.terms.is_empty()).then_some(key);
+        let filter = self.filter(key);
+        let repeat = self.is_polled.then(|| {
+            let minute = now_ms / POLLING_WINDOW_MS;
+            format!("{minute} {:?} {:?} {filter:?}", self.kind, self.contact)
+        });
+        if repeat.as_ref().is_some_and(|read| traces.is_told(&caller.principal, read, now_ms)) {
+            return Ok(true);
+        }
+        let command = DutyCommand::Access {
+            kind: self.kind,
+            contact: self.contact.and_then(|contact| ContactId::new(&contact).ok()),
+            filter,
+            count: self.count as u64,
+            key: proposed,
+            at: LogTime(now_ms),
+        };
+        let entry = Submission { way, ..Submission::new(caller.principal.clone(), command.into()) };
+        let stored = RT::spawn_blocking(move || match repeat {
+            Some(read) => traces.add(&entry, read, now_ms),
+            None => traces.add_always(&entry, now_ms),
+        });
+        stored.await.map_err(|error| Status::internal(error.to_string()))?.map_err(not_recorded)?;
+        if proposed.is_some() {
+            wait_for_key(node).await;
+        }
+        Ok(true)
+    }
+}
+
+/// Waits briefly until the cluster has a key. An erasure follows its own search at once, and would propose a conflicting key.
+async fn wait_for_key<RT: AsyncRuntime>(node: &Node<RT>) {
+    let deadline = RT::Instant::now() + KEY_WITHIN;
+    let has_key = || node.state().view().centre().erasures().key().is_some();
+    while !has_key() && RT::Instant::now() < deadline {
+        RT::sleep(KEY_POLL_INTERVAL).await;
+    }
+}
+
+/// Audits `GetContact`.
+pub(super) async fn audit_record<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    contact: &str,
+    found: &api::GetContactResponse,
+) -> Result<(), Status> {
+    let count = usize::from(found.live.is_some()) + found.records.len();
+    if count == 0 {
+        return Ok(());
+    }
+    // Integrations poll the status of their live contacts all day; that stays one entry an hour.
+    let is_status_poll = caller.proof.is_program() && found.records.is_empty();
+    let access = Access {
+        contact: Some(contact.to_owned()),
+        is_polled: true,
+        ..Access::new(AccessKind::Record, count)
+    };
+    match !is_status_poll && access.record(node, caller).await? {
+        true => Ok(()),
+        false => leave_trace(node, caller, Some(contact), None).await,
+    }
+}
+
+/// Audits one page of `ListRecords`.
+pub(super) async fn audit_search<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    request: api::ListRecordsRequest,
+    is_export: bool,
+    found: &api::ListRecordsResponse,
+) -> Result<(), Status> {
+    let count = found.contacts.len() + found.live.len();
+    if count == 0 && request.after.is_some() {
+        return Ok(());
+    }
+    let closed = found.contacts.first().and_then(|contact| contact.record.as_ref());
+    let first = closed.map(|record| &record.contact).or_else(|| found.live.first().map(|c| &c.id));
+    // The first contact of a list says nothing about the other customers in it.
+    let contact = first.filter(|_| request.customer.is_some()).cloned();
+    let kind = match (is_export, &request.customer) {
+        (true, _) => AccessKind::Export,
+        (false, Some(_)) => AccessKind::Customer,
+        (false, None) => AccessKind::Search,
+    };
+    let free_text = request.disposition.clone().filter(|text| !is_code(text));
+    let access = Access {
+        contact: contact.clone(),
+        criteria: criteria_of(&request),
+        terms: given([
+            ("customer", request.customer.clone()),
+            ("text", request.text),
+            ("disposition", free_text),
+        ]),
+        ..Access::new(kind, count)
+    };
+    match access.record(node, caller).await? || count == 0 {
+        true => Ok(()),
+        false => leave_trace(node, caller, contact.as_deref(), request.customer).await,
+    }
+}
+
+/// Whether a disposition is a code. Anything else is free text, which may identify a customer.
+fn is_code(disposition: &str) -> bool {
+    ChoiceId::new(disposition).is_ok()
+}
+
+fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)> {
+    let number = |number: Option<u64>| number.map(|number| number.to_string());
+    let flag = |is_set: bool| is_set.then(|| "true".to_owned());
+    let mut outcomes: Vec<_> =
+        request.outcomes().map(|outcome| enum_word(outcome.as_str_name(), "OUTCOME_")).collect();
+    outcomes.sort();
+    outcomes.dedup();
+    let channel = enum_word(request.channel().as_str_name(), "CHANNEL_");
+    let counted_as = enum_word(request.counted_as().as_str_name(), "COUNTED_AS_");
+    given([
+        ("from_ms", number(Some(request.from_ms).filter(|from_ms| *from_ms > 0))),
+        ("to_ms", number(request.to_ms)),
+        ("arrived_before_ms", number(request.arrived_before_ms)),
+        ("queue", request.queue.clone()),
+        ("agent", request.agent.clone()),
+        ("site", request.site.clone()),
+        ("channel", request.channel.map(|_| channel)),
+        ("outcome", Some(outcomes.join(",")).filter(|outcomes| !outcomes.is_empty())),
+        ("disposition", request.disposition.clone().filter(|text| is_code(text))),
+        ("counted_as", request.counted_as.map(|_| counted_as)),
+        ("repeat_days", number(request.repeat_days.map(u64::from))),
+        ("call_back", flag(request.unreached)),
+        ("continued", flag(request.after.is_some())),
+    ])
+}
+
+/// Audits one page of `ListContacts` if it is a search or an export. Plain lists of live contacts are not audited.
+pub(super) async fn audit_live_list<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    request: api::ListContactsRequest,
+    is_export: bool,
+    found: &api::ListContactsResponse,
+) -> Result<(), Status> {
+    let api::ListContactsRequest { queue, site, stage, text, skip, .. } = request;
+    if !is_export && text.is_empty() {
+        return Ok(());
+    }
+    let kind = if is_export { AccessKind::Export } else { AccessKind::Search };
+    let access = Access {
+        criteria: given([
+            ("live", Some("true".to_owned())),
+            ("queue", queue),
+            ("site", site),
+            ("state", stage),
+            ("skip", (skip > 0).then(|| skip.to_string())),
+        ]),
+        terms: given([("text", Some(text).filter(|text| !text.is_empty()))]),
+        is_polled: !is_export,
+        ..Access::new(kind, found.contacts.len())
+    };
+    access.record(node, caller).await.map(drop)
+}
