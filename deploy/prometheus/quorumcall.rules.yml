@@ -5,12 +5,23 @@
 # runbook            the section of the operations guide to follow
 #
 # Figures of the centre are the same on all nodes except for a short delay, so the rules take the `max`.
+# A node without a quorum keeps serving its last figures, so the rules exclude it: `quorumcall:node_frozen`.
 # `job` separates clusters: one job per cluster.
 # A city that was drained before it was switched off pages nobody: it is `off_as_planned`.
 
 groups:
   - name: quorumcall-members
     rules:
+      # Nodes whose figures of the centre are out of date: they have confirmed no quorum for 5 s, or
+      # none since their start, or they are still catching up.
+      - record: quorumcall:node_frozen
+        expr: >-
+          group by (job, instance) (
+            quorumcall_raft_heard_seconds >= 5
+            or (quorumcall_raft_applied_index unless quorumcall_raft_heard_seconds)
+            or quorumcall_raft_lag_entries > 1000
+          )
+
       # Which members vote, as the leader sees them: 1 if the voter answers. A member that is down
       # counts as a voter unless it was last known as a learner. The leader itself is not among them.
       - record: quorumcall:voter_up
@@ -18,6 +29,7 @@ groups:
           max by (job, peer) (
             quorumcall_peer_up{job=~"quorumcall.*"}
             and on (job, instance) quorumcall_raft_leader == 1
+            unless on (job, instance) quorumcall:node_frozen
           )
           unless on (job, peer)
           label_replace(
@@ -32,7 +44,8 @@ groups:
       - alert: QuorumcallNoLeader
         # If only the monitoring cannot reach the leader, the other nodes still hear it.
         expr: >-
-          sum by (job) (quorumcall_raft_leader) == 0
+          count by (job) (quorumcall_raft_leader)
+          unless on (job) (quorumcall_raft_leader == 1 unless on (job, instance) quorumcall:node_frozen)
           unless on (job) min by (job) (quorumcall_raft_heard_seconds) < 5
         for: 30s
         labels: { severity: page }
@@ -63,7 +76,8 @@ groups:
           <= floor((1 + count by (job) (quorumcall:voter_up)) / 2) + 1
           and 1 + count by (job) (quorumcall:voter_up) >= 3
           and on (job) (
-            quorumcall:voter_up == 0 unless on (job, peer) quorumcall_peer_off_as_planned == 1
+            quorumcall:voter_up == 0
+            unless on (job, peer) (quorumcall_peer_off_as_planned == 1 unless on (job, instance) quorumcall:node_frozen)
           )
         for: 1m
         labels: { severity: page }
@@ -114,8 +128,9 @@ groups:
     rules:
       - alert: QuorumcallSiteLost
         expr: >-
-          max by (job, site) (quorumcall_site_state{state="lost"}) == 1
-          unless on (job, site) quorumcall_site_off_as_planned == 1
+          max by (job, site) (
+            quorumcall_site_state{state="lost"} unless on (job, instance) quorumcall:node_frozen) == 1
+          unless on (job, site) (quorumcall_site_off_as_planned == 1 unless on (job, instance) quorumcall:node_frozen)
         for: 15s
         labels: { severity: page }
         annotations:
@@ -127,7 +142,9 @@ groups:
           runbook: docs/operations.md#a-city-is-lost
 
       - alert: QuorumcallSiteSuspect
-        expr: max by (job, site) (quorumcall_site_state{state="suspect"}) == 1
+        expr: >-
+          max by (job, site) (
+            quorumcall_site_state{state="suspect"} unless on (job, instance) quorumcall:node_frozen) == 1
         for: 30s
         labels: { severity: page }
         annotations:
@@ -138,7 +155,9 @@ groups:
           runbook: docs/operations.md#a-city-is-lost
 
       - alert: QuorumcallSiteWaitsToReturn
-        expr: max by (job, site) (quorumcall_site_state{state="returning"}) == 1
+        expr: >-
+          max by (job, site) (
+            quorumcall_site_state{state="returning"} unless on (job, instance) quorumcall:node_frozen) == 1
         for: 15m
         labels: { severity: ticket }
         annotations:
@@ -149,7 +168,9 @@ groups:
           runbook: docs/operations.md#return-a-city
 
       - alert: QuorumcallSiteDrained
-        expr: max by (job, site) (quorumcall_site_state{state=~"draining|drained"}) == 1
+        expr: >-
+          max by (job, site) (
+            quorumcall_site_state{state=~"draining|drained"} unless on (job, instance) quorumcall:node_frozen) == 1
         for: 12h
         labels: { severity: ticket }
         annotations:
@@ -207,7 +228,7 @@ groups:
         for: 15s
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} has heard no leader for {{ $value | printf \"%.0f\" }} s"
+          summary: "{{ $labels.instance }} has confirmed no quorum for {{ $value | printf \"%.0f\" }} s"
           description: >-
             It serves old data, marked as such. There is no leader, its line to the other nodes
             is cut, or its disk does not answer.
@@ -389,7 +410,9 @@ groups:
   - name: quorumcall-queues
     rules:
       - alert: QuorumcallNobodyServesQueue
-        expr: max by (job, queue) (quorumcall_queue_unserved) > 0
+        expr: >-
+          max by (job, queue) (
+            quorumcall_queue_unserved unless on (job, instance) quorumcall:node_frozen) > 0
         for: 30s
         labels: { severity: page }
         annotations:
@@ -402,7 +425,9 @@ groups:
       # Mail waits for hours, and overnight: queues named mail or mail-… are left out.
       - alert: QuorumcallOldestWaits
         expr: >-
-          max by (job, queue) (quorumcall_queue_oldest_wait_seconds{queue!~"mail|mail-.*"}) > 300
+          max by (job, queue) (
+            quorumcall_queue_oldest_wait_seconds{queue!~"mail|mail-.*"}
+            unless on (job, instance) quorumcall:node_frozen) > 300
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -416,8 +441,12 @@ groups:
       # and the differences are negative: the alert is off then.
       - alert: QuorumcallQueueMissesTarget
         expr: >-
-          max by (job, queue) (delta(quorumcall_queue_answered_in_target_today[30m]))
-          / max by (job, queue) (delta(quorumcall_queue_offered_today[30m]) > 20)
+          max by (job, queue) (
+            delta(quorumcall_queue_answered_in_target_today[30m])
+            unless on (job, instance) quorumcall:node_frozen)
+          / max by (job, queue) (
+            delta(quorumcall_queue_offered_today[30m]) > 20
+            unless on (job, instance) quorumcall:node_frozen)
           < 0.6
         for: 10m
         labels: { severity: ticket }
@@ -429,7 +458,9 @@ groups:
           runbook: docs/operations.md#callers-wait-too-long
 
       - alert: QuorumcallFrontEndGone
-        expr: max by (job, queue) (quorumcall_queue_stranded) > 0
+        expr: >-
+          max by (job, queue) (
+            quorumcall_queue_stranded unless on (job, instance) quorumcall:node_frozen) > 0
         for: 2m
         labels: { severity: page }
         annotations:
@@ -442,8 +473,12 @@ groups:
 
       - alert: QuorumcallRingsInVain
         expr: >-
-          max by (job, queue) (delta(quorumcall_queue_rona_today[15m]))
-          / max by (job, queue) (delta(quorumcall_queue_offered_today[15m]) > 10)
+          max by (job, queue) (
+            delta(quorumcall_queue_rona_today[15m])
+            unless on (job, instance) quorumcall:node_frozen)
+          / max by (job, queue) (
+            delta(quorumcall_queue_offered_today[15m]) > 10
+            unless on (job, instance) quorumcall:node_frozen)
           > 0.3
         for: 10m
         labels: { severity: ticket }

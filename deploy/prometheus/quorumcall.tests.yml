@@ -60,7 +60,41 @@ tests:
           - { labels: '{alertname="QuorumcallNodeHearsNobody"}', value: 1 }
           - { labels: '{alertname="QuorumcallNodeDown"}', value: 3 }
           - { labels: '{alertname="QuorumcallPeerDown"}', value: 3 }
-          - { labels: '{alertname="QuorumcallSiteLost"}', value: 1 }
+
+  # Kyiv leads and is partitioned at 5 m, with its figures frozen. Lviv takes over and clears the queue.
+  # Dnipro has restarted without reaching a leader, and serves an old state.
+  - name: frozen figures of a partitioned node raise no alert
+    interval: 15s
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_raft_leader{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_raft_leader{job="quorumcall",instance="lviv-1"}', values: "0x19 1x40" }
+      - { series: 'quorumcall_raft_heard_seconds{job="quorumcall",instance="kyiv-1"}', values: "0x19 15+15x40" }
+      - { series: 'quorumcall_raft_heard_seconds{job="quorumcall",instance="lviv-1"}', values: "0x60" }
+      - { series: 'quorumcall_raft_applied_index{job="quorumcall",instance="dnipro-1"}', values: "7x60" }
+      - { series: 'quorumcall_queue_unserved{job="quorumcall",instance="kyiv-1",queue="sales"}', values: "4x60" }
+      - { series: 'quorumcall_queue_unserved{job="quorumcall",instance="lviv-1",queue="sales"}', values: "4x19 0x40" }
+      - { series: 'quorumcall_queue_oldest_wait_seconds{job="quorumcall",instance="kyiv-1",queue="sales"}', values: "0x19 400x40" }
+      - { series: 'quorumcall_queue_stranded{job="quorumcall",instance="dnipro-1",queue="sales"}', values: "2x60" }
+      - { series: 'quorumcall_site_state{job="quorumcall",instance="kyiv-1",site="lviv",state="suspect"}', values: "0x19 1x40" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: [{ labels: '{alertname="QuorumcallNobodyServesQueue"}', value: 1 }]
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 14m
+        exp_samples: [{ labels: '{alertname="QuorumcallNodeHearsNobody"}', value: 1 }]
+
+  - name: a leader without a quorum counts as no leader
+    interval: 15s
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x40" }
+      - { series: 'quorumcall_raft_leader{job="quorumcall",instance="kyiv-1"}', values: "1x40" }
+      - { series: 'quorumcall_raft_heard_seconds{job="quorumcall",instance="kyiv-1"}', values: "0+15x40" }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="QuorumcallNoLeader",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{ labels: '{}', value: 1 }]
 
   # The same three voters. Lviv is drained, and off from 10 m on. 20 m: Dnipro is gone, too, which nobody has planned.
   - name: a city that is switched off as planned pages nobody, and the next loss does

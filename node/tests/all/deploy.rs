@@ -104,6 +104,25 @@ fn dashboards_show_only_metrics_that_there_are() {
     }
 }
 
+#[test]
+fn dashboards_show_no_frozen_or_past_figures_as_current() {
+    for file in ["centre", "nodes"] {
+        let text = read(&format!("deploy/prometheus/{file}.dashboard.json"));
+        let board: Value = serde_json::from_str(&text).unwrap();
+        for panel in board["panels"].as_array().unwrap() {
+            for target in panel["targets"].as_array().into_iter().flatten() {
+                let query = target["expr"].as_str().unwrap();
+                assert!(panel["type"] != "stat" || target["instant"] == true, "{query}");
+                let replicated = ["_queue_", "_site_", "_contacts{", "_raft_leader{"];
+                let selectors: usize =
+                    replicated.iter().map(|name| query.matches(name).count()).sum();
+                let filter = "and on (job, instance) quorumcall_raft_heard_seconds";
+                assert_eq!(query.matches(filter).count(), selectors, "{query}");
+            }
+        }
+    }
+}
+
 /// The sections of a page, as in links.
 fn anchors(page: &str) -> BTreeSet<String> {
     let letter = |c: char| match c {
