@@ -68,6 +68,12 @@ type Meaning = fn() -> &'static str;
 
 /// All kinds of alarms.
 const MEANINGS: &[(&[&str], Meaning)] = &[
+    (&["no-quorum"], || {
+        tr!(
+            "This node reaches no leader with a quorum, so it routes nothing and its figures and other \
+             alarms are frozen. Start the stopped nodes or repair the network. Do not wipe any node."
+        )
+    }),
     (&["site-lost"], || {
         tr!(
             "No node there answers. Callers keep their places, and its agents can work in other cities. \
@@ -193,6 +199,7 @@ const MEANINGS: &[(&[&str], Meaning)] = &[
 fn commands(kind: &str) -> (&'static str, Option<&'static str>) {
     const END_BREAKS: &str = "agent ready --queue QUEUE --presence not-ready";
     match kind {
+        "no-quorum" => ("cluster status", None),
         "site-lost" | "island" => ("site show SITE", None),
         "site-silent" => ("site failover SITE --unplanned", None),
         "site-returning-by-hand" | "drain-expired" => ("site return SITE", None),

@@ -10,7 +10,7 @@
 //! api         services for clients                               ssh_login   log-ins by SSH on this machine
 //! peer_api    services for other nodes                           sessions    of people without a certificate
 //! island      a city that is cut off serves its own callers
-//! node        the handle of a running node
+//! node        the handle of a running node                       quorum      whether heartbeats confirm a quorum
 //! streams     sessions of agents, streams of front ends          read_index  linearizable reads
 //! leader      the leader's own work                              submit      commands on their way into the log
 //! backup      a cluster in one file                              recovery    a new beginning from one survivor
@@ -51,6 +51,7 @@ pub mod peers;
     reason = "the seams of a node are filled here, with those of this machine"
 )]
 pub mod program;
+pub mod quorum;
 pub mod raft;
 pub mod read_index;
 pub mod recovery;

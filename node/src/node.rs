@@ -38,6 +38,9 @@ const ISLAND_STOPS_WITHIN: Duration = Duration::from_secs(5);
 /// The most entries that an up-to-date replica may lack: as many as are proposed at one time.
 pub(crate) const LAG_USUAL: u64 = 32;
 
+/// The shortest time without confirmation after which a node reports its quorum as lost. It outlasts an election.
+const QUORUM_LOST_AFTER_MIN: Duration = Duration::from_secs(3);
+
 /// The role of a node in Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
@@ -57,8 +60,8 @@ pub struct Freshness {
     pub applied: u64,
     /// Entries that are committed, but not applied here.
     pub lag: u64,
-    /// The time since the last sign of a leader or, on the leader, since a quorum answered. None:
-    /// neither since the node's start.
+    /// The time since this node last confirmed that the leader has a quorum. None: not since it
+    /// started.
     pub age: Option<Duration>,
     /// Log time at that moment, as far as this node knows it.
     pub heard: Option<LogTime>,
@@ -143,15 +146,24 @@ impl<RT: AsyncRuntime> Node<RT> {
         };
         let applied = self.inner.state.last_applied();
         let committed = metrics.cluster_committed.max(metrics.local_committed);
-        let since_answered =
-            answered.map(|(_, at)| RT::Instant::now().saturating_duration_since(at));
         // A new leader may lose its quorum before the first answer.
-        let age = since_answered.filter(|_| leads).or_else(|| self.inner.clock.since_attended());
-        let before = |age: Duration| LogTime(self.now().0.saturating_sub(age.as_millis() as u64));
-        let heard = age.map(before);
+        let confirmed =
+            answered.map(|(_, at)| at).filter(|_| leads).or_else(|| self.inner.clock.last_quorum());
+        let age = confirmed.map(|at| RT::Instant::now().saturating_duration_since(at));
+        let heard = confirmed.map(|at| self.inner.clock.time_at(at));
         let lag = committed.map_or(0, |id| id.index.saturating_sub(applied));
         let (term, leader) = (metrics.current_term, metrics.current_leader);
         Freshness { role, term, leader, applied, lag, age, heard }
+    }
+
+    /// Whether a quorum that was last confirmed `age` ago still counts as present.
+    pub fn is_quorum_recent(&self, age: Option<Duration>) -> bool {
+        age.is_some_and(|age| age <= QUORUM_LOST_AFTER_MIN.max(2 * self.inner.lead.silence))
+    }
+
+    /// Whether this node leads a quorum, or follows a leader that does.
+    pub fn has_quorum(&self) -> bool {
+        self.is_quorum_recent(self.freshness().age)
     }
 
     /// The log time up to which a view of this node is valid, so that waiting times can be shown as
@@ -203,9 +215,12 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.lead
     }
 
-    /// Whether this node serves: it runs, knows a leader, accepts streams, and is not cut off for a
-    /// drill.
+    /// Whether this node serves: it runs, knows a leader with a quorum, accepts streams, and is not
+    /// cut off for a drill.
     pub fn serves(&self) -> bool {
+        if !self.has_quorum() {
+            return false;
+        }
         let metrics = self.inner.raft.metrics();
         let metrics = metrics.borrow_watched();
         let goes_on = metrics.running_state.is_ok() && !self.inner.state.is_closed();

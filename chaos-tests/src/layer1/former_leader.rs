@@ -78,6 +78,7 @@ pub(super) async fn is_heard_late(
     wait_until(world, STEP, has_committed).await;
 
     let request = AppendRequest {
+        has_quorum: Some(true),
         vote: Some(vote_to_stored(&vote)),
         previous: previous.as_ref().map(log_id_to_stored),
         entries: entries.iter().map(to_wire).collect(),

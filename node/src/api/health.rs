@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::pin::pin;
+use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt};
 use openraft_rt::AsyncRuntime;
@@ -15,6 +16,9 @@ use tonic::{Request, Response, Status};
 
 use super::contract::contract;
 use crate::node::Node;
+
+/// How often a watch checks the quorum, whose loss raises no event.
+const CHECK_QUORUM_EVERY: Duration = Duration::from_millis(250);
 
 pub(super) struct HealthService<RT: AsyncRuntime>(pub(super) Node<RT>);
 
@@ -59,7 +63,8 @@ async fn changed<RT: AsyncRuntime>(
         };
         // An error means that the node ends, which is a change, too.
         let begun = pin!(begun);
-        let others = pin!(RT::select2(begun, fence));
+        let timer = pin!(RT::sleep(CHECK_QUORUM_EVERY));
+        let others = pin!(RT::select3(begun, fence, timer));
         RT::select3(applied, metrics.changed(), others).await;
     }
 }

@@ -136,7 +136,7 @@ impl<RT: AsyncRuntime> Api<RT> {
         };
         let watches = WatchesService(node.clone(), records.clone());
         let history = HistoryService::new(node.clone(), records.clone());
-        let reads = ReadsService::new(node.clone(), records.clone());
+        let reads = ReadsService::new(node.clone(), records.clone()).with_islands(islands.clone());
         let boards = BoardsService::new(reads.clone());
         let seat = SeatService::new(reads.clone(), records, beside);
         let sign_in = SignInService::new(node.clone(), sessions);

@@ -131,7 +131,8 @@ impl<RT: AsyncRuntime> Node<RT> {
         });
         clock.begin_at(state.view().centre().now());
 
-        let network = Network::new(peers.clone(), state.clone());
+        let lease = Duration::from_millis(config.timing.election_ms.1);
+        let network = Network::new(peers.clone(), state.clone(), clock.clone(), lease);
         let raft = Raft::<RT>::new(node, Arc::new(raft_config), network, log, machine)
             .await
             // Raft applies the committed entries again at its start.

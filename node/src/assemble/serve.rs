@@ -57,6 +57,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             neighbours: self.neighbours.clone(),
             state: self.state.clone(),
             clock: self.clock.clone(),
+            quorum: Arc::default(),
+            islands: self.islands.clone(),
             arrivals: Arc::new(Arrivals::new(self.storage.snapshots.clone())),
             records: self.storage.records.clone(),
             events: self.storage.events.clone(),
@@ -91,6 +93,10 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             directory: self.directory.clone(),
             peers: self.peers.clone(),
         });
+        let (quorum, leader) = (peer_service.quorum.clone(), reads.clone());
+        drop(RT::spawn(self.shutdown.ends::<RT>(async move {
+            quorum.run::<RT, _>(|| async { leader.committed().await.is_ok() }).await;
+        })));
         let node = Node::new(Inner {
             raft: self.raft.clone(),
             node: self.node(),

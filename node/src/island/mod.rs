@@ -19,6 +19,7 @@
 mod hand_back;
 mod land;
 mod majority;
+mod merge_status;
 mod pace;
 mod standing;
 
@@ -38,6 +39,7 @@ use tokio::sync::{Mutex as Turn, Notify, OnceCell};
 use self::hand_back::Places;
 pub use self::land::{Beside, Land, LandError, NewIsland};
 use self::majority::Majority;
+pub use self::merge_status::earliest_record;
 pub use self::standing::is_back;
 use self::standing::{Standing, is_forgotten, is_left};
 use crate::identity::node_principal;

@@ -53,6 +53,10 @@ struct Base<I> {
     /// The last time when a leader could hear clients: this follower took entries from it, or a
     /// quorum answered this leader.
     attended: Option<I>,
+    /// The last time when the leader was known to have a quorum.
+    confirmed: Option<I>,
+    /// The last argument and result of [`LogClock::time_at`].
+    converted: Option<(I, LogTime)>,
     /// Silence of the quorum towards this leader that is not in the log yet.
     gap: Duration,
 }
@@ -84,6 +88,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             begun: None,
             beginning: None,
             attended: None,
+            confirmed: None,
+            converted: None,
             gap: Duration::ZERO,
         };
         let base = Mutex::new(base);
@@ -144,6 +150,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// its term, but could not write for clients.
     pub fn answered_by_quorum(&self, leader: LeaderId, at: RT::Instant, silence: Duration) {
         let mut base = self.base();
+        base.confirmed = base.confirmed.max(Some(at));
         let (attended, gap) = match &mut *base {
             Base { beginning: Some(beginning), .. } if beginning.leader == leader => {
                 (&mut beginning.attended, &mut beginning.gap)
@@ -158,6 +165,40 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             *gap += silent;
         }
         *attended = at.max(*attended);
+    }
+
+    /// Records that an append which arrived at `at` confirmed the leader's quorum.
+    pub fn confirm_quorum(&self, at: RT::Instant) {
+        let mut base = self.base();
+        base.confirmed = base.confirmed.max(Some(at));
+    }
+
+    /// Whether a quorum was confirmed within `lease`.
+    pub fn has_quorum_within(&self, lease: Duration) -> bool {
+        let confirmed = self.base().confirmed;
+        confirmed.is_some_and(|at| RT::Instant::now().saturating_duration_since(at) <= lease)
+    }
+
+    /// When this node last followed, or was, a leader with a quorum. None: not since it started.
+    pub fn last_quorum(&self) -> Option<RT::Instant> {
+        let base = self.base();
+        base.attended.min(base.confirmed)
+    }
+
+    /// Converts a past instant to log time. Repeated calls with one instant return exactly the same value, because clients
+    /// take any advance of it as a sign of progress.
+    pub fn time_at(&self, instant: RT::Instant) -> LogTime {
+        let mut base = self.base();
+        if let Some((_, time)) = base.converted.filter(|(at, _)| *at == instant) {
+            return time;
+        }
+        let offset = base.at.map_or(0, |at| {
+            nanos(instant.saturating_duration_since(at))
+                - nanos(at.saturating_duration_since(instant))
+        });
+        let time = millis(base.stamp + offset);
+        base.converted = Some((instant, time));
+        time
     }
 
     /// Whether a silence must be written to the log, or lasts now.

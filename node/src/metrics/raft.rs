@@ -26,10 +26,18 @@ pub(super) fn write(
             index(metrics.purged),
         )
     };
+    // A partitioned leader keeps its role in Raft while the other nodes elect a successor.
+    let holds_lease = age.is_some_and(|age| age <= node.lead().silence);
     page.gauge(
         "quorumcall_raft_leader",
-        "1 if this node leads.",
-        Some(u32::from(role == Role::Leader)),
+        "1 if this node is the leader and a quorum acknowledges it.",
+        Some(u32::from(role == Role::Leader && holds_lease)),
+    )?;
+    page.gauge(
+        "quorumcall_raft_quorum",
+        "1 if this node leads a quorum or follows a leader that does. At 0 its figures of the \
+         centre are frozen.",
+        Some(u32::from(node.is_quorum_recent(age))),
     )?;
     page.gauge(
         "quorumcall_raft_voter",
@@ -61,7 +69,7 @@ pub(super) fn write(
     )?;
     page.gauge(
         "quorumcall_raft_heard_seconds",
-        "Time since it heard the leader or, on the leader, a quorum; no sample if not \
+        "Time since it last confirmed that the leader has a quorum; no sample if not \
          since it started.",
         age.map(|age| age.as_secs_f64()),
     )?;

@@ -30,9 +30,10 @@ use crate::island::Islands;
 use crate::leader::Leadership;
 use crate::log_time::LogClock;
 use crate::peers::{
-    Directory, Neighbours, OwnVitals, Pace, Part, Past, Peers, Program, Reminder, Vitals, WentBack,
-    convert, name_start, remembered,
+    Directory, MergeStatus, Neighbours, OwnVitals, Pace, Part, Past, Peers, Program, Reminder,
+    Vitals, WentBack, convert, name_start, remembered,
 };
+use crate::quorum::QuorumCheck;
 use crate::raft::stored::{
     log_id_to_stored, member_to_stored, payload_from_bytes, stamp, vote_to_stored,
 };
@@ -56,6 +57,9 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub state: State,
     /// Receives the time stamps of entries.
     pub clock: LogClock<RT>,
+    pub quorum: Arc<QuorumCheck>,
+    /// None: this node keeps no islands.
+    pub islands: Option<Islands<RT>>,
     pub arrivals: Arc<Arrivals>,
     pub records: Arc<RecordStore>,
     pub events: Arc<EventStore>,
@@ -154,8 +158,14 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         #[cfg(not(any(debug_assertions, feature = "mutations")))]
         let takes_later_commits = false;
         // A broken stream or an invalid request ends the stream, and the leader opens another.
-        let appends = stream::unfold(request.into_inner(), move |mut requests| async move {
-            let request = requests.message().await.ok()??;
+        let (quorum, clock) = (self.quorum.clone(), self.clock.clone());
+        let requests = request.into_inner().inspect(move |request| {
+            if request.as_ref().is_ok_and(|request| quorum.on_append(request.has_quorum)) {
+                clock.confirm_quorum(RT::Instant::now());
+            }
+        });
+        let appends = stream::unfold(requests, move |mut requests| async move {
+            let request = requests.next().await?.ok()?;
             let (at, stamp) = (RT::Instant::now(), last_stamp(&request));
             match convert::append_from_wire::<RT>(request) {
                 Ok(mut request) => {
@@ -439,6 +449,11 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let Vitals { disk, certificate_until_ms, records_missing, went_back } =
             self.vitals.read::<RT>();
         let lacks_records = self.records.is_index_lacking();
+        let confirmed = self.clock.last_quorum().map(|at| self.clock.time_at(at));
+        let merge = match &self.islands {
+            Some(islands) => islands.merge_status(&self.state, confirmed),
+            None => MergeStatus { until: confirmed, has_island: false },
+        };
         let view = self.state.view();
         let checkpoint = view.centre().checkpoint().map(|(index, hash)| v1::Checkpoint {
             index,
@@ -456,6 +471,8 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             disk_size: disk.map_or(0, |room| room.size),
             certificate_until_ms,
             lacks_records,
+            merged_until_ms: merge.until.map(|until| until.0),
+            has_unmerged_island: merge.has_island,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
             records_lacking: convert::ranges_to_wire(&self.records.lacking()),

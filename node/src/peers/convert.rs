@@ -28,6 +28,7 @@ fn vote(stored: Option<stored::Vote>) -> Result<Vote, Malformed> {
 
 pub(crate) fn append_to_wire<RT: AsyncRuntime>(
     request: AppendEntriesRequest<Types<RT>>,
+    has_quorum: bool,
 ) -> v1::AppendRequest {
     let AppendEntriesRequest { vote, prev_log_id, entries, leader_commit } = request;
     let entries = entries.into_iter().map(|entry| v1::LogEntry {
@@ -39,6 +40,7 @@ pub(crate) fn append_to_wire<RT: AsyncRuntime>(
         previous: prev_log_id.as_ref().map(log_id_to_stored),
         entries: entries.collect(),
         committed: leader_commit.as_ref().map(log_id_to_stored),
+        has_quorum: Some(has_quorum),
     }
 }
 

@@ -31,7 +31,7 @@ pub use members::{AUTHORITY_KEPT, DISMISSED, Directory, Headers};
 pub use network::{Network, Patience, PeerClient, Peers};
 pub use pace::Pace;
 pub use part::Part;
-pub use probe::{CLOCK_ERROR_MAX_MS, Neighbours, Program, Reading};
+pub use probe::{CLOCK_ERROR_MAX_MS, MergeStatus, Neighbours, Program, Reading};
 pub use starts::name_start;
 pub use vitals::{OwnVitals, Vitals};
 pub(crate) use went_back::remembered;

@@ -35,6 +35,7 @@ use super::search::Search;
 use super::starts::Starts;
 use crate::drill::Fence;
 use crate::identity::{self, ClusterId, Credentials};
+use crate::log_time::LogClock;
 use crate::raft::stored::{vote_from_stored, vote_to_stored};
 use crate::raft::{LogId, Member, NodeId, Types, Vote};
 use crate::replica::State;
@@ -262,18 +263,22 @@ fn grpc<RT: AsyncRuntime>(channel: Channel<RT>) -> Grpc<Channel<RT>> {
 pub struct Network<RT: AsyncRuntime> {
     peers: Peers<RT>,
     state: State,
+    clock: LogClock<RT>,
+    lease: Duration,
 }
 
 impl<RT: AsyncRuntime> Network<RT> {
     /// Uses these connections. `state` knows the former leaders with entries in the log.
-    pub fn new(peers: Peers<RT>, state: State) -> Self {
-        Self { peers, state }
+    /// Each append says whether `clock` has recorded a quorum within `lease`.
+    pub fn new(peers: Peers<RT>, state: State, clock: LogClock<RT>, lease: Duration) -> Self {
+        Self { peers, state, clock, lease }
     }
 
     fn client(&self, node: NodeId, member: &Member, stream: Lane) -> PeerClient<RT> {
         let (peers, state) = (self.peers.clone(), self.state.clone());
         let channels = peers.channels(node, member);
-        PeerClient { peers, node, member: member.clone(), channels, stream, state }
+        let (clock, lease) = (self.clock.clone(), self.lease);
+        PeerClient { peers, node, member: member.clone(), channels, stream, state, clock, lease }
     }
 }
 
@@ -305,6 +310,8 @@ pub struct PeerClient<RT: AsyncRuntime> {
     channels: Channels<RT>,
     stream: Lane,
     state: State,
+    clock: LogClock<RT>,
+    lease: Duration,
 }
 
 impl<RT: AsyncRuntime> PeerClient<RT> {
@@ -420,11 +427,15 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             let (leader, acknowledged) = (first.vote.leader_id, self.channels.acknowledged.clone());
             let requests = stream::iter([first]).chain(input);
             let flight = Flight::new(self.channels.pace.clone());
+            let (clock, lease) = (self.clock.clone(), self.lease);
+            let to_wire = move |request: AppendEntriesRequest<Types<RT>>| {
+                convert::append_to_wire::<RT>(request, clock.has_quorum_within(lease))
+            };
             let opened = match self.stream {
                 Lane::Log => {
                     let requests = Box::pin(with_entries(requests));
                     let requests = in_pieces(requests, flight.clone());
-                    let mut call = tonic::Request::new(requests.map(convert::append_to_wire::<RT>));
+                    let mut call = tonic::Request::new(requests.map(to_wire));
                     if let Some(reminder) = acknowledged.reminder(leader) {
                         reminder.write(call.metadata_mut());
                     }
@@ -432,7 +443,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                 }
                 Lane::Urgent => {
                     let timeout = option.soft_ttl();
-                    let requests = requests.map(convert::append_to_wire::<RT>);
+                    let requests = requests.map(to_wire);
                     let call = async { grpc(self.channels.urgent.clone()).append(requests).await };
                     let asked = self.channels.pace.ask();
                     match RT::timeout(timeout, call).await {

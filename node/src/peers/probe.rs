@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use acd::time::LogTime;
 use futures::future::join_all;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1::{ProbeRequest, ProbeResponse};
@@ -37,6 +38,15 @@ pub struct Reading {
     /// Whether the peer keeps the key of the cluster's authority.
     pub keeps_authority: bool,
     pub vitals: Vitals,
+}
+
+/// How far a node has merged its islands into the cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct MergeStatus {
+    /// The log time before which the node has no records left to merge. None: unknown.
+    pub until: Option<LogTime>,
+    /// Whether the node holds an island that is not completely merged.
+    pub has_island: bool,
 }
 
 /// The longest version text that is kept, in bytes.
@@ -79,6 +89,7 @@ struct Heard {
     program: Program,
     /// Log ranges whose records cannot be had from it.
     lacking: Vec<RangeInclusive<u64>>,
+    merge: MergeStatus,
     age: Age,
 }
 
@@ -140,6 +151,12 @@ impl Neighbours {
     pub fn lacking_records(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.iter().map(|(node, heard)| (*node, heard.lacking.clone())).collect()
+    }
+
+    /// The merge status in a member's last answer, the index that it had applied, and the age of that answer.
+    pub fn merge_status(&self, node: NodeId) -> Option<(MergeStatus, u64, Duration)> {
+        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
+        heard.get(&node).map(|heard| (heard.merge, heard.reading.applied, (heard.age)()))
     }
 
     /// The software of a member, by its last answer.
@@ -227,7 +244,9 @@ impl Neighbours {
                 let lacking = ranges_from_wire(&answer.records_lacking);
                 this.note_applied(node, answer.applied_id);
                 peers.note_probe(node, &member, start, this.has_had(node));
-                let heard = Heard { reading, program, lacking, age };
+                let until = answer.merged_until_ms.map(LogTime);
+                let merge = MergeStatus { until, has_island: answer.has_unmerged_island };
+                let heard = Heard { reading, program, lacking, merge, age };
                 Some((node, checkpoint(&answer), heard, answer.asker_runs_at))
             }
         });

@@ -114,6 +114,9 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
         }
         fact("records", found);
     }
+    for epoch in &report.islands {
+        fact("island", tr!("{epoch}, with calls that may not be merged yet: keep it", epoch));
+    }
     let key = if report.authority { tr!("kept here") } else { tr!("not kept here") };
     fact("authority", key.to_owned());
     facts

@@ -157,6 +157,9 @@ fn words(plan: &Plan, survey: &Survey) -> String {
             address = member.address
         ));
     }
+    for epoch in &survey.report.islands {
+        more(&tr!("kept: island {epoch}, which is merged into the recovered cluster", epoch));
+    }
     more(tr!("ended: all open tokens to join by"));
     if !plan.authority {
         more(tr!(

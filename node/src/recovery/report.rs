@@ -40,6 +40,9 @@ pub struct Report {
     pub certificate_expires_s: Option<u64>,
     /// Whether this node has the authority's key.
     pub authority: bool,
+    /// The epochs of the islands in the folder. Their calls may not be merged into the cluster yet.
+    #[serde(default)]
+    pub islands: Vec<String>,
     /// The most serious first.
     pub findings: Vec<Finding>,
 }

@@ -90,9 +90,24 @@ pub fn survey(folder: &Path, now_ms: u64) -> Result<Survey, StorageError> {
     }
     look_at_records(&disk, &mut report, &mut findings)?;
     look_at_secrets(folder, marker.as_ref(), now_ms, &mut report, &mut findings);
+    report.islands = island_epochs(&data);
     findings.0.sort_by_key(|finding| !finding.state_in_doubt);
     report.findings = findings.0;
     Ok(Survey { report, data, config, marker, replay, _held: held })
+}
+
+/// The epochs of the islands in a data folder, in hexadecimal.
+fn island_epochs(data: &Path) -> Vec<String> {
+    // Most nodes have no such folder, and a node reports an unreadable one when it starts.
+    let entries = std::fs::read_dir(data.join(crate::folder::ISLANDS)).into_iter().flatten();
+    let mut epochs: Vec<_> = entries
+        .flatten()
+        .filter(|entry| entry.path().join(crate::storage::disk_identity::MARKER).exists())
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .filter(|name| u64::from_str_radix(name, 16).is_ok())
+        .collect();
+    epochs.sort_unstable();
+    epochs
 }
 
 #[derive(Default)]

@@ -25,6 +25,7 @@ async fn append(
     committed: Option<LogId>,
 ) {
     let request = AppendRequest {
+        has_quorum: Some(true),
         vote: Some(vote_to_stored(&Vote { leader_id, committed: true })),
         previous: previous.as_ref().map(log_id_to_stored),
         entries: entry.map(blank).into_iter().collect(),

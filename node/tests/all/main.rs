@@ -27,6 +27,7 @@ mod other_clients;
 mod placement;
 mod program;
 mod quiet;
+mod quorum;
 mod renewal;
 mod replacement;
 mod reports;

@@ -2249,7 +2249,7 @@ pub struct Freshness {
     /// Entries known to be committed that it has not applied.
     #[prost(uint64, tag = "8")]
     pub lag: u64,
-    /// How long ago it heard the leader or, on the leader, a quorum: ms. Absent: not since it started.
+    /// Time since this node last confirmed that the leader has a quorum: ms. Absent: not since it started.
     #[prost(uint64, optional, tag = "9")]
     pub age_ms: ::core::option::Option<u64>,
     /// The moment of log time up to which the answer holds: now, while the node hears a leader and has applied what
@@ -2265,6 +2265,9 @@ pub struct Freshness {
     /// The time zone in which people are told times: `ClusterStatus.time_zone`. Empty also from nodes of earlier releases.
     #[prost(string, tag = "13")]
     pub time_zone: ::prost::alloc::string::String,
+    /// Whether the answer comes from an island, and so covers only `site`.
+    #[prost(bool, tag = "20")]
+    pub island: bool,
 }
 /// The cluster.
 #[derive(Clone, PartialEq, ::prost::Message)]

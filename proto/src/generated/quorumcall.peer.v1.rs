@@ -14,6 +14,9 @@ pub struct AppendRequest {
     /// Up to where the cluster has committed.
     #[prost(message, optional, tag = "4")]
     pub committed: ::core::option::Option<super::super::stored::v1::LogId>,
+    /// Whether a quorum has acknowledged the leader within its lease. Absent: the leader runs an earlier release.
+    #[prost(bool, optional, tag = "5")]
+    pub has_quorum: ::core::option::Option<bool>,
 }
 /// An entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -343,6 +346,12 @@ pub struct ProbeResponse {
     /// The last entry it applied.
     #[prost(message, optional, tag = "15")]
     pub applied_id: ::core::option::Option<super::super::stored::v1::LogId>,
+    /// Log time before which the node has no island records left to merge: ms since 1970-01-01T00:00:00Z. Absent: unknown.
+    #[prost(uint64, optional, tag = "30")]
+    pub merged_until_ms: ::core::option::Option<u64>,
+    /// Whether the node holds an island that is not completely merged.
+    #[prost(bool, tag = "31")]
+    pub has_unmerged_island: bool,
     /// The disk of the node went back: it had lost what it acknowledged when it started, some minutes ago at most.
     #[prost(bool, tag = "16")]
     pub went_back: bool,

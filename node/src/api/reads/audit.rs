@@ -35,6 +35,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             after: request.after,
             newest_first: false,
         };
+        // An export reads the hash chain to its committed end. A merge appends to the chain, and leaves no gap in it.
+        let is_export = request.linearizable && request.to_ms.is_none();
+        let is_partial = !is_export && self.is_incomplete_before(wanted.to);
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let looked = self.look(
             Viewer::Unlimited,
@@ -43,7 +46,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             move |_, _, (trail, Expiry { audit: deleted_before, .. })| {
                 // Taken before the disk is read, so that no record is missed in between.
                 let recent = state.recent_records();
-                let incomplete = records.may_lack(&(wanted.from..wanted.to));
+                let incomplete = is_partial || records.may_lack(&(wanted.from..wanted.to));
                 let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref());
                 let page = page(&records, &recent, wanted, pick);
                 page.map(|(entries, next)| api::ListAuditResponse {

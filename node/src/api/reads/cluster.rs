@@ -132,6 +132,17 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
         // An alarm whose shelving has expired is shown as if it had never been shelved.
         alarm.shelved_until_ms.take_if(|until| *until <= freshness.now_ms);
     }
+    if !node.is_quorum_recent(freshness.age_ms.map(Duration::from_millis)) {
+        // Replicated alarms need a quorum, so each node raises this one itself.
+        let no_quorum = stored::Alarm {
+            id: format!("no-quorum:{}", node.number()),
+            text: "NO QUORUM: start the stopped nodes, or restore the links between sites".into(),
+            critical: true,
+            since_ms: freshness.now_ms,
+            ..stored::Alarm::default()
+        };
+        cluster.alarms.insert(0, no_quorum);
+    }
     // While voters change, the old ones must still agree among themselves: a new one counts when that is over.
     let votes = {
         let metrics = node.raft().metrics();

@@ -10,7 +10,7 @@ use crate::replica::View;
 /// The age up to which a view counts as current.
 const CURRENT_MS_MAX: u64 = 2_000;
 
-/// Whether a node hears the leader or, as the leader, a quorum.
+/// Whether a node has just confirmed that the leader has a quorum.
 pub(in crate::api) fn is_current(freshness: &api::Freshness) -> bool {
     let is_recent = freshness.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX);
     is_recent && freshness.leader.is_some()
@@ -50,5 +50,6 @@ pub(in crate::api) fn to_wire<RT: AsyncRuntime>(
         token: Some(api::Token { epoch: token.epoch, index: token.index }),
         halted: node.state().halted().map(ToString::to_string),
         time_zone: time_zone(view.centre()),
+        island: view.centre().island().is_some(),
     }
 }

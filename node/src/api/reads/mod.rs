@@ -14,6 +14,7 @@ mod access;
 pub(super) mod agents;
 mod audit;
 pub(super) mod cluster;
+mod completeness;
 mod configuration;
 pub(super) mod contacts;
 mod customers;
@@ -70,6 +71,7 @@ use tonic::{Request, Response, Status};
 
 use crate::api::intake::{caller, who};
 use crate::api::permissions::{COUNTING, READING, scope_of};
+use crate::island::Islands;
 use crate::node::Node;
 use crate::storage::records::RecordStore;
 
@@ -110,6 +112,8 @@ impl Viewer<'_> {
 pub struct ReadsService<RT: AsyncRuntime> {
     node: Node<RT>,
     records: Arc<RecordStore>,
+    /// The islands that this node may have to merge.
+    islands: Option<Islands<RT>>,
     looks: Arc<Semaphore>,
     reports: Arc<Semaphore>,
     previews: Arc<Semaphore>,
@@ -117,10 +121,11 @@ pub struct ReadsService<RT: AsyncRuntime> {
 
 impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
     fn clone(&self) -> Self {
-        let Self { node, records, looks, reports, previews } = self;
+        let Self { node, records, islands, looks, reports, previews } = self;
         Self {
             node: node.clone(),
             records: records.clone(),
+            islands: islands.clone(),
             looks: looks.clone(),
             reports: reports.clone(),
             previews: previews.clone(),
@@ -131,7 +136,13 @@ impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
         let turns = |count| Arc::new(Semaphore::new(count));
-        Self { node, records, looks: turns(LOOKS_MAX), reports: turns(1), previews: turns(1) }
+        let (looks, reports, previews) = (turns(LOOKS_MAX), turns(1), turns(1));
+        Self { node, records, islands: None, looks, reports, previews }
+    }
+
+    /// Makes reads report unmerged records of this node's own islands as missing.
+    pub fn with_islands(self, islands: Option<Islands<RT>>) -> Self {
+        Self { islands, ..self }
     }
 
     pub(super) fn node(&self) -> &Node<RT> {

@@ -60,6 +60,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             after: request.after,
             newest_first: request.newest_first,
         };
+        // These filters also depend on contacts that close after the period.
+        let looks_ahead = is_of_number || repeats.is_some() || request.unreached;
+        let is_partial =
+            self.is_incomplete_before(if looks_ahead { LogTime(u64::MAX) } else { time.end });
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let looked = self.look(
             Viewer::Caller(caller),
@@ -90,7 +94,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     Places::new(&records, &recent, &ways, &filter, is_of_number, &wanted.by);
                 // Also late records and later additions count, and earlier contacts of a customer.
                 let since = wanted.from.0.saturating_sub(repeats.map_or(0, |(_, within)| within.0));
-                let incomplete = records.may_lack(&(LogTime(since)..LogTime(u64::MAX)));
+                let incomplete =
+                    is_partial || records.may_lack(&(LogTime(since)..LogTime(u64::MAX)));
                 let deleted = deleted_before(wanted.from, now, keep);
                 // Contacts that are not kept need not be read. Only in a number, one that is kept may have the place of a
                 // passage from before that time.

@@ -60,6 +60,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let time = LogTime(request.from_ms)..LogTime(request.to_ms.unwrap_or(u64::MAX));
         let limit = page_rows(request.page_size)?;
         let is_first = request.after.is_none();
+        let is_partial = self.is_incomplete_before(time.end);
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let looked = self.look(
             Viewer::Caller(caller),
@@ -77,7 +78,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             move |_, _, (is_there, present, agent, time)| {
                 // Taken before the disk is read, so that no state is missed in between.
                 let recent = state.recent_records();
-                let incomplete = records.may_lack(&(time.start..LogTime(u64::MAX)));
+                let incomplete = is_partial || records.may_lack(&(time.start..LogTime(u64::MAX)));
                 let page = past_states(&records, &recent, &agent, &time, limit, request.after);
                 (is_there, present, incomplete, page)
             },

@@ -94,8 +94,9 @@ impl<RT: AsyncRuntime> SeatService<RT> {
                 card(board, contact, of_customer, past)
             },
         );
+        let is_partial = self.reads.incomplete_since().is_some();
         let (_, card) = looked.await?;
-        Ok(card)
+        Ok(api::Card { incomplete: card.incomplete || is_partial, ..card })
     }
 }
 

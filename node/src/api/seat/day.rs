@@ -187,6 +187,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
         if let Some(day) = self.days.good_at(now) {
             return Ok(day);
         }
+        let is_partial = self.reads.incomplete_since().is_some();
         let (board, asked, is_work, start) = {
             let view = self.reads.node().state().view();
             let centre = view.centre();
@@ -205,7 +206,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
             let mut opinions = kept.opinions.lock().unwrap_or_else(PoisonError::into_inner);
             opinions.read(start, &records, &recent).map_err(|error| unreadable(&error))?;
             let day = Day::add_up(&board, rows, &is_work, &opinions);
-            let day = Arc::new(Day { incomplete, ..day });
+            let day = Arc::new(Day { incomplete: incomplete || is_partial, ..day });
             let mut sums = kept.sums.lock().unwrap_or_else(PoisonError::into_inner);
             *sums = Some((now + GOOD_FOR, day.clone()));
             drop(turn);

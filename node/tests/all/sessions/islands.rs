@@ -185,6 +185,62 @@ async fn cut_off(cluster: &Cluster) {
     select(asked, pin!(until("it is cut off", is_cut_off))).await;
 }
 
+/// The `incomplete` flags of the contacts, the queue report, an agent's states and the audit log up to `to_ms`.
+async fn incomplete_flags(cluster: &Cluster, node: u64, to_ms: Option<u64>) -> [bool; 4] {
+    let channel = cluster.channel(node, &cluster.identity(ADMIN));
+    let mut reads = ReadsClient::with_origin(channel, origin());
+    let from_ms = SystemClock.now_ms() - 7_200_000;
+    let contacts = api::ListRecordsRequest { from_ms, to_ms, ..Default::default() };
+    let subject = api::ReportSubject::Queues.into();
+    let report = api::GetReportRequest { subject, from_ms, to_ms, ..Default::default() };
+    let agent = "anna".to_owned();
+    let states = api::ListAgentStatesRequest { agent, from_ms, to_ms, ..Default::default() };
+    let audit = api::ListAuditRequest { from_ms, to_ms, ..Default::default() };
+    [
+        reads.list_records(contacts).await.unwrap().into_inner().incomplete,
+        reads.get_report(report).await.unwrap().into_inner().incomplete,
+        reads.list_agent_states(states).await.unwrap().into_inner().incomplete,
+        reads.list_audit(audit).await.unwrap().into_inner().incomplete,
+    ]
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn results_are_incomplete_until_the_island_is_merged() {
+    let cluster = centre(&["anna"]).await;
+    may_serve_alone(&cluster).await;
+    let becomes = async |node, to_ms, expected: bool| {
+        let is_so =
+            async || (incomplete_flags(&cluster, node, to_ms).await == [expected; 4]).then_some(());
+        answered(&format!("node {node} says incomplete = {expected}"), is_so).await;
+    };
+    becomes(2, None, false).await;
+    let has_reported = || {
+        let status = cluster.node(2).neighbours().merge_status(1);
+        status.is_some_and(|(status, ..)| status.until.is_some())
+    };
+    until("Kyiv has answered a probe", has_reported).await;
+
+    cut_off(&cluster).await;
+    let island = begun(&cluster, 1).await;
+    becomes(2, None, true).await;
+    becomes(2, Some(SystemClock.now_ms() - 3_600_000), false).await;
+
+    // The site is back in service, but its island still has the records.
+    let (drill, why) = (DrillId(1), label("enough seen"));
+    cluster.reply(2, ADMIN, DrillCommand::Abort { drill, why }).await;
+    let is_active =
+        |centre: &Centre| centre.site(&site("kyiv")).unwrap().state == SiteState::Active;
+    until("Kyiv is back", || cluster.node(1).serves() && read(&cluster, 2, is_active)).await;
+    for node in [1, 2] {
+        assert_eq!(incomplete_flags(&cluster, node, None).await, [true; 4], "node {node}");
+    }
+
+    given_back(&cluster, 1, island).await;
+    for node in [1, 2] {
+        becomes(node, None, false).await;
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_city_that_is_cut_off_serves_its_callers_and_gives_them_back() {
     let cluster = centre(&["anna"]).await;

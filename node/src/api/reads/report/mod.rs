@@ -76,6 +76,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let busy = || Status::unavailable("this node makes another report; try again");
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
         let (from, to) = (LogTime(request.from_ms), request.to_ms.map(LogTime));
+        // Reports cover whole quarters of an hour, and repeat contacts depend on later contacts.
+        let end = to.filter(|to| within.is_none() && to.0 <= self.node.now().0 + DAY.0);
+        let end = end.map_or(LogTime(u64::MAX), |to| quarters(&(to..to)).end);
+        let is_partial = self.is_incomplete_before(end);
         let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
             let now = centre.now().plus(Millis(1));
             let time = quarters(&(from..to.unwrap_or(now).min(now)));
@@ -119,7 +123,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let rows = report.into_rows().into_iter();
         let rows = rows.filter(|((_, id), _)| is_seen(&sight, subject, id));
         let rows = rows.map(|((from, id), row)| to_wire(from, id, row));
-        let rows = rows.collect();
+        let (rows, incomplete) = (rows.collect(), incomplete || is_partial);
         Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete })
     }
 }

@@ -1,0 +1,156 @@
+//! Decides whether records of a period can still arrive from the other side of a partition.
+//!
+//! Islands merge their records late, under their original times. A client that polls by time would skip those records, so every
+//! read of an affected period is flagged `incomplete`. The replicated state says which sites may run an island. The probe answers
+//! of their nodes say since when, and reveal islands that began while the cluster had no quorum to record the loss of a site.
+
+use acd::event::SiteState;
+use acd::site::{NodeRole, Site};
+use acd::time::LogTime;
+use openraft_rt::AsyncRuntime;
+
+use super::ReadsService;
+use crate::island::earliest_record;
+use crate::peers::{MergeStatus, SILENT_AFTER};
+
+/// The last known merge status of a node.
+#[derive(Clone, Copy)]
+struct NodeMerge {
+    status: MergeStatus,
+    is_reachable: bool,
+    /// Whether this replica has applied everything that the node had applied, including its merges.
+    is_applied_here: bool,
+}
+
+/// What the replicated state says about islands of a site.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum IslandRisk {
+    /// Island mode is off, or the site is drained.
+    Disabled,
+    /// The site is in service, and starts an island if it is partitioned.
+    Enabled,
+    /// The site is lost, and may be running an island.
+    Lost,
+    /// The site was lost recently, and may still have an island to merge.
+    Returned,
+    /// The site is lost and runs no island, or an operator has given up its calls.
+    WrittenOff,
+}
+
+impl IslandRisk {
+    fn of(site: &Site, now: LogTime) -> Self {
+        match site.state {
+            // An island can outlast `island_until`.
+            SiteState::Lost if site.island_until.is_some() => Self::Lost,
+            SiteState::Lost => Self::WrittenOff,
+            _ if site.may_be_island(now) => Self::Returned,
+            _ if site.options.island.is_some() && site.drain.is_none() => Self::Enabled,
+            _ => Self::Disabled,
+        }
+    }
+}
+
+/// The time from which a site may hold unmerged records. `nodes` has None for each node that has never answered.
+fn unmerged_since(risk: IslandRisk, nodes: &[Option<NodeMerge>]) -> Option<LogTime> {
+    // The leader may not have declared the site lost yet.
+    let is_unreachable = nodes.iter().all(|node| node.is_some_and(|node| !node.is_reachable));
+    let since = nodes.iter().filter_map(|node| {
+        let status = node.map(|node| node.status).unwrap_or_default();
+        let is_reachable = node.is_some_and(|node| node.is_reachable);
+        let is_confirmed =
+            is_reachable && status.until.is_some() && node.is_some_and(|node| node.is_applied_here);
+        let may_hold_records = match risk {
+            IslandRisk::Disabled => status.has_island,
+            IslandRisk::Enabled => status.has_island || is_unreachable,
+            IslandRisk::Lost => true,
+            IslandRisk::Returned => status.has_island || !is_confirmed,
+            IslandRisk::WrittenOff => status.has_island && is_reachable,
+        };
+        may_hold_records.then(|| status.until.unwrap_or(LogTime(0)))
+    });
+    since.min()
+}
+
+impl<RT: AsyncRuntime> ReadsService<RT> {
+    /// The time from which this node may lack records because of a partition. None: it lacks none.
+    ///
+    /// Call this before reading the records, so that a merge in between cannot make a partial result look complete.
+    pub(in crate::api) fn incomplete_since(&self) -> Option<LogTime> {
+        let (node, known) = (&self.node, self.node.freshness());
+        let own = self.islands.as_ref().map(|all| all.merge_status(node.state(), known.heard));
+        let own = own.unwrap_or(MergeStatus { until: known.heard, has_island: false });
+        let view = node.state().view();
+        let (centre, applied) = (view.centre(), view.applied().map_or(0, |id| id.index));
+        if let Some(own) = centre.island() {
+            return Some(earliest_record(&own.island));
+        }
+        let merge_of = |member: u64| {
+            if member == node.number() {
+                return Some(NodeMerge { status: own, is_reachable: true, is_applied_here: true });
+            }
+            let (status, index, age) = node.neighbours().merge_status(member)?;
+            let (is_reachable, is_applied_here) = (age < SILENT_AFTER, index <= applied);
+            Some(NodeMerge { status, is_reachable, is_applied_here })
+        };
+        let islands = centre.tables().sites().filter_map(|site| {
+            let members = centre.nodes().filter(|(member, at)| {
+                *at == site.id()
+                    && centre.node(*member).is_some_and(|known| known.role != NodeRole::Witness)
+            });
+            let nodes: Vec<_> = members.map(|(member, _)| merge_of(member.0)).collect();
+            unmerged_since(IslandRisk::of(site, centre.now()), &nodes)
+        });
+        // Without a quorum, this node misses whatever the other nodes commit.
+        let frozen = (!node.is_quorum_recent(known.age)).then(|| node.holds_until(known, centre));
+        islands.chain(frozen).min()
+    }
+
+    /// Whether a partition may hide records from before `end`.
+    pub(in crate::api) fn is_incomplete_before(&self, end: LogTime) -> bool {
+        self.incomplete_since().is_some_and(|since| since < end)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::IslandRisk::*;
+    use super::*;
+
+    const AT: Option<LogTime> = Some(LogTime(5_000));
+
+    fn node(has_island: bool, is_reachable: bool) -> Option<NodeMerge> {
+        let status = MergeStatus { until: AT, has_island };
+        Some(NodeMerge { status, is_reachable, is_applied_here: true })
+    }
+
+    #[test]
+    fn lost_site_is_incomplete_from_its_last_answer() {
+        assert_eq!(unmerged_since(Lost, &[node(false, false)]), AT);
+        assert_eq!(unmerged_since(Lost, &[None]), Some(LogTime(0)), "it never answered");
+        assert_eq!(unmerged_since(Lost, &[]), None, "a witness runs no island");
+    }
+
+    #[test]
+    fn returned_site_is_incomplete_until_every_node_confirms_the_merge() {
+        let merged = node(false, true);
+        assert_eq!(unmerged_since(Returned, &[merged, merged]), None);
+        let ahead = merged.map(|node| NodeMerge { is_applied_here: false, ..node });
+        for other in [node(true, true), node(false, false), ahead] {
+            assert_eq!(unmerged_since(Returned, &[merged, other]), AT);
+        }
+    }
+
+    #[test]
+    fn island_counts_even_if_the_site_was_never_declared_lost() {
+        assert_eq!(unmerged_since(Enabled, &[node(true, true)]), AT);
+        assert_eq!(unmerged_since(Enabled, &[node(false, false)]), AT);
+        assert_eq!(unmerged_since(Enabled, &[node(false, false), node(false, true)]), None);
+        assert_eq!(unmerged_since(Disabled, &[node(false, false)]), None);
+    }
+
+    #[test]
+    fn written_off_site_counts_only_if_its_island_reappears() {
+        assert_eq!(unmerged_since(WrittenOff, &[node(true, false)]), None);
+        assert_eq!(unmerged_since(WrittenOff, &[node(true, true)]), AT);
+    }
+}

@@ -1,0 +1,37 @@
+//! Reports which island records a node still has to merge, so that reads can flag incomplete results.
+
+use acd::island::Island;
+use acd::time::{LogTime, Millis};
+use openraft_rt::AsyncRuntime;
+
+use super::Islands;
+use crate::peers::MergeStatus;
+use crate::replica::State;
+
+/// How far an island's records may predate its start: it also records what happened between the partition and that start.
+const BACKDATED_MAX: Millis = Millis::minutes(10);
+
+/// The earliest time that a record of this island may have.
+pub fn earliest_record(island: &Island) -> LogTime {
+    LogTime(island.began.0.saturating_sub(BACKDATED_MAX.0))
+}
+
+impl<RT: AsyncRuntime> Islands<RT> {
+    /// The merge status of the node whose replica is `cluster`. `confirmed` is the log time of its last quorum confirmation;
+    /// a future island has no earlier records.
+    pub fn merge_status(&self, cluster: &State, confirmed: Option<LogTime>) -> MergeStatus {
+        if !self.have_begun() {
+            return MergeStatus::default();
+        }
+        let is_merged = |epoch: u64| {
+            cluster.view().centre().given_back_by(epoch).is_some_and(|given| given.whole)
+        };
+        let unmerged = self.all().into_iter().filter(|kept| !is_merged(kept.epoch));
+        let earliest = unmerged.filter_map(|kept| {
+            let view = kept.node.state().view();
+            view.centre().island().map(|own| earliest_record(&own.island))
+        });
+        let earliest = earliest.min();
+        MergeStatus { until: earliest.or(confirmed), has_island: earliest.is_some() }
+    }
+}

@@ -1,0 +1,78 @@
+//! Decides whether a leader's heartbeat confirms a quorum.
+//!
+//! A leader that has lost its quorum keeps sending heartbeats to the followers that it still reaches, so a heartbeat alone
+//! proves nothing. Each append therefore says whether a quorum acknowledged the leader within its lease. Leaders of earlier
+//! releases omit that flag. Their followers request a read index once a second instead, which only a leader with a quorum grants.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use openraft_rt::AsyncRuntime;
+use tokio::sync::Notify;
+
+/// The pause between two read-index requests.
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// The timeout of a read-index request: one round trip to the leader, and one from the leader to its quorum.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// A follower's check of its leader's quorum.
+#[derive(Default)]
+pub struct QuorumCheck {
+    /// Notified by appends without the quorum flag.
+    needed: Notify,
+    /// Whether the last read-index request failed.
+    has_failed: AtomicBool,
+}
+
+impl QuorumCheck {
+    /// Handles the quorum flag of an append, and returns whether the append confirms a quorum.
+    pub fn on_append(&self, has_quorum: Option<bool>) -> bool {
+        has_quorum.unwrap_or_else(|| {
+            self.needed.notify_one();
+            !self.has_failed.load(Ordering::Relaxed)
+        })
+    }
+
+    /// Polls the leader while its appends lack the flag. `read_index` resolves to whether the leader granted a read index.
+    pub async fn run<RT, F>(&self, read_index: impl Fn() -> F)
+    where
+        RT: AsyncRuntime,
+        F: Future<Output = bool> + Send,
+    {
+        loop {
+            self.needed.notified().await;
+            let is_granted = RT::timeout(CHECK_TIMEOUT, read_index()).await.unwrap_or(false);
+            self.has_failed.store(!is_granted, Ordering::Relaxed);
+            RT::sleep(CHECK_EVERY).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::ready;
+    use std::pin::pin;
+
+    use futures::poll;
+
+    use super::*;
+    use crate::TokioRuntime;
+
+    #[tokio::test(start_paused = true)]
+    async fn leader_without_the_flag_is_checked_by_read_index() {
+        let (check, is_granted) = (QuorumCheck::default(), AtomicBool::new(false));
+        let read_index = || ready(is_granted.load(Ordering::Relaxed));
+        let mut polling = pin!(check.run::<TokioRuntime, _>(read_index));
+        assert!(check.on_append(Some(true)) && !check.on_append(Some(false)));
+        assert!(poll!(&mut polling).is_pending());
+        assert!(check.on_append(None), "appends with the flag trigger no request");
+
+        assert!(poll!(&mut polling).is_pending());
+        assert!(!check.on_append(None), "the leader refused the read index");
+
+        is_granted.store(true, Ordering::Relaxed);
+        tokio::time::sleep(2 * CHECK_EVERY).await;
+        assert!(poll!(&mut polling).is_pending());
+        assert!(check.on_append(None));
+    }
+}
