@@ -126,26 +126,17 @@ fn preconditions(
         is_unwell.then(|| tr!("{site} is {state}", site = site.id, state = fixed(state)))
     });
     let leaving = cluster.nodes.iter().find(|node| node.leaving).map(|node| node.node);
-    let short: Vec<&str> = impact
-        .queues
-        .iter()
-        .filter(|queue| queue.falls_short())
-        .map(|queue| queue.queue.as_str())
-        .collect();
-    let queues = short.join(", ");
-    let load = match (short.is_empty(), args.accept_load) {
-        (true, _) => so(true, tr!("the remaining agents can do the work"), String::new()),
-        (false, true) => Precondition {
-            holds: true,
-            text: tr!("more work than the agents can do is accepted: {queues}", queues),
-        },
-        (false, false) => Precondition {
-            holds: false,
-            text: tr!(
-                "MORE WORK THAN THE AGENTS CAN DO elsewhere (--accept-load): {queues}",
-                queues
-            ),
-        },
+    let load = match impact.overload() {
+        None => so(true, tr!("the remaining agents can do the work"), String::new()),
+        Some(overload) => {
+            let (holds, loads) = (args.accept_load || !overload.involves_site, overload.summary);
+            let text = match (holds, args.accept_load) {
+                (false, _) => tr!("OVERLOAD at the other sites (--accept-load): {loads}", loads),
+                (true, true) => tr!("OVERLOAD accepted: {loads}", loads),
+                (true, false) => tr!("OVERLOAD with or without the drill: {loads}", loads),
+            };
+            Precondition { holds, text }
+        }
     };
     vec![
         so(running.is_none(), tr!("no drill is running"), {

@@ -31,6 +31,7 @@ fn three_cities() -> Node {
             inside.configure(SiteCommand::AddNode { site: city(id) }).expect("an admin");
         }
         inside.boards.impact.queues.clear();
+        inside.boards.impact.load_then_per_mille = Some(900);
         inside.boards.impact.revision = 1;
         let active = stored::site_state::State::Active(stored::site_state::Active {});
         inside.boards.impact.state = Some(stored::SiteState { state: Some(active) });
@@ -235,7 +236,12 @@ fn a_drill_that_could_become_an_outage_is_not_begun() {
         }];
     };
     let told = obstacle(&short);
-    assert!(told.contains("MORE WORK THAN THE AGENTS CAN DO"), "{told}");
+    assert!(told.contains("OVERLOAD") && told.contains("billing 118.2 %"), "{told}");
+    // Agents who serve several queues are overloaded although no single queue is.
+    let told = obstacle(&|impact, _| {
+        (impact.load_now_per_mille, impact.load_then_per_mille) = (Some(1_100), Some(1_644));
+    });
+    assert!(told.contains("(--accept-load): load 164.4 %"), "{told}");
 
     short(&mut node.inside().boards.impact, &mut api::ClusterStatus::default());
     run(&node, &["--no-wait", "--accept-load"]).ok();

@@ -329,7 +329,7 @@ impl QueueImpact {
     /// Whether the remaining agents could not do its work: there is too much of it, or none of them
     /// serves the queue.
     pub(in crate::cli) fn falls_short(&self) -> bool {
-        self.load_then.is_none_or(|load| load > 1.0)
+        super::overload::exceeds_capacity(self.load_then)
             || (self.agents_there.logged_in() > 0 && self.agents_elsewhere.logged_in() == 0)
     }
 }

@@ -6,6 +6,7 @@
 //! ```
 
 mod impact;
+mod overload;
 mod plan;
 mod steer;
 mod wait;

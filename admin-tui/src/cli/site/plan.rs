@@ -6,7 +6,7 @@ use acd::time::Millis;
 use language::{fixed, tr};
 use serde::Serialize;
 
-use super::impact::{Compared, Impact, load};
+use super::impact::{Compared, Impact};
 use crate::cli::forecast::{Forecast, offered_words, uncertain};
 use crate::cli::plan::{Plan, Precondition, outline};
 use crate::failure::{ErrorCode, Failure};
@@ -385,16 +385,12 @@ fn drained(impact: &Impact, leads: bool, deadline: Millis, expiry: Millis) -> Ve
 fn left_alone(impact: &Impact) -> Vec<String> {
     let nobody = impact.queues.iter().filter(|queue| queue.agents_elsewhere.logged_in() == 0);
     let nobody: Vec<_> = nobody.map(|queue| queue.queue.as_str()).collect();
-    let full = |load: Option<f64>| load.is_none_or(|load| load > 1.0);
     let mut all = Vec::new();
     if !nobody.is_empty() {
         all.push(tr!("NOBODY IS LEFT who serves {queues}", queues = nobody.join(", ")));
     }
-    if full(impact.load_then) && !full(impact.load_now) {
-        all.push(tr!(
-            "there is MORE WORK THAN THE AGENTS CAN DO elsewhere: load {load}",
-            load = load(impact.load_then)
-        ));
+    if let Some(overload) = impact.overload() {
+        all.push(tr!("OVERLOAD at the other sites: {loads}", loads = overload.summary));
     }
     all
 }

@@ -155,6 +155,33 @@ fn ring(node: &Node) {
 }
 
 #[test]
+fn plans_warn_whenever_the_resulting_load_exceeds_capacity() {
+    let node = Node::start();
+    for (now, then, queue, warning) in [
+        (1_222, 2_037, 900, Some("load 203.7 %\n")),
+        (1_222, 1_222, 1_500, Some("load 122.2 %, billing 150.0 %\n")),
+        (500, 800, 1_500, Some("billing 150.0 %\n")),
+        (500, 1_000, 1_000, None),
+    ] {
+        {
+            let impact = &mut node.inside().boards.impact;
+            (impact.load_now_per_mille, impact.load_then_per_mille) = (Some(now), Some(then));
+            impact.queues = vec![api::site_impact::QueueImpact {
+                queue: "billing".into(),
+                load_then_per_mille: Some(queue),
+                ..Default::default()
+            }];
+        }
+        for verb in ["drain", "failover"] {
+            let plan = node.run(&["site", verb, "kyiv", "--dry-run"]).ok().out;
+            let found = plan.split_once("OVERLOAD at the other sites: ").map(|(_, rest)| rest);
+            assert_eq!(found.is_some(), warning.is_some(), "{plan}");
+            assert!(found.unwrap_or_default().starts_with(warning.unwrap_or_default()), "{plan}");
+        }
+    }
+}
+
+#[test]
 fn a_drain_is_planned_carried_out_and_told() {
     let node = Node::start();
     let ran = drained(&node, &["--deadline", "5m"]).ok();
@@ -165,7 +192,7 @@ fn a_drain_is_planned_carried_out_and_told() {
         "the leader is there: the lead goes to another city first",
         "in 5m what is still offered there goes back to its place (1 now)",
         "conversations are never cut",
-        "MORE WORK THAN THE AGENTS CAN DO elsewhere: load 118.2 %",
+        "OVERLOAD at the other sites: load 118.2 %",
         "kept without it: 2 of 3 voters answer elsewhere, 2 are needed",
         "billing        4        9      3",
     ] {
