@@ -38,6 +38,8 @@ fn carry_out(
             tr!("use `-` for standard input or output, or run quorumcall on your own machine"),
         ));
     }
+    let on_island = crate::island_route::route(&cli.command, options);
+    let options = on_island.as_ref().unwrap_or(options);
     match &cli.command {
         Command::Cluster(verb) => return verb.run(options, terminal, out),
         Command::Site(verb) => return verb.run(options, terminal, out),

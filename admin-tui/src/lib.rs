@@ -20,6 +20,7 @@
 //! | `terminal`, [`stop`] | questions to the person at the terminal; Ctrl-C |
 //! | [`daemon`] | this program, started again as a node |
 //! | `access`, `conversation` | the identity and the cluster of a command; its calls to the cluster |
+//! | `island_route` | sends commands about live work to the local island during a partition |
 //! | `failure`, `client_failure` | errors with a code, a reason and a remedy |
 //! | `usage` | what is wrong with a command line |
 
@@ -34,6 +35,7 @@ pub mod daemon;
 mod dispatch;
 mod failure;
 pub mod import;
+mod island_route;
 mod labels;
 pub mod names;
 mod options;

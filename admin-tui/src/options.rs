@@ -74,7 +74,7 @@ pub struct Options {
     /// Whether the nodes of the cluster are learned in another way than by each command; set by the console.
     #[arg(skip)]
     pub knows_nodes: bool,
-    /// The island that is asked, and not the cluster; set by the console.
+    /// The island to address instead of the cluster; set by the console, or found before the command runs.
     #[arg(skip)]
     pub island: Option<OnIsland>,
 }

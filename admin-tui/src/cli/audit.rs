@@ -238,9 +238,10 @@ impl Trail {
             page_size: PAGE_SIZE,
             after: None,
         };
-        let mut acts = Vec::new();
+        let (mut acts, mut incomplete) = (Vec::new(), false);
         let (freshness, trail, deleted_before_ms) = loop {
             let page = conversation.read(request.clone())?;
+            incomplete |= page.incomplete;
             // It names the time zone in which the acts are told.
             let freshness = Freshness::of(page.freshness)?;
             for entry in page.entries {
@@ -257,7 +258,7 @@ impl Trail {
             }
         };
         let shortened = trail.unwrap_or_default().shortened.into_iter().map(Shortened::of);
-        Ok(Self { freshness, acts, deleted_before_ms, shortened: shortened.collect() })
+        Ok(Self { freshness, acts, incomplete, deleted_before_ms, shortened: shortened.collect() })
     }
 }
 
@@ -429,6 +430,8 @@ impl Act {
 struct Trail {
     freshness: Freshness,
     acts: Vec<Act>,
+    /// Whether entries may be missing, such as those of an island that is not merged yet.
+    incomplete: bool,
     /// Acts from before are deleted. Null: none are.
     deleted_before_ms: Option<u64>,
     /// Who had acts kept for less long, the latest last.
@@ -486,6 +489,10 @@ impl Printed for Trail {
             ]);
         }
         let mut text = table.text("no acts");
+        if let Some(warning) = crate::output::may_lack(self.incomplete) {
+            text += warning;
+            text.push('\n');
+        }
         if let Some(before_ms) = self.deleted_before_ms {
             text += &tr!("Acts from before {time} are deleted.", time = time(before_ms));
             text.push('\n');

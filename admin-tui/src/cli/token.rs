@@ -301,7 +301,7 @@ pub(super) fn revoke(
     let list = TokenList::read(&conversation, ReadArgs { linearizable: true })?.only(args.token)?;
     let proposal = Proposal {
         text: list.table(),
-        report: Revocation::Planned(list),
+        report: Revocation::Planned(Box::new(list)),
         obstacle: None,
         // A new token is quickly made.
         ask: Ask::Nothing,
@@ -324,7 +324,7 @@ pub(super) fn revoke(
 #[serde(untagged)]
 enum Revocation {
     /// The token to revoke.
-    Planned(TokenList),
+    Planned(Box<TokenList>),
     Revoked {
         id: u64,
     },

@@ -35,7 +35,7 @@ pub(crate) struct Freshness {
     pub applied: u64,
     /// Committed entries that it has not applied.
     pub lag: u64,
-    /// Time since it heard the leader or, on the leader, a quorum. Null: not since it started.
+    /// Time since it last confirmed that the leader has a quorum. Null: not since it started.
     pub age_ms: Option<u64>,
     /// The log time of the answer.
     pub now_ms: u64,
@@ -44,6 +44,8 @@ pub(crate) struct Freshness {
     pub read_ms: u64,
     /// The reason why the node has stopped. Null: it runs.
     pub halted: Option<String>,
+    /// Whether the answer comes from an island, and so covers only `site`.
+    pub island: bool,
 }
 
 impl Freshness {
@@ -74,6 +76,7 @@ impl Freshness {
             age_ms,
             now_ms,
             halted,
+            island,
             ..
         } = stored;
         let leader = led.filter(|_| decides);
@@ -94,6 +97,7 @@ impl Freshness {
             now_ms,
             read_ms,
             halted,
+            island,
         })
     }
 
@@ -106,6 +110,11 @@ impl Freshness {
     /// state.
     pub(crate) fn hears_a_leader(&self) -> bool {
         self.leader.is_some() && self.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX)
+    }
+
+    /// How far the present is ahead of `now_ms`, which freezes while the node has no quorum.
+    pub(crate) fn frozen_ms(&self) -> u64 {
+        self.age_ms.filter(|age| *age > CURRENT_MS_MAX).unwrap_or(0)
     }
 
     /// The line under a table, after a warning if the node has stopped or hears no leader.
@@ -139,12 +148,18 @@ impl Freshness {
             (Some(leader), _) if leader == *node => {
                 Some(tr!("STALE: node {node} led, and hears no majority", node))
             }
-            (Some(leader), _) => {
-                Some(tr!("STALE: node {node} hears no leader, not node {leader}", node, leader))
-            }
+            (Some(leader), _) => Some(tr!(
+                "STALE: node {node} cannot confirm that leader {leader} has a quorum",
+                node,
+                leader
+            )),
         };
         if let Some(warning) = warning {
             line = format!("{}\n{line}", tr!("{warning}: this may be out of date", warning));
+        }
+        if self.island {
+            let island = tr!("ISLAND: {site} is partitioned; this covers only that site", site);
+            line = format!("{island}\n{line}");
         }
         if let Some(why) = &self.halted {
             let why = plain(why);
@@ -164,7 +179,8 @@ impl Freshness {
 /// The warning for contacts or states from a node that may lack some. None: it has all.
 pub(crate) fn may_lack(incomplete: bool) -> Option<&'static str> {
     incomplete.then(|| {
-        tr!("This node lacks some records, so something may be missing here: ask another node.")
+        tr!("This node lacks some records: a partitioned site is not merged yet, or the node is \
+             catching up. Results may be incomplete; try again later.")
     })
 }
 
@@ -216,7 +232,7 @@ mod tests {
         let old = api::Freshness { age_ms: Some(125_000), ..fresh() };
         assert_eq!(
             line(old, now),
-            "STALE: node 1 hears no leader, not node 2: this may be out of date\n\
+            "STALE: node 1 cannot confirm that leader 2 has a quorum: this may be out of date\n\
              as of 2m 05s ago, lag 14, follower node 1 (kyiv)\n"
         );
         let alone = api::Freshness {

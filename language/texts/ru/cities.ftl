@@ -265,7 +265,6 @@ talking-conversations-go-on-if-their-talk-path-is-up-and-count-as-orphans = ра
 contacts-contacts-lose-their-front-end-they-keep-their-places-and-are-not-offered-before-it-is-attached-elsewhere = обращения ({ $contacts }) потеряют свой шлюз: места за ними сохранятся, но предлагать их не будут, пока шлюз не подключится в другом городе
 another-city-calls-the-customers-whom-its-lost-connector-was-calling-back-FIRST-MAKE-SURE-THAT-ITS-ASTERISK-IS-OFF = клиентам, которым перезванивал потерянный коннектор города, позвонит другой город: СНАЧАЛА УБЕДИТЕСЬ, ЧТО ASTERISK ТАМ ВЫКЛЮЧЕН
 NOBODY-IS-LEFT-who-serves-queues = НЕ ОСТАНЕТСЯ НИКОГО, кто обслуживает { $queues }
-there-is-MORE-WORK-THAN-THE-AGENTS-CAN-DO-elsewhere-load-load = в других городах РАБОТЫ БОЛЬШЕ, ЧЕМ ОСИЛЯТ ОПЕРАТОРЫ: нагрузка { $load }
 
 # Drills.
 drill-of-site = учения в городе { $site }
@@ -289,8 +288,6 @@ all-cities-are-in-service = все города в работе
 no-node-is-being-retired = ни один узел не убирают
 node-node-is-being-retired = узел { $node } как раз убирают
 the-remaining-agents-can-do-the-work = остальные операторы справятся с работой
-more-work-than-the-agents-can-do-is-accepted-queues = работы больше, чем осилят операторы, и это разрешено: { $queues }
-MORE-WORK-THAN-THE-AGENTS-CAN-DO-elsewhere-accept-load-queues = в других городах РАБОТЫ БОЛЬШЕ, ЧЕМ ОСИЛЯТ ОПЕРАТОРЫ (--accept-load): { $queues }
 its-nodes-SERVE-NOBODY-and-talk-to-nobody-for-time-then-come-back-by-themselves = его узлы НИКОГО НЕ ОБСЛУЖИВАЮТ и ни с кем не связываются { $time }, а потом вернутся сами
 the-leader-is-there-another-city-elects-one-until-then-nothing-is-written = лидер там: другой город выберет нового, а до тех пор ничего не записывается
 load-of-the-remaining-agents-load = нагрузка на остальных операторов: { $load }

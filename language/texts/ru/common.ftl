@@ -433,7 +433,6 @@ log-time-time-by-behind-this-machine-s-clock = время журнала { $time
 log-time-time-by-ahead-of-this-machine-s-clock = время журнала { $time } (на { $by } опережает часы этого компьютера)
 NO-LEADER-that-node-node-knows-of = НЕТ ЛИДЕРА, о котором знал бы узел { $node }
 STALE-node-node-led-and-hears-no-majority = УСТАРЕЛО: узел { $node } был лидером, но не слышит большинства
-STALE-node-node-hears-no-leader-not-node-leader = УСТАРЕЛО: узел { $node } не слышит лидера (узла { $leader })
 warning-this-may-be-out-of-date = { $warning }; данные могли устареть
 HALTED-node-node-site-has-stopped-why-what-it-tells-is-not-to-be-trusted = ОСТАНОВЛЕНО: узел { $node } ({ $site }) не работает ({ $why }); его данным нельзя верить
 

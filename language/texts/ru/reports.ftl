@@ -25,12 +25,10 @@ calls-calls-to-customers-which-calls-shows = { $calls ->
    *[other] { $calls } звонков клиентам: их показывает `--calls`
 }
 contacts-behind-a-number-command-with-its-time-as-from-and-to = обращения, из которых складывается число: `{ $command }`, с его временем в --from и --to
-This-node-lacks-some-records-so-something-may-be-missing-here-ask-another-node = У этого узла нет части записей, поэтому здесь может чего-то не хватать: спросите другой узел.
 Contacts-that-were-closed-before-time-are-deleted = Обращения, закрытые до { $time }, уже удалены.
 There-may-be-earlier-contacts-a-larger-last-shows-them = Возможно, есть и более ранние обращения: их покажет большее число в `--last`.
 There-may-be-more-a-day-or-more-digits-narrow-it-down = Возможно, есть ещё: сузьте поиск днём или большим числом цифр.
 NOBODY-is-known-as-name-these-numbers-end-so = НИКОГО не знаем как { $name }: так заканчиваются эти номера.
-This-node-still-fetches-older-records-numbers-may-be-too-small = Этот узел ещё получает более старые записи: числа могут быть занижены.
 
 # Options of `report contacts`, as the console suggests them.
 

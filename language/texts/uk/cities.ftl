@@ -265,7 +265,6 @@ talking-conversations-go-on-if-their-talk-path-is-up-and-count-as-orphans = ро
 contacts-contacts-lose-their-front-end-they-keep-their-places-and-are-not-offered-before-it-is-attached-elsewhere = звернення ({ $contacts }) втратять свій шлюз: місця за ними збережуться, але пропонувати їх не будуть, доки шлюз не під’єднається в іншому місті
 another-city-calls-the-customers-whom-its-lost-connector-was-calling-back-FIRST-MAKE-SURE-THAT-ITS-ASTERISK-IS-OFF = клієнтам, яким передзвонював втрачений конектор міста, зателефонує інше місто: СПЕРШУ ПЕРЕКОНАЙТЕСЯ, ЩО ASTERISK ТАМ ВИМКНЕНО
 NOBODY-IS-LEFT-who-serves-queues = НЕ ЛИШИТЬСЯ НІКОГО, хто обслуговує { $queues }
-there-is-MORE-WORK-THAN-THE-AGENTS-CAN-DO-elsewhere-load-load = в інших містах РОБОТИ БІЛЬШЕ, НІЖ ПОДУЖАЮТЬ ОПЕРАТОРИ: навантаження { $load }
 
 # Drills.
 drill-of-site = навчання в місті { $site }
@@ -289,8 +288,6 @@ all-cities-are-in-service = усі міста в роботі
 no-node-is-being-retired = жоден вузол не прибирають
 node-node-is-being-retired = вузол { $node } саме прибирають
 the-remaining-agents-can-do-the-work = решта операторів упорається з роботою
-more-work-than-the-agents-can-do-is-accepted-queues = роботи більше, ніж подужають оператори, і це дозволено: { $queues }
-MORE-WORK-THAN-THE-AGENTS-CAN-DO-elsewhere-accept-load-queues = в інших містах РОБОТИ БІЛЬШЕ, НІЖ ПОДУЖАЮТЬ ОПЕРАТОРИ (--accept-load): { $queues }
 its-nodes-SERVE-NOBODY-and-talk-to-nobody-for-time-then-come-back-by-themselves = його вузли НІКОГО НЕ ОБСЛУГОВУЮТЬ і ні з ким не зв’язуються { $time }, а тоді повернуться самі
 the-leader-is-there-another-city-elects-one-until-then-nothing-is-written = лідер там: інше місто обере нового, а доти нічого не записується
 load-of-the-remaining-agents-load = навантаження на решту операторів: { $load }

@@ -433,7 +433,6 @@ log-time-time-by-behind-this-machine-s-clock = час журналу { $time } (
 log-time-time-by-ahead-of-this-machine-s-clock = час журналу { $time } (на { $by } випереджає годинник цього комп’ютера)
 NO-LEADER-that-node-node-knows-of = НЕМАЄ ЛІДЕРА, про якого знав би вузол { $node }
 STALE-node-node-led-and-hears-no-majority = ЗАСТАРІЛО: вузол { $node } був лідером, але не чує більшості
-STALE-node-node-hears-no-leader-not-node-leader = ЗАСТАРІЛО: вузол { $node } не чує лідера (вузла { $leader })
 warning-this-may-be-out-of-date = { $warning }; дані могли застаріти
 HALTED-node-node-site-has-stopped-why-what-it-tells-is-not-to-be-trusted = ЗУПИНЕНО: вузол { $node } ({ $site }) не працює ({ $why }); його даним не можна вірити
 

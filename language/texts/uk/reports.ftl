@@ -25,12 +25,10 @@ calls-calls-to-customers-which-calls-shows = { $calls ->
    *[other] { $calls } дзвінків клієнтам: їх показує `--calls`
 }
 contacts-behind-a-number-command-with-its-time-as-from-and-to = звернення, з яких складається число: `{ $command }`, з його часом у --from і --to
-This-node-lacks-some-records-so-something-may-be-missing-here-ask-another-node = Цей вузол не має частини записів, тож тут може чогось бракувати: запитайте інший вузол.
 Contacts-that-were-closed-before-time-are-deleted = Звернення, закриті до { $time }, вже видалено.
 There-may-be-earlier-contacts-a-larger-last-shows-them = Можливо, є й давніші звернення: їх покаже більше число в `--last`.
 There-may-be-more-a-day-or-more-digits-narrow-it-down = Можливо, є ще: звузьте пошук днем або більшою кількістю цифр.
 NOBODY-is-known-as-name-these-numbers-end-so = НІКОГО не знаємо як { $name }: так закінчуються ці номери.
-This-node-still-fetches-older-records-numbers-may-be-too-small = Цей вузол ще отримує давніші записи: числа можуть бути замалі.
 
 # Options of `report contacts`, as the console suggests them.
 

@@ -120,7 +120,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     console.until(&["NO NODE ANSWERS", "log in at another machine"]);
     world.start(&["run"], "kyiv");
     world.until("it leads again", |status| status["leader"] == 1);
-    console.until_so("an answer", |text| !text.contains("NO NODE") && !text.contains("NO LEADER"));
+    console.until_so("an answer", |text| !text.contains("NO NODE") && !text.contains("NO QUORUM"));
     let open = json(&world.must(&["identity", "list", "-o", "json"]));
     let open = &open["identities"][0]["sessions"];
     assert_eq!(open.as_array().map(Vec::len), Some(1), "commands have signed out: {open}");

@@ -10,7 +10,7 @@ use super::holder;
 use crate::cli::queue::QueueRow;
 use crate::cli::status::{AlarmRow, Status};
 use crate::conversation::Conversation;
-use crate::failure::{Answer, Failure};
+use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Facts, Freshness, Printed, Table, are_tables_for_programs, duration, left, print, right, time,
@@ -21,7 +21,9 @@ pub(crate) const UNSERVED: &str = "queue-unserved:";
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure> {
     let status = Status::read(options, read)?;
-    let (failure, freshness) = (status.undecided(), status.freshness().clone());
+    let freshness = status.freshness().clone();
+    // An island is its own leader, but monitoring must still see the lost quorum in the exit code.
+    let failure = status.undecided().or_else(|| freshness.island.then(|| partitioned(&freshness)));
     // Alarms say enough without the queues.
     let queues: Vec<_> = Conversation::open(options)?
         .read(api::ListQueuesRequest { linearizable: read.linearizable, queue: None })
@@ -33,6 +35,15 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure>
     let closed_queues = queues.iter().filter_map(ClosedQueue::of).collect();
     let text = print(&AlarmList { alarms, closed_queues, freshness }, options.output)?;
     Ok(Answer { text, failure })
+}
+
+fn partitioned(island: &Freshness) -> Failure {
+    Failure::new(
+        ErrorCode::NothingDecided,
+        tr!("site {site} has no quorum", site = island.site),
+        tr!("it runs in island mode, and serves only its own callers"),
+        tr!("restore the link to the other sites"),
+    )
 }
 
 #[derive(Debug, Serialize)]
@@ -113,7 +124,7 @@ impl Printed for AlarmList {
             // People find it below.
             left("NOTE").for_programs(),
         ]);
-        let now_ms = self.freshness.now_ms;
+        let now_ms = self.freshness.now_ms.saturating_add(self.freshness.frozen_ms());
         let mut notes = Facts::default();
         for listed in &self.alarms {
             let alarm = &listed.alarm;

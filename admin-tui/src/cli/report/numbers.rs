@@ -316,8 +316,7 @@ impl Report {
     }
 
     fn warning(&self) -> Option<&'static str> {
-        self.incomplete
-            .then(|| tr!("This node still fetches older records: numbers may be too small."))
+        crate::output::may_lack(self.incomplete)
     }
 }
 

@@ -1,13 +1,15 @@
 //! A city that is cut off and serves its own callers: what operators see of it, and what they decide.
 
 use acd::command::{ClusterCommand, Command};
+use clap::Parser;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::site_state::{Lost, State};
 
 use super::boards::node;
 use super::is_documented;
-use crate::testing::Node;
+use crate::cli::Cli;
+use crate::testing::{ADMIN, Node};
 
 /// What node 1 in Kyiv tells that has heard no majority for a minute.
 fn cut_off() -> api::GetIslandResponse {
@@ -68,6 +70,36 @@ fn an_island_is_seen_from_both_sides() {
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!(json["islands"][0]["epoch"], "000000000000feed");
     assert_eq!(json["islands"][0]["to_give_back"], 31);
+}
+
+#[test]
+fn live_commands_go_to_the_island_only_without_a_quorum() {
+    let node = node();
+    let epoch = |line: &[&str], heard_ms| {
+        node.inside().boards.island =
+            Some(api::GetIslandResponse { heard_ms, island: Some(serving()), ..cut_off() });
+        let identity = node.identity(ADMIN, &[node.address]);
+        let program = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
+        let cli = Cli::try_parse_from(program.iter().chain(line)).expect("a command");
+        Some(crate::island_route::route(&cli.command, &cli.options)?.island?.epoch)
+    };
+    for line in [&["alarm", "list"][..], &["contact", "list"], &["agent", "ready", "anna"]] {
+        assert_eq!(epoch(line, Some(60_000)), Some(0xfeed), "{line:?}");
+        assert_eq!(epoch(line, None), Some(0xfeed), "{line:?}");
+        assert_eq!(epoch(line, Some(200)), None, "{line:?}");
+    }
+    assert_eq!(epoch(&["cluster", "status"], Some(60_000)), None);
+}
+
+#[test]
+fn answers_of_an_island_say_so() {
+    let node = node();
+    node.inside().freshness.island = true;
+    let ran = node.run(&["alarm", "list"]);
+    assert!(ran.out.contains("ISLAND: ") && ran.out.contains("only that site"), "{}", ran.out);
+    assert_eq!(ran.error(), "E-NOTHING-DECIDED");
+    let json = node.run(&["queue", "list", "-o", "json"]).ok().json();
+    assert_eq!(json["freshness"]["island"], true);
 }
 
 #[test]

@@ -675,7 +675,7 @@ fn a_frozen_screen_stands_still_and_says_so() {
     let mut answer = sample::answer();
     answer.freshness.as_mut().expect("freshness").leader = None;
     session.tell(answer);
-    assert!(session.shows("NO LEADER"), "what nobody may miss is told all the same");
+    assert!(session.shows("NO QUORUM"), "what nobody may miss is told all the same");
     let mut answer = sample::answer();
     answer.queues[1].waiting = 4_321;
     session.tell(answer);

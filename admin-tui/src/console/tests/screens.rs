@@ -360,7 +360,7 @@ fn what_is_old_says_so_and_is_dim() {
     let mut answer = sample::answer();
     answer.freshness.as_mut().expect("freshness").leader = None;
     session.tell(answer);
-    assert!(session.shows("NO LEADER: this is what node 2 has"), "{}", session.text());
+    assert!(session.shows("NO QUORUM: this is what node 2 has"), "{}", session.text());
     let why = || "127.0.0.1:7101: no answer".into();
     session.happens(Message::Silent { why: why(), bars: false });
     session.wait(Duration::from_secs(5));
@@ -405,7 +405,7 @@ fn cities_that_do_not_answer_the_last_one_are_silent_and_not_active() {
     }
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(answer);
-    let why = "NO LEADER: this is what node 2 has · 2 of 5 voters answer, 3 are needed";
+    let why = "NO QUORUM: this is what node 2 has · 2 of 5 voters answer, 3 are needed";
     assert!(session.shows(why) && session.shows("1 of 3"), "{}", session.text());
 }
 

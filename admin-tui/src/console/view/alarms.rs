@@ -143,7 +143,7 @@ pub(super) fn known_to(model: &Model, board: &Board, alarm: &stored::Alarm) -> [
 }
 
 pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {
-    let now_ms = board.now_ms(model.now);
+    let now_ms = board.now_ms(model.now).saturating_add(board.freshness.frozen_ms());
     let look = model.look;
     // About the column's part of the screen.
     let width = model.size.0 / 2;

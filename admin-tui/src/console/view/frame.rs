@@ -203,12 +203,12 @@ fn banner(model: &Model, board: &Board) -> String {
         let (time, why) = (duration(for_ms / 1_000 * 1_000), received(why));
         say(tr!("NO ANSWER").into(), tr!("NO NODE ANSWERS for {time}: {why}", time, why));
     } else if !freshness.hears_a_leader() {
-        let more = tr!("NO LEADER: this is what node {node} has", node);
+        let more = tr!("NO QUORUM: this is what node {node} has", node);
         let more = match missing_majority(&board.nodes) {
             Some(why) => format!("{more} · {why}"),
             None => more,
         };
-        say(tr!("NO LEADER").into(), more);
+        say(tr!("NO QUORUM").into(), more);
     } else if board.is_old(model.now) {
         say(tr!("OLD").into(), tr!("OLD: node {node} says nothing new", node));
     }

@@ -7,7 +7,7 @@ use crate::cities::Operator;
 use crate::world::{World, json, text};
 
 /// What a console says that shows old data.
-const OLD: &str = "NO LEADER: this is what node 1 has";
+const OLD: &str = "NO QUORUM: this is what node 1 has";
 
 /// Olena and Vera have keys, Petro was revoked, and all three cities vote.
 pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
@@ -69,7 +69,7 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     // Two are a majority again. Only a leader declares a city lost; the symbol depends on the locale.
     world.start(&["run"], "dnipro");
     olena.until_so("a lost city", |text| text.contains("X lost") || text.contains("✖ lost"));
-    olena.until_so("a leader", |text| !text.contains("NO LEADER"));
+    olena.until_so("a leader", |text| !text.contains("NO QUORUM"));
     operator.until(&of_vera, |trail| log_ins(trail) > before);
     assert!(olena.quit() && vera.quit());
 }

@@ -204,7 +204,7 @@ fn a_night_at_the_console() {
     pane.until(&["site-lost:dnipro", "operator", ": their power is out"]);
     // Without another one nobody can decide: the boards go on, and say how old they are.
     cluster.kill(2);
-    pane.until(&["NO LEADER"]);
+    pane.until(&["NO QUORUM"]);
     cluster.start(2).expect("a process");
     cluster.start(3).expect("a process");
     pane.press("2");

@@ -1,0 +1,67 @@
+//! Routes commands about live work to the local island when no reachable node has a quorum.
+
+use std::time::Duration;
+
+use api::island_status::State;
+use client::{CURRENT_MS_MAX, Client};
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
+use proto::api::v1 as api;
+use proto::api::v1::islands_client::IslandsClient;
+use tokio::time::{sleep, timeout};
+
+use crate::cli::{ANSWER_WITHIN, AgentVerb, Command};
+use crate::conversation::Conversation;
+use crate::failure::Failure;
+use crate::options::{OnIsland, Options};
+
+/// The head start of the first node. In a healthy cluster it answers in time, and no other node is contacted.
+const HEAD_START: Duration = Duration::from_millis(200);
+
+/// Whether a command concerns live work, of which only the island has a current view. Membership, configuration and history
+/// stay with the cluster's own node.
+fn concerns_live_work(command: &Command) -> bool {
+    match command {
+        Command::Agent(verb) => !matches!(verb, AgentVerb::History(_)),
+        Command::Alarm(_) | Command::Contact(_) | Command::Find(_) | Command::Queue(_) => true,
+        _ => false,
+    }
+}
+
+/// Returns options that address an island, if the command should run there.
+pub(crate) fn route(command: &Command, options: &Options) -> Option<Options> {
+    // The console tracks islands itself.
+    if !concerns_live_work(command) || options.knows_nodes || options.island.is_some() {
+        return None;
+    }
+    // The command itself reports an unusable identity or endpoint.
+    let members = Conversation::open(&Options { knows_nodes: true, ..options.clone() }).ok()?;
+    let within = ANSWER_WITHIN.min(options.timeout);
+    let found = members.ask(|client| async move { Ok::<_, Failure>(find(&client, within).await) });
+    Some(Options { island: Some(found.ok()??), ..options.clone() })
+}
+
+/// Finds a serving island. None: a node has a quorum, or no node that answers runs an island.
+async fn find(client: &Client, within: Duration) -> Option<OnIsland> {
+    let ask = client.nodes().enumerate().map(|(position, (endpoint, channel))| async move {
+        if position > 0 {
+            sleep(HEAD_START).await;
+        }
+        let mut node = IslandsClient::new(channel.clone());
+        let answer = timeout(within, node.get_island(api::GetIslandRequest {})).await;
+        Some((endpoint, answer.ok()?.ok()?.into_inner()))
+    });
+    let mut answers: FuturesUnordered<_> = ask.collect();
+    let mut found = None;
+    while let Some(answer) = answers.next().await {
+        let Some((endpoint, answer)) = answer else { continue };
+        if answer.heard_ms.is_some_and(|age| age <= CURRENT_MS_MAX) {
+            return None;
+        }
+        let serving = answer.island.filter(|status| status.state() == State::Serves);
+        if let Some(island) = serving.and_then(|status| status.island) {
+            found.get_or_insert(OnIsland { endpoint: endpoint.to_owned(), epoch: island.epoch });
+        }
+    }
+    found
+}
