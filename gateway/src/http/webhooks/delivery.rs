@@ -7,7 +7,7 @@
 //!
 //! Customers may be erased while events wait that name them. So whoever sends such an event after a while first looks whether
 //! the cluster still has the contact's record. Without one, the receiver is told only that it has missed something: the contact
-//! has ended all the same.
+//! has ended all the same. That notice takes the event's place in its lane. It is no delivery failure, and raises no alarm.
 
 use std::future::pending;
 use std::sync::Arc;
@@ -100,7 +100,8 @@ impl Delivery {
     pub async fn run(mut self, mut reads: mpsc::Receiver<Read>) {
         if self.progress.tested != self.revision {
             let id = format!("test-{}-{}", self.webhook, self.revision);
-            self.send_own(Sent::Test, &id, "webhook.test", Data::Nothing {});
+            let (id, body) = self.own_event(&id, "webhook.test", Data::Nothing {});
+            self.send(Sent::Test, id, body);
         }
         while !self.progress.gone {
             if self.next_look <= Instant::now() {
@@ -130,11 +131,13 @@ impl Delivery {
         let Some(contact) = names.filter(|_| has_waited) else {
             return self.send(Sent::Event(subject), id, body);
         };
+        let withheld = stored::MissedEvents { from_ms: stamp_ms, to_ms: stamp_ms, told_ms: None };
+        let (notice_id, notice) = self.missed_notice(withheld);
         let (nodes, receiver) = (self.nodes.clone(), self.receiver.clone());
         self.on_the_way.push(Box::pin(async move {
             let answer = match is_recorded(&nodes, &subject, contact).await {
                 Ok(true) => receiver.take(&id, body).await,
-                Ok(false) => Err(Refusal::Erased),
+                Ok(false) => receiver.take(&notice_id, notice).await,
                 Err(why) => Err(Refusal::Failed(why)),
             };
             (Sent::Event(subject), answer)
@@ -149,11 +152,16 @@ impl Delivery {
         }));
     }
 
-    /// Sends an event about the webhook itself.
-    fn send_own(&self, sent: Sent, id: &str, kind: &str, data: Data<'_>) {
+    /// Returns the message id and the body of an event about the webhook itself.
+    fn own_event(&self, id: &str, kind: &str, data: Data<'_>) -> (String, Bytes) {
         let (source, webhook) = (&self.source, &self.webhook);
         let event = CloudEvent::new((source, id.to_owned()), (kind, webhook), now_ms(), data);
-        self.send(sent, message_id(id), event.json().into());
+        (message_id(id), event.json().into())
+    }
+
+    fn missed_notice(&self, missed: stored::MissedEvents) -> (String, Bytes) {
+        let id = format!("missed-{}-{}-{}", self.webhook, missed.from_ms, missed.to_ms);
+        self.own_event(&id, "webhook.events-missed", Data::Missed(missed.into()))
     }
 
     /// Gives up what is too old, and tells the receiver what it has missed.
@@ -164,10 +172,8 @@ impl Delivery {
         }
         match self.progress.missed {
             Some(missed) if missed.told_ms.is_none() => {
-                let (from, to) = (missed.from_ms, missed.to_ms);
-                let id = format!("missed-{}-{from}-{to}", self.webhook);
-                let data = Data::Missed(missed.into());
-                self.send_own(Sent::Missed(missed), &id, "webhook.events-missed", data);
+                let (id, body) = self.missed_notice(missed);
+                self.send(Sent::Missed(missed), id, body);
             }
             Some(stored::MissedEvents { told_ms: Some(told), .. })
                 if now > told.saturating_add(REMEMBERED_FOR_MS) =>
@@ -206,20 +212,14 @@ impl Delivery {
 
     /// Notes what the receiver has answered.
     fn note(&mut self, sent: Sent, answer: Result<(), Refusal>) {
-        let is_erased = answer == Err(Refusal::Erased);
-        let failure = answer.err().and_then(|refusal| match refusal {
+        let failure = answer.err().map(|refusal| match refusal {
             Refusal::Gone => {
                 self.progress.gone = true;
-                Some("the receiver wants nothing any more: it answers 410".to_owned())
+                "the receiver wants nothing any more: it answers 410".to_owned()
             }
-            Refusal::Erased => None,
-            Refusal::Failed(why) => Some(label(&why)),
+            Refusal::Failed(why) => label(&why),
         });
         match (sent, failure.is_none()) {
-            (Sent::Event(subject), true) if is_erased => {
-                let missed = self.lanes.forget(&subject);
-                self.miss_one(missed);
-            }
             (Sent::Event(subject), true) => self.lanes.taken(&subject),
             (Sent::Event(subject), false) => {
                 let missed = self.lanes.refused(&subject, Instant::now());

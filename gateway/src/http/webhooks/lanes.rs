@@ -206,14 +206,6 @@ impl Lanes {
         self.drop_first(subject);
     }
 
-    /// The event of this contact that was on its way is not for anybody any more. The receiver was not asked. Some: its log time.
-    pub fn forget(&mut self, subject: &str) -> Option<u64> {
-        self.on_the_way = self.on_the_way.saturating_sub(1);
-        let stamp_ms = self.lanes.get(subject)?.letters.front()?.1.stamp_ms;
-        self.drop_first(subject);
-        Some(stamp_ms)
-    }
-
     /// The receiver has refused it. Some: it is given up, and has this log time.
     pub fn refused(&mut self, subject: &str, now: Instant) -> Option<u64> {
         self.on_the_way = self.on_the_way.saturating_sub(1);

@@ -21,8 +21,6 @@ const TAKES_WITHIN: Duration = Duration::from_secs(15);
 pub(super) enum Refusal {
     /// It wants nothing any more.
     Gone,
-    /// It was not asked: the customer was erased since the event.
-    Erased,
     /// In words.
     Failed(String),
 }

@@ -246,7 +246,8 @@ async fn a_receiver_is_told_only_that_it_missed_the_end_of_a_contact_that_has_no
     taken.sort();
     assert_eq!(taken[..2], ["a2", "b1"]);
     assert!(taken[2].starts_with("missed-crm-"), "{taken:?}");
-    scene.told(|told| told.waiting == 0 && told.index == 3 && told.missed.is_some()).await;
+    let progress = scene.told(|told| told.waiting == 0 && told.index == 3).await;
+    assert_eq!(progress.missed, None, "a withheld event raises no alarm");
 }
 
 #[tokio::test]
