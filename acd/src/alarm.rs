@@ -95,6 +95,8 @@ macro_rules! texts {
 texts! {
     /// What was wrong is over, and the alarm is still shelved.
     over() = "it is over, and is listed until its shelving ends";
+    /// A critical condition has ended, and its alarm is still shelved.
+    critical_over() = "the critical condition has ended, and is listed until its shelving ends";
     /// A city is lost.
     site_lost(site) = "{site} is lost: nobody is offered anything there";
     /// A drained city was switched off, as planned.
@@ -125,6 +127,36 @@ texts! {
     node_unreachable(node, at) = "others cannot reach node {node} at {at}: see firewalls, NAT, and `quorumcall node address`";
     /// A node cannot renew its certificate.
     certificate_ends(node, site) = "the certificate of node {node} at {site} ends, and is not renewed";
+    /// A node's certificate has expired.
+    node_certificate_expired(node, site) = "the certificate of node {node} at {site} has expired";
+    /// A client certificate expires soon.
+    certificate_expires(principal, date) = "the certificate of {principal} expires on {date}";
+    /// A client certificate has expired.
+    certificate_expired(principal, date) = "the certificate of {principal} expired on {date}";
+    /// A gateway's HTTPS certificate expires soon.
+    https_certificate_expires(principal, date) = "the HTTPS certificate of {principal} expires on {date}";
+    /// A gateway's HTTPS certificate has expired.
+    https_certificate_expired(principal, date) = "the HTTPS certificate of {principal} expired on {date}";
+    /// An API key expires soon.
+    api_key_expires(principal, date) = "the API key of {principal} expires on {date}";
+    /// An API key has expired.
+    api_key_expired(principal, date) = "the API key of {principal} expired on {date}";
+    /// An SSH key expires soon.
+    ssh_key_expires(principal, date) = "the SSH key of {principal} expires on {date}";
+    /// An SSH key has expired.
+    ssh_key_expired(principal, date) = "the SSH key of {principal} expired on {date}";
+    /// The cluster's CA certificate expires soon.
+    ca_certificate_expires(date) = "the CA certificate expires on {date}";
+    /// The cluster's CA certificate has expired.
+    ca_certificate_expired(date) = "the CA certificate expired on {date}";
+    /// More credentials expire than get an alarm each.
+    more_credentials_expire() = "more credentials expire soon than are listed here";
+    /// The remedy for an expiring certificate while a node holds the CA key.
+    issue_online(principal) = "run `quorumcall identity issue {principal} --out FILE`";
+    /// The remedy while the CA key is offline.
+    issue_offline(principal) = "run `quorumcall node issue --authority ca.pem --principal {principal} --endpoint NODE --out FILE`";
+    /// The remedy while the CA key is offline, for a principal whose offline certificates are rejected.
+    install_ca_key() = "copy the CA key to a voter as authority.pem";
     /// A node does not answer, and others of its city do.
     node_silent(node, site) = "node {node} at {site} does not answer";
     /// The clock of a node is wrong.

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use client::{ClientError, IdentityError};
+use client::{CertificateExpired, ClientError, IdentityError};
 use language::{received, refusal, tr};
 use proto::api::v1::answer::Refused;
 use tonic::Code;
@@ -40,6 +40,19 @@ pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
         ),
     };
     Failure::new(code, what, why, remedy)
+}
+
+/// The failure for an identity whose certificate has expired.
+pub fn expired_identity(path: &Path, error: &CertificateExpired) -> Failure {
+    Failure::new(
+        ErrorCode::CertificateDate,
+        tr!("the identity {path} cannot be used", path = path.display()),
+        received(&error.to_string()).into_owned(),
+        tr!(
+            "ask an admin to run `quorumcall identity issue`, or run `quorumcall node issue` where \
+             the CA key is; if the date is in the future, correct this machine's clock"
+        ),
+    )
 }
 
 impl From<ClientError> for Failure {

@@ -72,6 +72,7 @@ error_codes! {
     IdentityMissing = "E-IDENTITY-MISSING", 2;
     IdentityExposed = "E-IDENTITY-EXPOSED", 2;
     IdentityMalformed = "E-IDENTITY-MALFORMED", 2;
+    CertificateDate = "E-CERTIFICATE-DATE", 2;
     NoEndpoint = "E-NO-ENDPOINT", 2;
     Unavailable = "E-UNAVAILABLE", 3;
     NothingDecided = "E-NOTHING-DECIDED", 3;

@@ -57,7 +57,7 @@ use clap::error::ErrorKind;
 use language::tr;
 
 use cli::Cli;
-pub use client_failure::no_identity;
+pub use client_failure::{expired_identity, no_identity};
 use dispatch::dispatch;
 pub use failure::{Answer, ErrorCode, Failure};
 pub use options::{Options, Output, ReadArgs};

@@ -16,6 +16,7 @@ use webpki::EndEntityCert;
 use crate::known_nodes;
 use crate::program_key::derived;
 use crate::ssh_login::Visit;
+use crate::tls::{Credential, SharedCredential};
 
 /// Bytes of the largest file that is read.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
@@ -33,9 +34,10 @@ pub struct Identity {
     pub serial: Option<u128>,
     /// Addresses of nodes: host:port each.
     pub endpoints: Vec<String>,
-    pub(super) certificate: String,
-    pub(super) authority: String,
+    /// The certificate and key for new connections. None: an SSH session.
+    pub(super) credential: Option<SharedCredential>,
     pub(super) authority_der: Vec<u8>,
+    /// The private key as first loaded, in PEM. Derived secrets stay stable when the identity is reloaded.
     pub(super) key: String,
     /// Set if the identity logs in by SSH at the node on this machine, without a certificate.
     pub(super) visit: Option<Visit>,
@@ -97,7 +99,10 @@ impl Identity {
                 "it must have two certificates and a private key, in this order",
             ));
         }
-        let (cluster, principal, serial) = holder(certificate.contents())
+        let credential =
+            Credential::new(certificate.contents(), key.contents(), authority.contents());
+        let ((cluster, principal, serial), credential) = holder(certificate.contents())
+            .zip(credential)
             .ok_or_else(|| malformed("its certificate cannot be read, or names nobody"))?;
         let endpoints = text.lines().filter_map(|line| line.strip_prefix("endpoint: "));
         let encode = |part: &Pem| {
@@ -108,8 +113,7 @@ impl Identity {
             principal,
             serial,
             endpoints: endpoints.map(|endpoint| endpoint.trim().to_owned()).collect(),
-            certificate: encode(certificate),
-            authority: encode(authority),
+            credential: Some(SharedCredential::new(credential)),
             authority_der: authority.contents().to_vec(),
             key: encode(key),
             visit: None,
@@ -127,8 +131,7 @@ impl Identity {
             principal: visit.principal.clone(),
             serial: None,
             endpoints: Vec::new(),
-            certificate: String::new(),
-            authority: String::new(),
+            credential: None,
             authority_der: visit.authority.clone(),
             key: String::new(),
             known: visit.known.clone(),
@@ -152,8 +155,7 @@ impl Identity {
             principal: self.principal.clone(),
             serial: self.serial,
             endpoints: self.endpoints.clone(),
-            certificate: self.certificate.clone(),
-            authority: self.authority.clone(),
+            credential: self.credential.clone(),
             authority_der: self.authority_der.clone(),
             key: self.key.clone(),
             visit: self.visit.clone(),
@@ -196,7 +198,7 @@ pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
 }
 
 /// The cluster, the principal and the serial number of a certificate.
-fn holder(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
+pub(super) fn holder(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
     let certificate = CertificateDer::from(certificate);
     let parsed = EndEntityCert::try_from(&certificate).ok()?;
     let mut names = parsed.valid_uri_names();

@@ -30,6 +30,7 @@
 //! | module | what it is |
 //! |---|---|
 //! | `identity`, `new_key`, `token`, `invitation`, `program_key`, `bearer` | certificates, keys and secrets |
+//! | `tls`, `renewal` | mutual TLS to nodes; renewal and reloading of the client certificate |
 //! | `question` | what nodes can be asked |
 //! | `endpoint`, `known_nodes`, `rounds`, `silence`, `slow`, `fresh`, `outcome`, `error`, `refusals` | the node to ask next, and what its answer is worth |
 //! | `ingress`, `desktop` | the streams of a front end and of an agent |
@@ -72,6 +73,7 @@ mod program_key;
 mod question;
 pub mod record;
 mod refusals;
+mod renewal;
 mod replicas;
 mod rounds;
 mod silence;
@@ -80,6 +82,7 @@ pub mod ssh_login;
 #[cfg(test)]
 mod tests;
 mod timeline;
+mod tls;
 mod token;
 pub mod watch;
 pub mod webhook;
@@ -92,7 +95,7 @@ use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
 use proto::stored::v1 as stored;
 use tokio::time::Instant;
-use tonic::transport::{Certificate, Channel, ClientTlsConfig};
+use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 pub use administration::administer_at;
@@ -102,7 +105,7 @@ use clock::ClusterClock;
 pub use desktop::{Desktop, DesktopNews};
 pub use endpoint::Endpoint;
 pub use error::ClientError;
-use error::{chain, failed, is_elsewhere, is_too_early, may_be_begun, was_not_sent, words};
+use error::{failed, is_elsewhere, is_too_early, may_be_begun, was_not_sent, words};
 pub use export::Export;
 pub use fresh::CURRENT_MS_MAX;
 pub use fresh::Fresh;
@@ -116,12 +119,14 @@ pub use outcome::Committed;
 use outcome::{Outcome, outcome, too_late};
 pub use program_key::ProgramKey;
 pub use question::Question;
+pub use renewal::RenewalError;
 pub use replicas::Comparison;
 use rounds::{Reading, Sending};
 pub use silence::until_silent;
 use ssh_login::elsewhere::Elsewhere;
 use ssh_login::{THIS_MACHINE, Visit};
 pub use timeline::Timeline;
+pub use tls::{CertificateExpired, certificate_expiry_ms};
 pub use token::{ADDRESSES_MAX as TOKEN_ADDRESSES_MAX, Secret};
 
 /// Time limit for connecting to one node, before another one is asked.
@@ -448,22 +453,13 @@ fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> 
     if !is_endpoint(endpoint) {
         return Err(bad());
     }
-    let tls = ClientTlsConfig::new()
-        .ca_certificate(Certificate::from_pem(&identity.authority))
-        .identity(tonic::transport::Identity::from_pem(&identity.certificate, &identity.key))
-        .domain_name(identity.any_node())
-        .timeout(HANDSHAKE_TIMEOUT);
-    let bad_identity = |why: tonic::transport::Error| ClientError::BadIdentity { why: chain(&why) };
-    let node = tonic::transport::Endpoint::from_shared(format!("https://{endpoint}"));
-    Ok(addressed(node.map_err(|_| bad())?, identity.island)?
-        .tls_config(tls)
-        .map_err(bad_identity)?
-        .local_address(identity.source)
-        .connect_timeout(CONNECT_TIMEOUT)
-        .tcp_nodelay(true)
+    // The scheme `http` keeps tonic from adding TLS to the connector's. Requests name the `https` origin.
+    let node = tonic::transport::Endpoint::from_shared(format!("http://{endpoint}"));
+    let origin = format!("https://{endpoint}").parse().map_err(|_| bad())?;
+    Ok(addressed(node.map_err(|_| bad())?.origin(origin), identity.island)?
         .http2_keep_alive_interval(PING_AFTER)
         .keep_alive_timeout(PONG_WITHIN)
-        .connect_lazy())
+        .connect_with_connector_lazy(tls::Connector::new(identity)?))
 }
 
 /// A client of a node's Reads service.

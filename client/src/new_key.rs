@@ -278,13 +278,13 @@ fn crypto(error: &rcgen::Error) -> NewKeyError {
     NewKeyError::Crypto { what: error.to_string() }
 }
 
-fn encode(tag: &str, der: &[u8]) -> String {
+pub(super) fn encode(tag: &str, der: &[u8]) -> String {
     let part = Pem::new(tag, der);
     pem::encode_config(&part, EncodeConfig::new().set_line_ending(LineEnding::LF))
 }
 
 /// The path with `.suffix` appended.
-fn beside(path: &Path, suffix: &str) -> PathBuf {
+pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".");
     name.push(suffix);
@@ -298,7 +298,7 @@ fn sync_folder(path: &Path) -> io::Result<()> {
 }
 
 /// Writes a file that only its owner may read. Atomic: the file is on disk whole, or not at all.
-fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
+pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
     let new = beside(path, "new");
     let write = || {
         if replace {

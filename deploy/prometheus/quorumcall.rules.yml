@@ -299,6 +299,27 @@ groups:
             No node has sent a complete backup. Check the backup job: journalctl -u quorumcall-backup.
           runbook: docs/operations.md#the-last-backup-is-too-old
 
+      # Every node exports the same credentials; `max` ignores a node that has not applied a renewal yet.
+      - alert: QuorumcallCredentialExpiresIn7Days
+        expr: >-
+          max by (job, kind, principal) (quorumcall_credential_expiry_timestamp_seconds{kind=~".*certificate"})
+          - time() < 7 * 86400
+        for: 15m
+        labels: { severity: page }
+        annotations:
+          summary: "The {{ $labels.kind }} of {{ $labels.principal }} expires within 7 days, or has expired"
+          description: "Its holder cannot connect afterwards. Replace it, and revoke the old one."
+          runbook: docs/operations.md#a-credential-expires
+
+      - alert: QuorumcallCredentialExpiresIn25Days
+        expr: max by (job, kind, principal) (quorumcall_credential_expiry_timestamp_seconds) - time() < 25 * 86400
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "The {{ $labels.kind }} of {{ $labels.principal }} expires within 25 days, or has expired"
+          description: "Replace it, and revoke the old one. `quorumcall alarm list` shows the date and the command."
+          runbook: docs/operations.md#a-credential-expires
+
       - alert: QuorumcallFilesRunOut
         expr: process_open_fds{job=~"quorumcall.*"} / process_max_fds > 0.8
         for: 1m

@@ -1,6 +1,6 @@
 //! Why a gateway ends.
 
-use client::{ClientError, IdentityError};
+use client::{CertificateExpired, ClientError, IdentityError};
 
 /// The reasons for which a gateway ends.
 #[derive(Debug, thiserror::Error)]
@@ -10,6 +10,18 @@ pub enum GatewayError {
     Identity {
         /// The reason.
         error: IdentityError,
+    },
+    /// The certificate has expired.
+    #[error("{error}")]
+    Expired {
+        /// Its subject and expiry date.
+        error: CertificateExpired,
+    },
+    /// The SIGHUP handler cannot be installed.
+    #[error("{error}")]
+    Signal {
+        /// The system's error.
+        error: std::io::Error,
     },
     /// The cluster cannot be reached at all.
     #[error("{error}")]

@@ -15,6 +15,7 @@
 //! | module | what it is |
 //! |---|---|
 //! | [`config`], `serve` | `gateway.toml`, and the main loop |
+//! | `certificates` | renewal, reloading and expiry reports of the gateway's certificates |
 //! | `island` | whether this city is cut off, and serves its own callers |
 //! | [`call`], `connector` | one call, without socket or clock: events go in, actions come out; what carries them out |
 //! | [`ari`] | requests to Asterisk, and its events |
@@ -26,6 +27,7 @@
 
 pub mod ari;
 pub mod call;
+mod certificates;
 pub mod config;
 mod connector;
 mod contact;

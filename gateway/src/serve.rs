@@ -8,10 +8,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use client::Identity;
+use client::{Client, Identity};
+use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
+use crate::certificates::CertificateUpkeep;
 use crate::http::{Explain, HttpConfig, HttpServer};
 use crate::island::{Lookout, Sides};
 use crate::{Config, Connector, GatewayError, Served};
@@ -31,9 +33,11 @@ pub async fn serve(
     explain: Explain,
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
-    let Served { identity, source, site, connector, http } = served;
+    let Served { identity: identity_file, source, site, connector, http } = served;
     let serves = async {
-        let identity = Identity::load(&identity);
+        let hangup =
+            signal(SignalKind::hangup()).map_err(|error| GatewayError::Signal { error })?;
+        let identity = Identity::load(&identity_file);
         let mut identity = identity.map_err(|error| GatewayError::Identity { error })?;
         if let Some(folder) = env::var_os(OWN_FOLDER) {
             identity = identity.remembering_in(Path::new(&folder));
@@ -41,12 +45,22 @@ pub async fn serve(
         if let Some(source) = source {
             identity = identity.from_address(source);
         }
+        identity.load_renewal();
+        identity.check_expiry().map_err(|error| GatewayError::Expired { error })?;
         let identity = Arc::new(identity);
         let site = site.as_str();
         let (lookout, sides) = Lookout::begin(identity.clone(), site, connector.is_some()).await?;
         // Dropping the set ends the task.
         let mut looks = JoinSet::new();
         looks.spawn(lookout.run());
+        let client = Client::new(&identity, &[], crate::nodes::CALL);
+        let upkeep = CertificateUpkeep {
+            identity: identity.clone(),
+            identity_file,
+            https: http.as_ref().and_then(|http| http.tls.clone()),
+            client: client.map_err(|error| GatewayError::Cluster { error })?,
+        };
+        looks.spawn(upkeep.run(hangup));
         let connect = |config| connect(config, &identity, &sides);
         let answer = |http| answer(http, &identity, site, &sides, explain);
         match (connector, http) {

@@ -153,6 +153,28 @@ const MEANINGS: &[(&[&str], Meaning)] = &[
              one."
         )
     }),
+    (&["certificate-expires"], || {
+        tr!(
+            "Nodes reject an expired certificate. Gateways renew theirs at feature level 5 while a voter \
+             holds the CA key; their log says why a renewal fails. Otherwise install a new identity, \
+             reload its service, and revoke the old serial number."
+        )
+    }),
+    (&["https-certificate-expires"], || {
+        tr!(
+            "Browsers and integrations reject an expired HTTPS certificate. Replace the files named in \
+             gateway.toml; the gateway needs no restart."
+        )
+    }),
+    (&["api-key-expires", "ssh-key-expires", "credentials-expire"], || {
+        tr!("An expired credential no longer works. Issue a new one, then revoke the old one.")
+    }),
+    (&["ca-certificate-expires"], || {
+        tr!(
+            "The first identities of the cluster expire with its CA certificate. Take a backup, and \
+             restore it with a new CA as docs/recovery.md describes."
+        )
+    }),
     (&["connector-gone"], || {
         tr!("Nobody takes new calls at the Asterisk there. Start its connector: `systemctl start \
              quorumcall-gateway`.")
@@ -210,6 +232,12 @@ fn commands(kind: &str) -> (&'static str, Option<&'static str>) {
             ("apply -f _", None)
         }
         "webhook-behind" => ("webhook test WEBHOOK", None),
+        "api-key-expires" => ("identity key list", None),
+        "ssh-key-expires" => ("identity ssh-key list", None),
+        "certificate-expires"
+        | "https-certificate-expires"
+        | "ca-certificate-expires"
+        | "credentials-expire" => ("identity list", None),
         "webhook-missed" => ("webhook list", None),
         "queue-waiting" => (END_BREAKS, Some("contact list --queue QUEUE")),
         "queue-unserved" | "queue-behind" => (END_BREAKS, Some("agent move --to QUEUE --for 1h _")),

@@ -239,6 +239,11 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.streams
     }
 
+    /// The sources of this node's vitals, including its credentials.
+    pub(crate) fn own_vitals(&self) -> &OwnVitals {
+        &self.inner.vitals
+    }
+
     pub fn vitals(&self) -> Vitals {
         self.inner.vitals.read::<RT>()
     }

@@ -21,6 +21,7 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[8, 20], 4),  // SiteCommand.move_node
     (&[8, 30], 5),  // SiteCommand.issue_replacement_token
     (&[9, 31], 4),  // ConfigCommand.put
+    (&[11, 8], 5),  // IdentityCommand.renew
     (&[12, 4], 4),  // DrillCommand.isolate
     (&[13, 10], 4), // DutyCommand.read
     (&[13, 11], 5), // DutyCommand.access

@@ -117,7 +117,6 @@ const SECTIONS: &[Section] = &[
             "E-CERTIFICATE-BAD";
             "E-CERTIFICATE-NAMELESS";
             "E-CERTIFICATE-FOREIGN";
-            "E-CERTIFICATE-DATE";
             "E-OTHER-CLUSTER";
             "E-NAME-RESERVED";
             "E-VALIDITY";

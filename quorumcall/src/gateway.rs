@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin_tui::{Answer, ErrorCode, Failure, no_identity};
+use admin_tui::{Answer, ErrorCode, Failure, expired_identity, no_identity};
 use clap::Subcommand;
 use gateway::{ConfigError, GatewayError, Served, serve};
 use language::{quoted, received, tr};
@@ -84,6 +84,12 @@ fn explain(error: GatewayError, identity: &Path, asterisk: &str) -> Failure {
     let why = received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
         GatewayError::Identity { error } => return no_identity(identity, &error),
+        GatewayError::Expired { error } => return expired_identity(identity, &error),
+        GatewayError::Signal { .. } => (
+            ErrorCode::System,
+            tr!("the gateway cannot start").to_owned(),
+            tr!("check the process limits and the sandbox of the service"),
+        ),
         GatewayError::Cluster { error } => return error.into(),
         GatewayError::Refused { .. } => (
             ErrorCode::AsteriskRefused,

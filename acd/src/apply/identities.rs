@@ -17,6 +17,7 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
+use crate::rules;
 use crate::ssh_key::{PublicKey, SshKey};
 use crate::time::LogTime;
 
@@ -28,6 +29,10 @@ impl Centre {
                 let known = self.holder(&principal).map(|holder| holder.revision);
                 check_revision(principal.as_str(), expected, known)?;
                 self.issue(&principal, serial, expires, instead)
+            }
+            IdentityCommand::Renew { principal, serial, expires } => {
+                check_person(&principal)?;
+                self.renew_certificate(&principal, serial, expires)
             }
             IdentityCommand::Revoke { principal, serial, expected } => {
                 check_person(&principal)?;
@@ -130,6 +135,20 @@ impl Centre {
             let issued = self.clocks.now;
             holder.certificates.push(Certificate { serial, issued, expires });
         }
+        self.put_holder(holder)
+    }
+
+    fn renew_certificate(
+        &mut self,
+        principal: &PrincipalId,
+        serial: u128,
+        expires: LogTime,
+    ) -> Outcome {
+        let mut holder = self.holder_or_new(principal);
+        // A revoked certificate is no longer listed, so a renewal that races with the revocation fails here.
+        let listed = holder.certificates.iter_mut().find(|listed| listed.serial == serial);
+        let listed = listed.ok_or_else(|| unknown("certificate", &format!("{serial:032x}")))?;
+        listed.expires = listed.expires.max(expires);
         self.put_holder(holder)
     }
 
@@ -318,7 +337,12 @@ impl Centre {
 
     /// The end of the time in which what exists now was signed.
     fn signed_until_now(&self) -> LogTime {
-        if self.replay { WHENEVER } else { self.clocks.now }
+        match self.clocks.now {
+            _ if self.replay => WHENEVER,
+            // Certificates are dated in whole seconds. One dated in this second may predate the command, so it is included.
+            LogTime(ms) if self.goes_by(rules::LEVEL_5) => LogTime((ms / 1_000 + 1) * 1_000),
+            now => now,
+        }
     }
 }
 

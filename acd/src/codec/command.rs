@@ -472,6 +472,7 @@ stored_commands! {
         DeleteSshKey { key }
         Invite { principal, invitation; expires as expires_ms }
         DeletePassword { principal }
+        Renew { principal, serial; expires as expires_ms }
         Vouch { principal, roles, limits; until as until_ms }
     }
 }

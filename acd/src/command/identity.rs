@@ -26,6 +26,15 @@ pub enum IdentityCommand {
         /// Revision of the principal's certificates; 0: none was ever listed or revoked.
         expected: Option<Revision>,
     },
+    /// By a node: extends a listed certificate. A renewal keeps the serial number, so revocation covers it.
+    Renew {
+        /// The certificate's subject.
+        principal: PrincipalId,
+        /// Its serial number.
+        serial: u128,
+        /// The new expiry. An earlier one than is listed changes nothing.
+        expires: LogTime,
+    },
     /// Revokes one certificate of a principal, or all.
     Revoke {
         /// The principal whose they are.

@@ -399,6 +399,11 @@ fn of_identity(command: &IdentityCommand) -> Terms<'_> {
         I::Issue { principal, instead, .. } => {
             (if *instead { "identity rotate" } else { "identity issue" }, 2, principal.into())
         }
+        I::Renew { principal, .. } => {
+            return administration("identity renew", 5, &[Node])
+                .by_nodes("certificates are renewed by GatewayCertificates.Renew")
+                .about(principal);
+        }
         I::Revoke { principal, .. } => ("identity revoke", 2, principal.into()),
         I::PutSshKey { principal, key, .. } if key.is_program() => {
             ("identity key add", 3, principal.into())

@@ -702,3 +702,41 @@ fn whoever_leaves_the_roster_and_has_no_other_role_comes_in_by_nothing() {
     s.must("anna", log_in);
     assert!(!has_password(&s, "anna"));
 }
+
+#[test]
+fn renewal_extends_a_listed_certificate_and_cannot_undo_its_revocation() {
+    let (pbx, expires) = (principal("pbx"), LogTime(MORNING).plus(Millis::days(600)));
+    let renew = |expires| IdentityCommand::Renew { principal: pbx.clone(), serial: 1, expires };
+    let mut s = Scene::new();
+    s.grant("pbx", &[Role::Gateway], None);
+    s.must("olena", issue("pbx", 1));
+    for requested in [expires, LogTime(MORNING)] {
+        s.must("node-1", renew(requested));
+        let listed = &s.centre.holder(&pbx).expect("listed").certificates;
+        assert_eq!(
+            listed.iter().map(|c| (c.serial, c.expires)).collect::<Vec<_>>(),
+            [(1, expires)]
+        );
+    }
+    s.must("olena", revoke("pbx", Some(1)));
+    assert!(s.try_as("node-1", renew(expires.plus(YEAR))).is_err());
+    assert_eq!(good(&s, "pbx"), [2, 3, 4]);
+}
+
+#[test]
+fn removal_covers_certificates_issued_in_the_same_second() {
+    let vera = principal("vera");
+    for (level, is_admitted) in [(4, true), (5, false)] {
+        let mut s = Scene::of_rules(level);
+        s.grant("vera", &[Role::Supervisor], None);
+        s.pass(Millis(60_200));
+        s.must("olena", issue("vera", 1));
+        let signed = LogTime(s.now / 1_000 * 1_000);
+        s.must("olena", ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
+        s.grant("vera", &[Role::Admin], None);
+        assert_eq!(s.centre.admits_signed(&vera, 1, signed), is_admitted, "level {level}");
+        s.must("olena", issue("vera", 2));
+        assert!(s.centre.admits_signed(&vera, 2, signed), "the successor's certificate is listed");
+        assert!(s.centre.admits_signed(&vera, 3, signed.plus(Millis::seconds(1))));
+    }
+}

@@ -340,6 +340,8 @@ table! {
         principal: principal("desk"), roles: Roles::of(&[Viewer]), limits: Vec::new(),
         until: at(9_999),
     } => [Node];
+    C::Identity(I::Renew { .. }) =>
+        I::Renew { principal: principal("desk"), serial: 1, expires: at(9_999) } => [Node];
     C::Identity(I::Revoke { .. }) =>
         I::Revoke { principal: principal("desk"), serial: None, expected: None } => [Admin];
     C::Config(G::PutPrincipal { .. }) => G::PutPrincipal {

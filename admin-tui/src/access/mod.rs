@@ -10,7 +10,7 @@ use client::Identity;
 use language::tr;
 use proto::api::v1 as api;
 
-use crate::client_failure::no_identity;
+use crate::client_failure::{expired_identity, no_identity};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::values::parse_context;
@@ -63,6 +63,7 @@ impl Options {
         let access = self.access()?;
         let identity = Identity::load(&access.identity);
         let identity = identity.map_err(|error| no_identity(&access.identity, &error))?;
+        identity.check_expiry().map_err(|error| expired_identity(&access.identity, &error))?;
         Ok((identity, access))
     }
 

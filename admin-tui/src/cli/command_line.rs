@@ -172,7 +172,9 @@ fn object(command: &Command) -> String {
         Command::Identity(I::PutSshKey { principal, name, .. }) => format!("{principal}: {name}"),
         Command::Identity(I::DeleteSshKey { key }) if key.is_program() => key_id(key).to_owned(),
         Command::Identity(
-            I::Issue { principal, serial, .. } | I::Revoke { principal, serial: Some(serial), .. },
+            I::Issue { principal, serial, .. }
+            | I::Renew { principal, serial, .. }
+            | I::Revoke { principal, serial: Some(serial), .. },
         ) => {
             let serial = format!("{serial:032x}");
             tr!("{principal}, certificate {serial}", principal, serial)

@@ -61,6 +61,14 @@ impl Certificates {
     }
 }
 
+impl TlsFiles {
+    /// Returns when the server certificate expires, in ms since 1970, or `None` if the files are unusable.
+    pub(crate) fn expires_ms(&self) -> Option<u64> {
+        read(self).ok()?;
+        client::certificate_expiry_ms(&CertificateDer::from_pem_file(&self.certificate).ok()?)
+    }
+}
+
 fn changed(files: &TlsFiles) -> Changed {
     let changed = |path: &Path| {
         let file = fs::metadata(path).ok()?;

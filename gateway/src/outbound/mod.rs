@@ -92,6 +92,19 @@ pub(crate) enum NoAnswer {
 
 type Kept = Mutex<HashMap<Server, Vec<Connection>>>;
 
+/// The TLS settings from the last reload of the system's trust store. They supersede those of every [`Outbound`].
+static RELOADED_TLS: Mutex<Option<TlsConnector>> = Mutex::new(None);
+
+/// Reads the system's CA certificates again, for new connections. An empty or unreadable store changes nothing.
+pub(crate) fn reload_trust_store() {
+    let authorities = connection::authorities();
+    if !authorities.is_empty()
+        && let Ok(tls) = connection::tls(authorities)
+    {
+        *RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner) = Some(tls);
+    }
+}
+
 /// A client for servers outside.
 pub(crate) struct Outbound {
     tls: Result<TlsConnector, rustls::Error>,
@@ -145,7 +158,9 @@ impl Outbound {
         let place = self.turns(server).acquire_owned().await;
         let place =
             place.map_err(|error| NoAnswer::Unreachable { error: io::Error::other(error) })?;
-        let (server, private, tls) = (server.clone(), private.to_vec(), self.tls.clone());
+        let reloaded = RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let tls = reloaded.map_or_else(|| self.tls.clone(), Ok);
+        let (server, private) = (server.clone(), private.to_vec());
         let (kept, (reply, opened)) = (self.kept.clone(), oneshot::channel());
         tokio::spawn(async move {
             let _place = place;

@@ -1,1 +1,25 @@
-# Certificates and other credentials.
+# Expiry and renewal of certificates and keys.
+the-critical-condition-has-ended-and-is-listed-until-its-shelving-ends = критическое состояние прошло; тревога остаётся в списке, пока она отложена
+the-certificate-of-node-node-at-site-has-expired = срок действия сертификата узла { $node } ({ $site }) истёк
+the-certificate-of-principal-expires-on-date = срок действия сертификата { $principal } истекает { $date }
+the-certificate-of-principal-expired-on-date = срок действия сертификата { $principal } истёк { $date }
+the-HTTPS-certificate-of-principal-expires-on-date = срок действия HTTPS-сертификата { $principal } истекает { $date }
+the-HTTPS-certificate-of-principal-expired-on-date = срок действия HTTPS-сертификата { $principal } истёк { $date }
+the-API-key-of-principal-expires-on-date = срок действия API-ключа { $principal } истекает { $date }
+the-API-key-of-principal-expired-on-date = срок действия API-ключа { $principal } истёк { $date }
+the-SSH-key-of-principal-expires-on-date = срок действия SSH-ключа { $principal } истекает { $date }
+the-SSH-key-of-principal-expired-on-date = срок действия SSH-ключа { $principal } истёк { $date }
+the-CA-certificate-expires-on-date = срок действия сертификата центра сертификации истекает { $date }
+the-CA-certificate-expired-on-date = срок действия сертификата центра сертификации истёк { $date }
+run-quorumcall-identity-issue-principal-out-FILE = выполните `quorumcall identity issue { $principal } --out FILE`
+run-quorumcall-node-issue-authority-ca-pem-principal-principal-endpoint-NODE-out-FILE = выполните `quorumcall node issue --authority ca.pem --principal { $principal } --endpoint NODE --out FILE`
+more-credentials-expire-soon-than-are-listed-here = скоро истекает срок действия и других учётных данных
+copy-the-CA-key-to-a-voter-as-authority-pem = скопируйте ключ центра сертификации на голосующий узел как authority.pem
+it-belongs-to-another-principal-or-cluster = файл принадлежит другому субъекту или кластеру
+certificates-are-renewed-by-GatewayCertificates-Renew = сертификаты продлевает GatewayCertificates.Renew
+check-the-process-limits-and-the-sandbox-of-the-service = проверьте ограничения процесса и изоляцию службы
+ask-an-admin-to-run-quorumcall-identity-issue-or-run-quorumcall-node-issue-where-the-CA-key-is-if-the-date-is-in-the-future-correct-this-machine-s-clock = попросите администратора выполнить `quorumcall identity issue` или выполните `quorumcall node issue` там, где хранится ключ центра сертификации; если эта дата ещё не наступила, исправьте часы этой машины
+Nodes-reject-an-expired-certificate-Gateways-renew-theirs-at-feature-level-5-while-a-voter-holds-the-CA-key-their-log-says-why-a-renewal-fails-Otherwise-install-a-new-identity-reload-its-service-and-revoke-the-old-serial-number = Узлы отклоняют просроченный сертификат. На уровне функций 5 шлюзы продлевают свои сами, если у голосующего узла есть ключ центра сертификации; причина сбоя видна в журнале шлюза. Иначе установите новое удостоверение, перезагрузите его службу и отзовите старый серийный номер.
+Browsers-and-integrations-reject-an-expired-HTTPS-certificate-Replace-the-files-named-in-gateway-toml-the-gateway-needs-no-restart = Браузеры и интеграции отклоняют просроченный HTTPS-сертификат. Замените файлы, указанные в gateway.toml; перезапускать шлюз не нужно.
+An-expired-credential-no-longer-works-Issue-a-new-one-then-revoke-the-old-one = Просроченные учётные данные не действуют. Выдайте новые, а затем отзовите старые.
+The-first-identities-of-the-cluster-expire-with-its-CA-certificate-Take-a-backup-and-restore-it-with-a-new-CA-as-docs-recovery-md-describes = Первые удостоверения кластера истекают вместе с сертификатом центра сертификации. Сделайте резервную копию и восстановите её с новым центром сертификации, как описано в docs/recovery.md.

@@ -1,1 +1,25 @@
-# Certificates and other credentials.
+# Expiry and renewal of certificates and keys.
+the-critical-condition-has-ended-and-is-listed-until-its-shelving-ends = критичний стан минув; тривога лишається в списку, доки її відкладено
+the-certificate-of-node-node-at-site-has-expired = строк дії сертифіката вузла { $node } ({ $site }) минув
+the-certificate-of-principal-expires-on-date = строк дії сертифіката { $principal } спливає { $date }
+the-certificate-of-principal-expired-on-date = строк дії сертифіката { $principal } минув { $date }
+the-HTTPS-certificate-of-principal-expires-on-date = строк дії HTTPS-сертифіката { $principal } спливає { $date }
+the-HTTPS-certificate-of-principal-expired-on-date = строк дії HTTPS-сертифіката { $principal } минув { $date }
+the-API-key-of-principal-expires-on-date = строк дії API-ключа { $principal } спливає { $date }
+the-API-key-of-principal-expired-on-date = строк дії API-ключа { $principal } минув { $date }
+the-SSH-key-of-principal-expires-on-date = строк дії SSH-ключа { $principal } спливає { $date }
+the-SSH-key-of-principal-expired-on-date = строк дії SSH-ключа { $principal } минув { $date }
+the-CA-certificate-expires-on-date = строк дії сертифіката центру сертифікації спливає { $date }
+the-CA-certificate-expired-on-date = строк дії сертифіката центру сертифікації минув { $date }
+run-quorumcall-identity-issue-principal-out-FILE = виконайте `quorumcall identity issue { $principal } --out FILE`
+run-quorumcall-node-issue-authority-ca-pem-principal-principal-endpoint-NODE-out-FILE = виконайте `quorumcall node issue --authority ca.pem --principal { $principal } --endpoint NODE --out FILE`
+more-credentials-expire-soon-than-are-listed-here = невдовзі спливає строк дії й інших облікових даних
+copy-the-CA-key-to-a-voter-as-authority-pem = скопіюйте ключ центру сертифікації на вузол із правом голосу як authority.pem
+it-belongs-to-another-principal-or-cluster = файл належить іншому суб’єктові або кластеру
+certificates-are-renewed-by-GatewayCertificates-Renew = сертифікати поновлює GatewayCertificates.Renew
+check-the-process-limits-and-the-sandbox-of-the-service = перевірте обмеження процесу та ізоляцію служби
+ask-an-admin-to-run-quorumcall-identity-issue-or-run-quorumcall-node-issue-where-the-CA-key-is-if-the-date-is-in-the-future-correct-this-machine-s-clock = попросіть адміністратора виконати `quorumcall identity issue` або виконайте `quorumcall node issue` там, де зберігається ключ центру сертифікації; якщо ця дата ще не настала, виправте годинник цієї машини
+Nodes-reject-an-expired-certificate-Gateways-renew-theirs-at-feature-level-5-while-a-voter-holds-the-CA-key-their-log-says-why-a-renewal-fails-Otherwise-install-a-new-identity-reload-its-service-and-revoke-the-old-serial-number = Вузли відхиляють прострочений сертифікат. На рівні функцій 5 шлюзи поновлюють свої самі, якщо вузол із правом голосу має ключ центру сертифікації; причину невдачі видно в журналі шлюзу. Інакше встановіть нове посвідчення, перезавантажте його службу й відкличте старий серійний номер.
+Browsers-and-integrations-reject-an-expired-HTTPS-certificate-Replace-the-files-named-in-gateway-toml-the-gateway-needs-no-restart = Браузери та інтеграції відхиляють прострочений HTTPS-сертифікат. Замініть файли, указані в gateway.toml; перезапускати шлюз не потрібно.
+An-expired-credential-no-longer-works-Issue-a-new-one-then-revoke-the-old-one = Прострочені облікові дані не діють. Видайте нові, а потім відкличте старі.
+The-first-identities-of-the-cluster-expire-with-its-CA-certificate-Take-a-backup-and-restore-it-with-a-new-CA-as-docs-recovery-md-describes = Перші посвідчення кластера спливають разом із сертифікатом центру сертифікації. Зробіть резервну копію й відновіть її з новим центром сертифікації, як описано в docs/recovery.md.

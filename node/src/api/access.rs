@@ -11,6 +11,7 @@ use acd::Centre;
 use acd::identity::Holder;
 use acd::ids::PrincipalId;
 use acd::roles::Role;
+use acd::ssh_key::PublicKey;
 use acd::time::LogTime;
 use futures::future::BoxFuture;
 use openraft_rt::AsyncRuntime;
@@ -20,7 +21,7 @@ use tonic::metadata::MetadataValue;
 use super::permissions::{Rule, is_administration, may, only_reads, passes_a_fence, rule};
 use super::program_keys::{ProgramKeys, takes_secret};
 use crate::drill::Fence;
-use crate::identity::{KeyKept, Signed, node_of};
+use crate::identity::{KeyKept, Signed, node_of, utc_date};
 use crate::peers::{AUTHORITY_KEPT, DISMISSED};
 use crate::replica::State;
 use crate::rpc::{Caller, Gate, Proof, not_done};
@@ -204,6 +205,9 @@ pub(crate) fn is_admitted(
         Proof::Key(key) => match centre.owner_of(key, now) {
             Some((owner, until)) if owner == principal => Ok(until),
             _ => {
+                if let Some(why) = expired_key(centre, key, now) {
+                    return Err(why);
+                }
                 let kind = match (key.is_program(), key.is_session()) {
                     (true, _) => "key",
                     (_, true) => "session",
@@ -226,6 +230,16 @@ pub(crate) fn is_admitted(
     }
 }
 
+/// Returns the rejection message for an API key or SSH key that has expired.
+pub(super) fn expired_key(centre: &Centre, key: &PublicKey, now: LogTime) -> Option<String> {
+    let listed = centre.ssh_keys().find(key).filter(|listed| !listed.is_good(now))?;
+    let date = utc_date(listed.expires?);
+    Some(match key.is_program() {
+        true => acd::alarm::api_key_expired(&listed.principal, date),
+        false => acd::alarm::ssh_key_expired(&listed.principal, date),
+    })
+}
+
 /// Whether the log has the log-in of a caller, so that the audit trail tells who made a change, and from where.
 fn is_recorded(centre: &Centre, caller: &Caller, now: impl FnOnce() -> LogTime) -> bool {
     match &caller.proof {
@@ -241,7 +255,6 @@ mod tests {
     };
     use acd::ids::{PrincipalId, SiteId};
     use acd::roles::Roles;
-    use acd::ssh_key::PublicKey;
     use acd::text::Label;
     use acd::time::Millis;
 

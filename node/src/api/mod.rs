@@ -35,6 +35,7 @@ mod caught_up;
 mod contacts;
 mod contract;
 mod erasing;
+mod gateway_certificates;
 mod health;
 mod history;
 mod identities;
@@ -60,6 +61,7 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1::administration_server::AdministrationServer;
 use proto::api::v1::boards_server::BoardsServer;
 use proto::api::v1::contacts_server::ContactsServer;
+use proto::api::v1::gateway_certificates_server::GatewayCertificatesServer;
 use proto::api::v1::history_server::HistoryServer;
 use proto::api::v1::identities_server::IdentitiesServer;
 use proto::api::v1::islands_server::IslandsServer;
@@ -87,6 +89,7 @@ pub use work::SESSION;
 use self::administration::AdministrationService;
 use self::boards::BoardsService;
 use self::contacts::ContactsService;
+use self::gateway_certificates::GatewayCertificatesService;
 use self::health::HealthService;
 use self::history::HistoryService;
 use self::identities::IdentitiesService;
@@ -125,6 +128,8 @@ impl<RT: AsyncRuntime> Api<RT> {
         let intake = Intake::new(node.router().clone());
         let contacts = ContactsService(intake.clone());
         let work = WorkService { intake: intake.clone() };
+        let certificates =
+            GatewayCertificatesService { node: node.clone(), keeper: keeper.clone() };
         let identities = IdentitiesService { node: node.clone(), intake: intake.clone(), keeper };
         let lead = node.lead().clone();
         let administration = AdministrationService {
@@ -155,6 +160,9 @@ impl<RT: AsyncRuntime> Api<RT> {
             .add_service(WorkServer::new(work).max_decoding_message_size(bytes_max))
             .add_service(
                 AdministrationServer::new(administration).max_decoding_message_size(bytes_max),
+            )
+            .add_service(
+                GatewayCertificatesServer::new(certificates).max_decoding_message_size(bytes_max),
             )
             .add_service(HistoryServer::new(history).max_decoding_message_size(bytes_max))
             .add_service(IdentitiesServer::new(identities).max_decoding_message_size(bytes_max))

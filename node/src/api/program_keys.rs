@@ -20,6 +20,7 @@ use proto::stored::v1::config_command::Command;
 use ring::digest::{SHA256, digest};
 use tonic::Status;
 
+use super::access::expired_key;
 use super::permissions::may;
 use crate::node::Node;
 use crate::rpc::{Caller, Proof, not_done};
@@ -82,6 +83,9 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
         let found = {
             let view = self.node.state().view();
             let now = view.centre().now().max(LogTime(self.wall.now_ms()));
+            if is_current && let Some(why) = expired_key(view.centre(), &key, now) {
+                return Err(Status::unauthenticated(why));
+            }
             let found = view.centre().admitted_by(&key, now);
             found.map(|found| {
                 let may_call = may(view.centre(), &found.principal, path).is_ok();

@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use crate::founding::{AUTHORITY_FILE, IDENTITY_FILE, P256_FILE};
-use crate::identity::{Authority, Identity, IdentityError, Keeper, KeyKind};
+use crate::identity::{Authority, Credentials, Identity, IdentityError, Keeper, KeyKind};
 
 /// Stores secrets in `node.identity`, `node-p256.identity` and `authority.pem`, readable only for
 /// their owner.
@@ -21,6 +21,25 @@ impl FolderKeeper {
 
     fn authority_file(&self) -> PathBuf {
         self.folder.join(AUTHORITY_FILE)
+    }
+
+    /// Reads the node's identity files again, and presents them on new connections.
+    ///
+    /// # Errors
+    ///
+    /// A file is unreadable, is not valid at `now_ms`, or belongs to another node or CA. Its certificate stays as it is.
+    pub fn reload(&self, credentials: &Credentials, now_ms: u64) -> Result<(), IdentityError> {
+        let (path, current) = (self.folder.join(IDENTITY_FILE), &credentials.held().identity);
+        let loaded = Identity::load(&path)?;
+        if loaded.principal() != current.principal() || loaded.authority() != current.authority() {
+            let what = "it belongs to another principal or cluster";
+            return Err(IdentityError::Malformed { path, what });
+        }
+        for identity in [loaded].into_iter().chain(self.p256(current)) {
+            identity.check(now_ms)?;
+            credentials.replace(identity)?;
+        }
+        Ok(())
     }
 
     /// The node's identity for clients without Ed25519. An invalid one counts as missing: the node

@@ -27,6 +27,7 @@
 mod ca;
 mod credentials;
 mod error;
+mod expiry;
 mod files;
 mod handshake;
 mod keeper;
@@ -42,6 +43,7 @@ mod validity;
 pub use ca::{Authority, authority_cluster, serial};
 pub use credentials::{Credentials, Held};
 pub use error::IdentityError;
+pub use expiry::{CredentialKind, Expiry, HttpsReports, expiries, utc_date};
 pub use files::{Identity, read_private, write_private};
 pub use handshake::HandshakeError;
 pub use keeper::Keeper;

@@ -14,21 +14,24 @@
 //! separate thread.
 
 mod addresses;
+mod continuity;
+mod credentials;
 mod due;
 mod recent;
 mod rules;
 mod went_back;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use acd::alarm::{Alarm, CERTIFICATE_LEFT_MIN};
+use acd::alarm::Alarm;
 use acd::elevation::RULES_OF_DUTY;
 use acd::event::SiteState;
 use acd::ids::{PrincipalId, SiteId};
 use openraft_rt::{AsyncRuntime, Instant as _};
 
+use self::continuity::{Visibility, is_handled, keep_unproven};
 use self::due::due;
 use self::recent::{Recent, Served};
 use self::rules::{
@@ -49,10 +52,11 @@ impl<RT: AsyncRuntime> Duties<RT> {
         // The time since which this leader has known each member, and each connector that is gone.
         let (mut known, mut gone) = (BTreeMap::new(), BTreeMap::new());
         let (mut recent, mut misplaced) = (Recent::default(), BTreeMap::new());
+        let mut answering = BTreeMap::new();
         loop {
             RT::sleep(LOOK_EVERY).await;
             if !self.takes_part() || !self.leads_and_knows() {
-                (before, known, gone, recent, misplaced) = Default::default();
+                (before, known, gone, recent, misplaced, answering) = Default::default();
                 continue;
             }
             let looked = self.look_around(&mut known, &mut gone, &mut recent).await;
@@ -63,6 +67,9 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let mut now = wanted(&facts);
             now.extend(went_back::wanted(&facts.nodes, &self.copies()));
             now.extend(self.misplaced(&mut misplaced, &standing));
+            now.extend(self.credential_alarms(&standing));
+            let visibility = self.visibility(&mut answering, &facts, &standing).await;
+            keep_unproven(&mut now, &standing, &facts, &visibility);
             if let Some(before) = &before {
                 for command in due(before, &now, &standing) {
                     let answer = self.write(command.clone()).await;
@@ -143,7 +150,6 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let alarm = format!("{BEHIND_ALARM}:{}", queue.id);
             queue.is_told = standing.iter().any(|known| known.id.as_str() == alarm);
         }
-        let certificates_until_ms = self.wall.now_ms().saturating_add(CERTIFICATE_LEFT_MIN.0);
         let nodes = self.nodes(known);
         let facts = Facts {
             sites,
@@ -155,9 +161,43 @@ impl<RT: AsyncRuntime> Duties<RT> {
             days_end,
             outdated,
             webhooks,
-            certificates_until_ms,
+            now_ms: self.wall.now_ms(),
         };
         Some((facts, standing))
+    }
+
+    /// Determines what this leader can observe. `answering` tracks since when each node has answered it.
+    async fn visibility(
+        &self,
+        answering: &mut BTreeMap<NodeId, RT::Instant>,
+        facts: &Facts,
+        active: &[Alarm],
+    ) -> Visibility {
+        let now = RT::Instant::now();
+        let nodes: BTreeSet<_> =
+            self.neighbours.readings().into_keys().chain([self.node]).collect();
+        *answering =
+            nodes.iter().map(|node| (*node, *answering.get(node).unwrap_or(&now))).collect();
+        let is_unjudged =
+            self.neighbours.clock_error_ms().is_none() && nodes.len() < facts.nodes.len();
+        let mut stranded = BTreeSet::new();
+        if active.iter().any(|alarm| is_handled(alarm) && alarm.id.as_str().starts_with("queue-")) {
+            let board = self.state.view().centre().board();
+            let scan = RT::spawn_blocking(move || {
+                let rows = board.queue_rows(None).into_iter().filter(|row| row.stranded > 0);
+                rows.map(|row| row.queue.id().clone()).collect()
+            });
+            // The scan fails only when the node is stopping.
+            stranded = scan.await.unwrap_or_default();
+        }
+        let answering = answering.iter();
+        Visibility {
+            answering: answering
+                .map(|(node, at)| (*node, now.saturating_duration_since(*at)))
+                .collect(),
+            unjudged_clock: is_unjudged.then_some(self.node),
+            stranded,
+        }
     }
 
     /// Notes when this leader saw first that a connector is gone.

@@ -18,6 +18,7 @@
 //! Simulations do not run this module, as it has its own socket and clock.
 
 mod centre;
+mod credentials;
 mod endpoint;
 mod page;
 mod peers;

@@ -68,6 +68,7 @@ impl Collector for Sources {
          1970; certificates of 90 days are renewed when 30 are left.",
             about.credentials.held().expires_s().ok(),
         )?;
+        super::credentials::write(&mut page, node)?;
         process::write(&mut page, about.started_ms)
     }
 }

@@ -9,7 +9,7 @@ use proto::peer::v1::ProbeResponse;
 
 use super::last_room::LastRoom;
 use super::went_back::{Past, WentBack};
-use crate::identity::Credentials;
+use crate::identity::{Credentials, HttpsReports};
 use crate::seams::{Disk, Room};
 use crate::storage::records::{Period, RecordStore};
 
@@ -47,7 +47,9 @@ impl Vitals {
 pub struct OwnVitals {
     /// The room on the disk with the log.
     pub room: LastRoom,
-    credentials: Credentials,
+    pub credentials: Credentials,
+    /// The HTTPS certificates that gateways have reported to this node.
+    pub https_reports: HttpsReports,
     pub records: Arc<RecordStore>,
     past: Past,
 }
@@ -61,7 +63,8 @@ impl OwnVitals {
         past: Past,
     ) -> Self {
         // The disk reports its errors elsewhere.
-        Self { room: LastRoom::new::<RT>(move || disk.room().ok()), credentials, records, past }
+        let room = LastRoom::new::<RT>(move || disk.room().ok());
+        Self { room, credentials, https_reports: HttpsReports::default(), records, past }
     }
 
     /// Reads the vitals without waiting: the room on the disk is as it was some seconds ago.

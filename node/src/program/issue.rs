@@ -1,6 +1,7 @@
 //! `quorumcall node issue`.
 
 use std::process::ExitCode;
+use std::time::Duration;
 
 use crate::explain::Explanation;
 use crate::identity::{Authority, IdentityError, Validity};
@@ -33,6 +34,10 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
         .into());
     }
     let authority = Authority::load(authority)?;
+    if principal.is_some() {
+        // Removing a principal invalidates certificates dated in that second, so a successor's is dated in the next one.
+        std::thread::sleep(Duration::from_millis(1_000 - SystemClock.now_ms() % 1_000));
+    }
     let (now_ms, rng) = (SystemClock.now_ms(), &mut rand::rng());
     let identity = match (principal, node) {
         (Some(principal), _) => authority.issue_to(principal, Validity::lasting(now_ms), rng)?,

@@ -8,6 +8,7 @@ mod erased_list;
 mod exit_codes;
 mod failure;
 mod found;
+mod hangup;
 mod huge_pages;
 mod init;
 mod issue;

@@ -22,6 +22,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tracing::info;
 
 use super::failure::{Failure, end_at_faults};
+use super::hangup::{reload_certificates, reopen_log_on_hangup};
 use super::logging::{end_log, start_logging};
 use super::{RunArguments, RunOptions};
 
@@ -122,7 +123,11 @@ pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
         threads = Handle::current().metrics().num_workers(),
         "the node listens"
     );
+    let hangup = signal(SignalKind::hangup()).map_err(|error| Failure::system(&error))?;
+    let folder = setup.folder.clone();
     let daemon = Daemon::start(setup, acceptor).await?;
+    let credentials = daemon.node().own_vitals().credentials.clone();
+    let reloads = tokio::spawn(reload_certificates(hangup, folder, credentials));
     info!(applied = daemon.node().state().last_applied(), "the node runs");
     let beside = tokio::spawn(beside(daemon.node().clone()));
     let failed = match select(pin!(stop), pin!(daemon.node().failed())).await {
@@ -133,6 +138,7 @@ pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
         Either::Right((why, _)) => Some(why),
     };
     beside.abort();
+    reloads.abort();
     let Last { applied, state_hash, leader } = daemon.stop().await;
     let state_hash = format!("{state_hash:032x}");
     info!(applied, state_hash, leader, "the node has stopped");
@@ -181,6 +187,7 @@ pub(super) fn told_to_stop(end_of_input: bool) -> io::Result<impl Future<Output 
     // Registered before the rest starts, so that no early signal is lost.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
+    reopen_log_on_hangup()?;
     Ok(async move {
         let terminated = pin!(async {
             terminate.recv().await;

@@ -29,6 +29,8 @@
     "quorumcall.api.v1.Contacts/SetRecording",
     "quorumcall.api.v1.Contacts/WithdrawCallback",
     "quorumcall.api.v1.Desktop/Session",
+    "quorumcall.api.v1.GatewayCertificates/Renew",
+    "quorumcall.api.v1.GatewayCertificates/ReportHttps",
     "quorumcall.api.v1.History/GetCurve",
     "quorumcall.api.v1.History/GetScreen",
     "quorumcall.api.v1.History/ListEvents",

@@ -3019,11 +3019,24 @@ pub struct LogCheck {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct IdentityCommand {
     /// Required.
-    #[prost(oneof = "identity_command::Command", tags = "1, 2, 3, 4, 5, 6, 7")]
+    #[prost(oneof = "identity_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8")]
     pub command: ::core::option::Option<identity_command::Command>,
 }
 /// Nested message and enum types in `IdentityCommand`.
 pub mod identity_command {
+    /// Extends a listed certificate. Written by the node that signs the renewal. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Renew {
+        /// The certificate's subject.
+        #[prost(string, tag = "1")]
+        pub principal: ::prost::alloc::string::String,
+        /// Its serial number, which a renewal keeps: 16 bytes, big-endian.
+        #[prost(bytes = "bytes", tag = "2")]
+        pub serial: ::prost::bytes::Bytes,
+        /// The new expiry. An earlier one than is listed changes nothing.
+        #[prost(uint64, tag = "3")]
+        pub expires_ms: u64,
+    }
     /// The OpenID provider lets a person in. Written by the node that has asked it. Since version 3 of the rules.
     #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct Vouch {
@@ -3136,6 +3149,8 @@ pub mod identity_command {
         DeletePassword(DeletePassword),
         #[prost(message, tag = "7")]
         Vouch(Vouch),
+        #[prost(message, tag = "8")]
+        Renew(Renew),
     }
 }
 /// Cities and nodes.

@@ -12,6 +12,7 @@ mod by_ssh;
 mod cities;
 mod cli;
 mod console;
+mod credentials;
 mod demo;
 mod deploy;
 mod drain;

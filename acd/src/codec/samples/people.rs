@@ -44,6 +44,7 @@ pub(super) fn identities() -> Vec<IdentityCommand> {
             I::DeleteSshKey { key: ssh_key() },
             I::Invite { principal: principal(), invitation: invitation(), expires: STAMP },
             I::DeletePassword { principal: principal() },
+            I::Renew { principal: principal(), serial: 7, expires: STAMP },
             I::Vouch {
                 principal: principal(),
                 roles: if set { Roles::of(&[Role::Viewer, Role::Admin]) } else { Roles::NONE },

@@ -65,6 +65,10 @@ pub fn certificates(world: &Driver, dice: &mut Dice) -> Submission {
         let vouch = IdentityCommand::Vouch { principal: who, roles, limits, until };
         return by(&a_leader(world), vouch);
     }
+    if expires.is_multiple_of(11) {
+        let renew = IdentityCommand::Renew { principal: who, serial, expires: LogTime(expires) };
+        return by(&a_leader(world), renew);
+    }
     let issue = IdentityCommand::Issue {
         principal: who.clone(),
         serial,

@@ -43,6 +43,7 @@ impl Model {
         let principal = match command.clone() {
             IdentityCommand::Issue { principal, .. }
             | IdentityCommand::Revoke { principal, .. }
+            | IdentityCommand::Renew { principal, .. }
             | IdentityCommand::PutSshKey { principal, .. }
             | IdentityCommand::Invite { principal, .. }
             | IdentityCommand::DeletePassword { principal }
@@ -97,6 +98,15 @@ impl Model {
                 let revision = known.as_ref().map(|holder| holder.revision.0);
                 revision_is(principal.as_str(), expected, revision)?;
                 self.after_issue(before.clone(), serial, expires, instead)?
+            }
+            IdentityCommand::Renew { serial, expires, .. } => {
+                let mut after = before.clone();
+                match after.certificates.iter_mut().find(|c| c.serial == serial) {
+                    Some(listed) if listed.expires < expires => listed.expires = expires,
+                    Some(_) => {}
+                    None => return Err(unknown("certificate", &format!("{serial:x}"))),
+                }
+                after
             }
             IdentityCommand::Revoke { serial, expected, .. } => {
                 if known.is_none() && self.roles_of(&principal) == Roles::NONE {
@@ -244,7 +254,11 @@ impl Model {
 
     /// Where clients own the time, nobody knows when a certificate was signed.
     fn signed_until_now(&self) -> LogTime {
-        if self.replay { LogTime(u64::MAX) } else { self.now }
+        match (self.replay, self.version) {
+            (true, _) => LogTime(u64::MAX),
+            (false, 5..) => LogTime(self.now.0 - self.now.0 % 1_000 + 1_000),
+            (false, _) => self.now,
+        }
     }
 
     fn holder_or_new(&self, who: &PrincipalId) -> Holder {

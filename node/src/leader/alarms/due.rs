@@ -11,6 +11,16 @@ use acd::text::Label;
 
 use super::rules::Wanted;
 
+/// Whether the alarm's condition has ended, and only its shelving keeps it listed.
+pub(super) fn has_ended(alarm: &Alarm) -> bool {
+    [alarm::over(), alarm::critical_over()].iter().any(|text| text == alarm.text.as_str())
+}
+
+/// Whether the alarm is critical, or was when its condition ended.
+fn was_critical(alarm: &Alarm) -> bool {
+    alarm.critical || alarm.text.as_str() == alarm::critical_over()
+}
+
 /// The commands that are due: for conditions that held, or did not hold, at two looks in a row,
 /// unless the state has them already.
 pub(super) fn due(
@@ -23,9 +33,9 @@ pub(super) fn due(
     // next flicker. Until then it says that it is over.
     let is_over = |alarm: &&Alarm| is_gone(alarm) && alarm.shelved_until.is_none();
     let (over, stay): (Vec<_>, Vec<_>) = standing.iter().partition(is_over);
-    let words = Label::new(&alarm::over()).ok();
     let told = stay.iter().filter(|alarm| is_gone(alarm)).filter_map(|alarm| {
-        let text = words.clone().filter(|text| *text != alarm.text)?;
+        let words = if was_critical(alarm) { alarm::critical_over() } else { alarm::over() };
+        let text = Label::new(&words).ok().filter(|text| *text != alarm.text)?;
         Some(DutyCommand::RaiseAlarm { alarm: alarm.id.clone(), text, critical: false })
     });
     let known: BTreeMap<_, _> = stay.iter().map(|alarm| (&alarm.id, *alarm)).collect();
@@ -48,10 +58,12 @@ pub(super) fn due(
         None => false,
     });
     let clear = over.into_iter().map(|alarm| DutyCommand::ClearAlarm { alarm: alarm.id.clone() });
-    let raise = raised.into_iter().map(|(id, Wanted { text, critical })| DutyCommand::RaiseAlarm {
-        alarm: id.clone(),
-        text: text.clone(),
-        critical: *critical,
+    let raise = raised.into_iter().flat_map(|(id, Wanted { text, critical })| {
+        // A warning that becomes critical is a new alarm: its acknowledgement, note and shelving end.
+        let escalates = *critical && known.get(id).is_some_and(|alarm| !was_critical(alarm));
+        let clear = escalates.then(|| DutyCommand::ClearAlarm { alarm: id.clone() });
+        let (alarm, text, critical) = (id.clone(), text.clone(), *critical);
+        clear.into_iter().chain([DutyCommand::RaiseAlarm { alarm, text, critical }])
     });
     clear.chain(told).chain(raise).collect()
 }
@@ -98,8 +110,22 @@ pub(super) mod tests {
         let [DutyCommand::ClearAlarm { .. }] = due(&none, &none, &standing(&one))[..] else {
             panic!("it is cleared")
         };
-        let worse = some([("a".to_owned(), false)]);
-        assert_eq!(due(&one, &one, &standing(&worse)).len(), 1, "it is told anew");
+    }
+
+    #[test]
+    fn escalation_replaces_the_alarm_and_de_escalation_updates_it() {
+        use DutyCommand::{ClearAlarm, RaiseAlarm};
+        let [warning, critical] = [false, true].map(|critical| some([("a".to_owned(), critical)]));
+        let mut active = standing(&warning);
+        active[0].shelved_until = Some(LogTime(9));
+        // The second time, the warning has ended and is listed only because it is shelved.
+        for text in [active[0].text.clone(), Label::new(&alarm::over()).unwrap()] {
+            active[0].text = text;
+            let commands = due(&critical, &critical, &active);
+            assert!(matches!(commands[..], [ClearAlarm { .. }, RaiseAlarm { critical: true, .. }]));
+        }
+        let commands = due(&warning, &warning, &standing(&critical));
+        assert!(matches!(commands[..], [RaiseAlarm { critical: false, .. }]));
     }
 
     #[test]
@@ -112,7 +138,7 @@ pub(super) mod tests {
         let [DutyCommand::RaiseAlarm { text, critical: false, .. }] = &told[..] else {
             panic!("{told:?}")
         };
-        assert_eq!(text.as_str(), alarm::over());
+        assert_eq!(text.as_str(), alarm::critical_over());
         (shelved[0].text, shelved[0].critical) = (text.clone(), false);
         assert_eq!(due(&none, &none, &shelved), [], "it is told");
         assert_eq!(due(&one, &one, &shelved).len(), 1, "it has come back");

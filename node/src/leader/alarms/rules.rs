@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::time::Duration;
 
-use acd::alarm::{self, Alarm, DISK_FREE_PERCENT_MIN, JUDGED_MIN};
+use acd::alarm::{self, Alarm, CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN, JUDGED_MIN};
 use acd::config::ServiceTarget;
 use acd::event::SiteState;
 use acd::ids::{AlarmId, CalendarId, PrincipalId, QueueId, SiteId, WebhookId};
@@ -13,6 +13,7 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use acd::webhook::Webhook;
 
+use super::credentials::CRITICAL_WITHIN;
 use super::recent::Served;
 use crate::peers::{CLOCK_ERROR_MAX_MS, Vitals};
 use crate::raft::NodeId;
@@ -152,14 +153,21 @@ pub(super) struct Facts {
     /// stands for the reporting days.
     pub(super) outdated: Vec<Option<CalendarId>>,
     pub(super) webhooks: Vec<WebhookFacts>,
-    /// The time until which certificates of nodes should be valid: wall time in ms since 1970.
-    pub(super) certificates_until_ms: u64,
+    /// Wall time, in ms since 1970.
+    pub(super) now_ms: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Wanted {
     pub(super) text: Label,
     pub(super) critical: bool,
+}
+
+impl Wanted {
+    /// An active alarm, unchanged.
+    pub(super) fn as_raised(alarm: &Alarm) -> Self {
+        Self { text: alarm.text.clone(), critical: alarm.critical }
+    }
 }
 
 pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
@@ -203,8 +211,13 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             let text = alarm::disk_full(node, site, 100 - DISK_FREE_PERCENT_MIN);
             want(true, "disk-full", node, text);
         }
-        if vitals.certificate_until_ms.is_some_and(|until| until < facts.certificates_until_ms) {
-            want(false, "certificate-ends", node, alarm::certificate_ends(node, site));
+        let left = vitals.certificate_until_ms.map(|at| Millis(at.saturating_sub(facts.now_ms)));
+        if let Some(left) = left.filter(|left| *left < CERTIFICATE_LEFT_MIN) {
+            let text = match left {
+                Millis::ZERO => alarm::node_certificate_expired(node, site),
+                _ => alarm::certificate_ends(node, site),
+            };
+            want(left < CRITICAL_WITHIN, "certificate-ends", node, text);
         }
         // A silent site has an alarm of its own.
         if !is_heard(&known) && heard.contains(site) {
@@ -288,8 +301,6 @@ pub(super) fn queue_facts() -> QueueFacts {
 
 #[cfg(test)]
 mod tests {
-    use acd::alarm::CERTIFICATE_LEFT_MIN;
-
     use super::*;
     use crate::leader::alarms::due::tests::{some, standing};
 
@@ -334,7 +345,7 @@ mod tests {
             days_end: false,
             outdated: Vec::new(),
             webhooks: vec![webhook(WEBHOOK_WAITED_MAX, false)],
-            certificates_until_ms: CERTIFICATE_LEFT_MIN.0,
+            now_ms: 0,
         }
     }
 
@@ -477,6 +488,18 @@ mod tests {
         );
         let missed = |facts: &mut Facts| facts.webhooks = vec![webhook(Millis::ZERO, true)];
         assert_eq!(wrong(missed), ["webhook-missed:crm"]);
+    }
+
+    #[test]
+    fn node_certificate_warns_then_becomes_critical_then_is_expired() {
+        let at = |day| {
+            let mut facts = Facts { now_ms: Millis::days(day).0, ..well() };
+            facts.nodes[0].vitals.certificate_until_ms = Some(Millis::days(90).0);
+            let (_, alarm) = wanted(&facts).pop_first()?;
+            Some((alarm.critical, alarm.text.as_str().ends_with("has expired")))
+        };
+        let expected = [None, Some((false, false)), Some((true, false)), Some((true, true))];
+        assert_eq!([60, 70, 85, 91].map(at), expected);
     }
 
     #[test]

@@ -25,6 +25,7 @@ const SERVICES: [&str; 19] = [
     "quorumcall.api.v1.Commands",
     "quorumcall.api.v1.Contacts",
     "quorumcall.api.v1.Desktop",
+    "quorumcall.api.v1.GatewayCertificates",
     "quorumcall.api.v1.History",
     "quorumcall.api.v1.Identities",
     "quorumcall.api.v1.Ingress",

@@ -1,0 +1,175 @@
+//! Renewal and reloading of a gateway's certificate.
+//!
+//! A renewal keeps the private key and the serial number, and extends the validity. The identity file is never written:
+//! the renewed certificate is stored as `NAME.renewed`, in the directory where the identity remembers its nodes. It is
+//! used only while it matches the key in the identity file, so installing a new identity supersedes it.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use proto::api::v1 as api;
+use proto::api::v1::gateway_certificates_client::GatewayCertificatesClient;
+use rcgen::{CertificateParams, KeyPair};
+use tokio::time::timeout;
+
+use crate::identity::{holder, read_private};
+use crate::new_key::{beside, encode, write_private};
+use crate::tls::Credential;
+use crate::{Client, Heard, Identity, IdentityError, NO_ANSWER, NewKeyError, words};
+
+/// The timeout of a call to one node.
+const NODE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Why a certificate was not renewed.
+#[derive(Debug, thiserror::Error)]
+pub enum RenewalError {
+    /// The identity was not loaded from a file.
+    #[error("the identity has no file")]
+    NoFile,
+    /// The renewed certificate cannot be stored.
+    #[error(transparent)]
+    Storage(#[from] NewKeyError),
+    /// The signing request cannot be created.
+    #[error("the signing request cannot be created: {0}")]
+    SigningRequest(#[from] rcgen::Error),
+    /// The certificate that a node returned is unusable.
+    #[error("the renewed certificate does not match this identity")]
+    Mismatch,
+    /// Every node failed or rejected the request. Contains their answers.
+    #[error("no node renewed the certificate: {0}")]
+    Rejected(String),
+}
+
+impl Identity {
+    /// Switches to the stored renewal of the current certificate, if there is one. Reads a small file.
+    pub fn load_renewal(&self) {
+        if let Some(shared) = &self.credential
+            && let Some(renewed) = self.stored_renewal(&shared.get())
+        {
+            shared.set(Arc::new(renewed));
+        }
+    }
+
+    /// Reads the identity file again. New connections of all existing clients present its certificate, or the stored
+    /// renewal of it. Open connections continue, and the endpoints stay as they are.
+    ///
+    /// # Errors
+    ///
+    /// The file is unusable, has expired, or belongs to another principal or cluster. The current certificate stays.
+    pub fn reload(&self, path: &Path) -> Result<(), IdentityError> {
+        let invalid = |what| Err(IdentityError::Malformed { what });
+        let loaded = Self::parse(&read_private(path)?)?;
+        let is_same =
+            loaded.principal == self.principal && loaded.authority_der == self.authority_der;
+        let (true, Some(shared), Some(new)) = (is_same, &self.credential, &loaded.credential)
+        else {
+            return invalid("it belongs to another principal or cluster");
+        };
+        if let Some(renewed) = self.stored_renewal(&new.get()) {
+            new.set(Arc::new(renewed));
+        }
+        if new.get().config.is_err() {
+            return invalid("its key does not match its certificate");
+        }
+        if loaded.check_expiry().is_err() {
+            return invalid("its certificate has expired");
+        }
+        shared.set(new.get());
+        Ok(())
+    }
+
+    fn renewal_file(&self) -> Option<PathBuf> {
+        Some(beside(self.path.as_ref()?, "renewed"))
+    }
+
+    /// Returns the stored renewal of `current`. A missing, damaged or outdated file is ignored: the next renewal replaces it.
+    fn stored_renewal(&self, current: &Credential) -> Option<Credential> {
+        let stored = pem::parse(read_private(&self.renewal_file()?).ok()?).ok()?;
+        self.as_renewal(current, stored.contents())
+    }
+
+    /// Returns the credential for `certificate` if it has the subject, serial number and key of `current`, and outlasts it.
+    fn as_renewal(&self, current: &Credential, certificate: &[u8]) -> Option<Credential> {
+        let renewed = Credential::new(certificate, &current.key, &self.authority_der)?;
+        let is_same = holder(certificate) == holder(&current.certificate) && renewed.config.is_ok();
+        (is_same && renewed.expires_ms > current.expires_ms).then_some(renewed)
+    }
+}
+
+impl Client {
+    /// Renews this client's certificate if the cluster finds that due, stores it, and presents it on new connections.
+    /// Returns whether it was renewed. Requires the role gateway.
+    ///
+    /// # Errors
+    ///
+    /// See [`RenewalError`]. The current certificate stays, and the call is safe to repeat.
+    pub async fn renew_certificate(&self, identity: &Identity) -> Result<bool, RenewalError> {
+        let (Some(shared), Some(file)) = (&identity.credential, identity.renewal_file()) else {
+            return Err(RenewalError::NoFile);
+        };
+        // A renewal clears the cluster's expiry alarm. It must not be requested if a restart would lose it.
+        let probe = beside(&file, &std::process::id().to_string());
+        let storage = file.clone();
+        blocking(&file, move || {
+            write_private(&probe, "", true)?;
+            fs::remove_file(&probe).map_err(|error| NewKeyError::File { path: storage, error })
+        })
+        .await?;
+
+        let current = shared.get();
+        let key = KeyPair::try_from(current.key.as_slice())?;
+        let signing_request = CertificateParams::default().serialize_request(&key)?;
+        let request = api::RenewCertificateRequest {
+            signing_request: signing_request.der().to_vec().into(),
+            expires_ms: current.expires_ms,
+        };
+        let Some(certificate) = self.request_renewal(request).await?.certificate else {
+            return Ok(false);
+        };
+        let renewed = identity.as_renewal(&current, &certificate).ok_or(RenewalError::Mismatch)?;
+        let (path, text) = (file.clone(), encode("CERTIFICATE", &certificate));
+        blocking(&file, move || write_private(&path, &text, true)).await?;
+        shared.set(Arc::new(renewed));
+        Ok(true)
+    }
+
+    /// Tries every node once, because only some hold the CA key.
+    async fn request_renewal(
+        &self,
+        request: api::RenewCertificateRequest,
+    ) -> Result<api::RenewCertificateResponse, RenewalError> {
+        let mut failures = Heard::default();
+        for (endpoint, channel) in &self.nodes {
+            let mut node = GatewayCertificatesClient::new(channel.clone());
+            match timeout(NODE_TIMEOUT, node.renew(request.clone())).await {
+                Ok(Ok(response)) => return Ok(response.into_inner()),
+                Ok(Err(status)) => failures.note(endpoint, words(&status)),
+                Err(_) => failures.note(endpoint, NO_ANSWER.to_owned()),
+            }
+        }
+        Err(RenewalError::Rejected(failures.words()))
+    }
+
+    /// Reports to every node when this gateway's HTTPS certificate expires, in ms since 1970. `None`: it serves no HTTPS.
+    pub async fn report_https_expiry(&self, expires_ms: Option<u64>) {
+        let reports = self.nodes.iter().map(|(_, channel)| async move {
+            let mut node = GatewayCertificatesClient::new(channel.clone());
+            // Reports are periodic: a node that misses one gets the next.
+            _ = timeout(NODE_TIMEOUT, node.report_https(api::ReportHttpsRequest { expires_ms }))
+                .await;
+        });
+        join_all(reports).await;
+    }
+}
+
+/// Runs file I/O with an fsync off the runtime's threads, which carry calls.
+async fn blocking(
+    path: &Path,
+    write: impl FnOnce() -> Result<(), NewKeyError> + Send + 'static,
+) -> Result<(), NewKeyError> {
+    let written = tokio::task::spawn_blocking(write).await;
+    written.map_err(|error| NewKeyError::File { path: path.to_owned(), error: error.into() })?
+}

@@ -1,0 +1,90 @@
+//! Keeps the gateway's certificates current: renews the client certificate, reloads it on SIGHUP, and reports the expiry of
+//! the HTTPS certificate to the nodes.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use acd::alarm::CERTIFICATE_LEFT_MIN;
+use client::{Client, Identity};
+use tokio::signal::unix::Signal;
+use tokio::time::{Instant, sleep};
+
+use crate::http::TlsFiles;
+
+/// The first pause after a start, a reload or a failed renewal. Each further pause doubles.
+const FIRST_PAUSE: Duration = Duration::from_secs(1);
+/// The interval between HTTPS reports.
+const REPORT_INTERVAL: Duration = Duration::from_secs(60);
+/// The interval between renewal requests. The cluster decides whether a renewal is due.
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
+
+pub(crate) struct CertificateUpkeep {
+    pub identity: Arc<Identity>,
+    pub identity_file: PathBuf,
+    pub https: Option<TlsFiles>,
+    pub client: Client,
+}
+
+impl CertificateUpkeep {
+    /// Runs until it is dropped.
+    pub async fn run(mut self, mut hangup: Signal) {
+        let (mut pause, mut retry, mut renew_at) = (FIRST_PAUSE, FIRST_PAUSE, Instant::now());
+        let mut https_expires_ms = None;
+        loop {
+            // Other tasks discover nodes. An invalid address among them leaves the client as it is.
+            if let Ok(client) = self.client.with_known(&self.identity) {
+                self.client = client;
+            }
+            if renew_at <= Instant::now() {
+                let wait = if self.renew().await { RENEWAL_INTERVAL } else { retry };
+                (renew_at, retry) = (Instant::now() + wait, (2 * wait).min(RENEWAL_INTERVAL));
+            }
+            // While the files are unusable, the server keeps its previous certificate.
+            https_expires_ms =
+                self.https.as_ref().and_then(TlsFiles::expires_ms).or(https_expires_ms);
+            self.client.report_https_expiry(https_expires_ms).await;
+            tokio::select! {
+                () = sleep(pause) => pause = (2 * pause).min(REPORT_INTERVAL),
+                Some(()) = hangup.recv() => {
+                    self.reload();
+                    (pause, retry, renew_at) = (FIRST_PAUSE, FIRST_PAUSE, Instant::now());
+                }
+            }
+        }
+    }
+
+    /// Requests a renewal, and logs the outcome. Returns false if the request failed.
+    async fn renew(&self) -> bool {
+        let result = self.client.renew_certificate(&self.identity).await;
+        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let expires = Duration::from_millis(self.identity.expires_ms().unwrap_or(u64::MAX));
+        let left = expires.saturating_sub(now);
+        let days_left = left.as_secs() / 86_400;
+        match (&result, self.identity.check_expiry()) {
+            (Ok(true), _) => tracing::info!(days_left, "certificate renewed"),
+            (Ok(false), _) => {}
+            (Err(_), Err(expired)) => {
+                tracing::error!("{expired}; install a new identity and reload the gateway");
+            }
+            (Err(error), _) if left < Duration::from_millis(CERTIFICATE_LEFT_MIN.0) => {
+                tracing::warn!(%error, days_left, "the certificate expires soon, and its renewal failed");
+            }
+            (Err(error), _) => tracing::debug!(%error, days_left, "certificate renewal failed"),
+        }
+        result.is_ok()
+    }
+
+    /// The HTTPS server needs no reload: it checks its files at each connection.
+    fn reload(&self) {
+        crate::outbound::reload_trust_store();
+        match self.identity.reload(&self.identity_file) {
+            Ok(()) => tracing::info!("certificates reloaded"),
+            Err(error) => tracing::error!(
+                path = %self.identity_file.display(),
+                %error,
+                "certificate reload failed; the current one stays in use"
+            ),
+        }
+    }
+}

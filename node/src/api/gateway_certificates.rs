@@ -1,0 +1,110 @@
+//! Renews gateway certificates, and receives the expiry dates of their HTTPS certificates.
+//!
+//! A renewal keeps the serial number and the start of the validity. Revocation, rotation and removal therefore cover every
+//! renewal, also on nodes that have not applied it yet. The new expiry is committed before the certificate is signed; a
+//! gateway that loses the response gets a certificate with that expiry at its next request.
+
+use std::sync::Arc;
+
+use acd::command::{IdentityCommand, Submission};
+use acd::ids::NodeId;
+use acd::rejection::Rejection;
+use acd::rules::LEVEL_5;
+use acd::time::{LogTime, Millis};
+use openraft_rt::AsyncRuntime;
+use proto::api::v1 as api;
+use proto::api::v1::gateway_certificates_server::GatewayCertificates;
+use tonic::{Request, Response, Status};
+
+use super::intake::who;
+use crate::identity::{Keeper, SKEW, Signed, SigningRequest, Subject, Validity, node_principal};
+use crate::node::Node;
+use crate::rpc::Proof;
+use crate::submit::{Answer, way_in};
+
+/// The remaining validity at which a certificate is renewed. A failing renewal has two months before it raises an alarm.
+const RENEW_WITHIN: Millis = Millis::days(90);
+/// The validity of a renewed certificate.
+const RENEWED_FOR: Millis = Millis::days(365);
+
+pub(super) struct GatewayCertificatesService<RT: AsyncRuntime> {
+    pub node: Node<RT>,
+    pub keeper: Arc<dyn Keeper>,
+}
+
+#[tonic::async_trait]
+impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
+    async fn renew(
+        &self,
+        request: Request<api::RenewCertificateRequest>,
+    ) -> Result<Response<api::RenewCertificateResponse>, Status> {
+        let caller = who(&request)?;
+        let Proof::Certificate(Signed { serial, .. }) = caller.proof else {
+            return Err(Status::permission_denied("the caller has no certificate to renew"));
+        };
+        let request = request.into_inner();
+        let key = SigningRequest::parse(&request.signing_request)
+            .map_err(|error| Status::invalid_argument(error.to_string()))?;
+        let (listed, now, level, way) = {
+            let view = self.node.catch_up().await;
+            let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+            let centre = view.centre();
+            if centre.is_replay() {
+                return Err(Status::failed_precondition("a replay cluster renews no certificates"));
+            }
+            let holder = centre.holder(&caller.principal);
+            let mut listed = holder.into_iter().flat_map(|holder| &holder.certificates);
+            let listed = listed.find(|listed| listed.serial == serial).copied();
+            (listed, centre.now(), centre.version(), way_in(centre, &caller))
+        };
+        let listed = listed.ok_or_else(|| {
+            Status::failed_precondition("the certificate is not listed: it was issued offline")
+        })?;
+        let is_due = listed.expires < now.plus(RENEW_WITHIN);
+        // Certificates have a resolution of seconds.
+        let expires = if is_due { now.plus(RENEWED_FOR) } else { listed.expires };
+        let expires = LogTime(expires.0 / 1_000 * 1_000);
+        if !is_due && expires.0 <= request.expires_ms {
+            return Ok(Response::new(api::RenewCertificateResponse { certificate: None }));
+        }
+        if level < LEVEL_5 {
+            let rejection = Rejection::NeedsUpgrade { now: level, needs: LEVEL_5 };
+            return Err(Status::failed_precondition(rejection.to_string()));
+        }
+
+        let keeper = self.keeper.clone();
+        let authority = RT::spawn_blocking(move || keeper.authority()).await;
+        let authority = authority.map_err(|error| Status::unavailable(error.to_string()))?;
+        let authority = authority.map_err(|error| Status::internal(error.to_string()))?;
+        let authority = authority
+            .ok_or_else(|| Status::failed_precondition("this node does not hold the CA key"))?;
+        if is_due {
+            let principal = caller.principal.clone();
+            let renew = IdentityCommand::Renew { principal, serial, expires }.into();
+            let own = node_principal(NodeId(self.node.number()));
+            let answer = self.node.call(&Submission { way, ..Submission::new(own, renew) }).await;
+            if !matches!(answer, Answer::Committed { .. }) {
+                tracing::warn!(principal = %caller.principal, ?answer, "certificate renewal failed");
+                return Err(Status::unavailable("the renewal was not committed"));
+            }
+        }
+        let not_before_ms = listed.issued.0.saturating_sub(SKEW.as_millis() as u64);
+        let validity = Validity { not_before_ms, not_after_ms: expires.0 };
+        let signed = authority.sign(&Subject::Client(caller.principal), &key, serial, validity);
+        let signed = signed.map_err(|error| Status::internal(error.to_string()))?;
+        // After a restore, the gateway may already hold a later renewal than the state listed.
+        let certificate = (expires.0 > request.expires_ms).then(|| signed.to_vec().into());
+        Ok(Response::new(api::RenewCertificateResponse { certificate }))
+    }
+
+    async fn report_https(
+        &self,
+        request: Request<api::ReportHttpsRequest>,
+    ) -> Result<Response<api::ReportHttpsResponse>, Status> {
+        let caller = who(&request)?;
+        let expires = request.into_inner().expires_ms.map(LogTime);
+        let now = self.node.state().view().centre().now();
+        self.node.own_vitals().https_reports.record(caller.principal, caller.from, expires, now);
+        Ok(Response::new(api::ReportHttpsResponse {}))
+    }
+}

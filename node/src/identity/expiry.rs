@@ -1,0 +1,203 @@
+//! The expiry dates of the cluster's credentials, for alarms and metrics.
+//!
+//! Client certificates and keys come from the replicated state. Gateways report their HTTPS certificates to every node.
+//! Certificates issued offline are not listed, but they are valid for ten years and so outlast the CA certificate. Node
+//! certificates are part of each node's vitals. Sessions, invitations and join tokens are short-lived by design.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use acd::Centre;
+use acd::alarm::CERTIFICATE_LEFT_MIN;
+use acd::ids::PrincipalId;
+use acd::roles::{Role, Roles};
+use acd::time::{LogTime, Millis};
+use time::OffsetDateTime;
+
+use super::{Credentials, Validity};
+
+/// How long an expired credential is still reported, unless calls depend on it.
+const EXPIRED_REPORTED_FOR: Millis = Millis::days(30);
+/// The age at which an HTTPS report yields to those of the principal's other gateways. Gateways report once a minute.
+const REPORT_STALE_AFTER: Millis = Millis::minutes(5);
+/// The most gateways per principal whose HTTPS reports are kept.
+const REPORTS_PER_PRINCIPAL_MAX: usize = 16;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CredentialKind {
+    CaCertificate,
+    Certificate,
+    HttpsCertificate,
+    ApiKey,
+    SshKey,
+}
+
+impl CredentialKind {
+    /// The metric label, and the prefix of the alarm's id.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::CaCertificate => "ca-certificate",
+            Self::Certificate => "certificate",
+            Self::HttpsCertificate => "https-certificate",
+            Self::ApiKey => "api-key",
+            Self::SshKey => "ssh-key",
+        }
+    }
+}
+
+/// The earliest expiry among a principal's credentials of one kind.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Expiry {
+    pub kind: CredentialKind,
+    /// None for the CA certificate.
+    pub principal: Option<PrincipalId>,
+    pub expires: LogTime,
+    /// Whether the expiry interrupts service: it is the CA's, a gateway's or an ingress's.
+    pub is_essential: bool,
+}
+
+/// Returns the credentials that expire before `until`, essential ones first and otherwise the earliest first.
+/// `now` is wall time. Scans all listed certificates and keys.
+pub fn expiries(
+    centre: &Centre,
+    own: &Credentials,
+    https: &HttpsReports,
+    now: LogTime,
+    until: LogTime,
+) -> Vec<Expiry> {
+    let mut all = Vec::new();
+    let mut add = |kind, principal: &PrincipalId, expires: LogTime| {
+        let roles = centre.roles_of(principal);
+        let is_essential = roles.any_of(Roles::of(&[Role::Gateway, Role::Ingress]));
+        let is_recent = now < expires.plus(EXPIRED_REPORTED_FOR);
+        let is_in_use = match kind {
+            CredentialKind::HttpsCertificate => roles.contains(Role::Gateway),
+            CredentialKind::Certificate if is_essential => true,
+            _ => !roles.is_empty() && is_recent,
+        };
+        if is_in_use && !centre.is_revoked(principal) {
+            all.push(Expiry { kind, principal: Some(principal.clone()), expires, is_essential });
+        }
+    };
+    for holder in centre.holders() {
+        for old in holder.certificates.iter().filter(|listed| listed.expires < until) {
+            let mut others = holder.certificates.iter();
+            if !others.any(|new| replaces((new.issued, new.expires), (old.issued, old.expires))) {
+                add(CredentialKind::Certificate, &holder.id, old.expires);
+            }
+        }
+    }
+    for key in centre.ssh_keys().iter() {
+        if let Some(expires) = key.expires.filter(|expires| *expires < until) {
+            let kind =
+                if key.key.is_program() { CredentialKind::ApiKey } else { CredentialKind::SshKey };
+            add(kind, &key.principal, expires);
+        }
+    }
+    for (principal, expires) in https.expiries().into_iter().filter(|(_, at)| *at < until) {
+        add(CredentialKind::HttpsCertificate, &principal, expires);
+    }
+    // The node has verified its CA certificate at its start.
+    if let Ok(validity) = Validity::of(own.held().identity.authority())
+        && validity.not_after_ms < until.0
+    {
+        let (kind, expires) = (CredentialKind::CaCertificate, LogTime(validity.not_after_ms));
+        all.push(Expiry { kind, principal: None, expires, is_essential: true });
+    }
+    all.sort_by(|a, b| (a.kind, &a.principal, a.expires).cmp(&(b.kind, &b.principal, b.expires)));
+    all.dedup_by(|later, first| (later.kind, &later.principal) == (first.kind, &first.principal));
+    all.sort_by_key(|expiry| (!expiry.is_essential, expiry.expires));
+    all
+}
+
+/// Whether a certificate counts as the replacement of another: it was issued during the other's warning period, and
+/// outlasts it. A certificate issued earlier may belong to a second machine. Both are (issued, expires).
+fn replaces(new: (LogTime, LogTime), old: (LogTime, LogTime)) -> bool {
+    new.0 > old.0 && new.0.plus(CERTIFICATE_LEFT_MIN) >= old.1 && new.1 > old.1
+}
+
+/// Formats the UTC day of a time, as `2027-03-01`.
+pub fn utc_date(time: LogTime) -> String {
+    let seconds = (time.0 / 1_000) as i64;
+    let at = OffsetDateTime::from_unix_timestamp(seconds);
+    at.map_or_else(|_| seconds.to_string(), |at| at.date().to_string())
+}
+
+struct HttpsReport {
+    /// The gateway's address, which distinguishes gateways that share a principal.
+    from: Arc<str>,
+    received: LogTime,
+    /// None: the gateway serves no HTTPS.
+    expires: Option<LogTime>,
+}
+
+/// The last HTTPS report of each gateway to this node. Clones share the reports.
+#[derive(Clone, Default)]
+pub struct HttpsReports(Arc<Mutex<BTreeMap<PrincipalId, Vec<HttpsReport>>>>);
+
+impl HttpsReports {
+    pub fn record(
+        &self,
+        principal: PrincipalId,
+        from: Arc<str>,
+        expires: Option<LogTime>,
+        now: LogTime,
+    ) {
+        let mut all = self.lock();
+        let reports = all.entry(principal).or_default();
+        reports.retain(|old| old.from != from && now.since(old.received) < REPORT_STALE_AFTER);
+        reports.insert(0, HttpsReport { from, received: now, expires });
+        reports.truncate(REPORTS_PER_PRINCIPAL_MAX);
+    }
+
+    /// Whether a gateway of this principal has reported since the node started.
+    pub fn has_report(&self, principal: &PrincipalId) -> bool {
+        self.lock().contains_key(principal)
+    }
+
+    fn expiries(&self) -> Vec<(PrincipalId, LogTime)> {
+        let all = self.lock();
+        let earliest = all.iter().filter_map(|(principal, reports)| {
+            Some((principal.clone(), reports.iter().filter_map(|report| report.expires).min()?))
+        });
+        earliest.collect()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<PrincipalId, Vec<HttpsReport>>> {
+        // An interrupted update loses at most one report, which is repeated.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn day(number: u64) -> LogTime {
+        LogTime(0).plus(Millis::days(number))
+    }
+
+    #[test]
+    fn only_a_certificate_issued_during_the_warning_is_a_replacement() {
+        let old = (day(0), day(365));
+        assert!(replaces((day(350), day(715)), old));
+        assert!(replaces((day(400), day(765)), old));
+        assert!(!replaces((day(100), day(465)), old), "it may be a second machine's");
+        assert!(!replaces((day(350), day(360)), old));
+        assert!(!replaces(old, old));
+    }
+
+    #[test]
+    fn gateways_that_share_a_principal_report_the_earliest_expiry() {
+        let (reports, web) = (HttpsReports::default(), PrincipalId::new("web").unwrap());
+        let report = |from: &str, expires, now| {
+            reports.record(web.clone(), from.into(), expires, now);
+            reports.expiries().pop().map(|(_, expires)| expires)
+        };
+        assert_eq!(report("a", Some(day(5)), day(0)), Some(day(5)));
+        assert_eq!(report("b", Some(day(90)), day(0)), Some(day(5)));
+        assert_eq!(report("b", Some(day(90)), day(1)), Some(day(90)), "gateway a is gone");
+        assert_eq!(report("b", None, day(1)), None);
+        assert!(reports.has_report(&web));
+    }
+}

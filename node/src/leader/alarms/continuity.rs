@@ -1,0 +1,137 @@
+//! Keeps acknowledged and shelved alarms active while the leader cannot observe their condition.
+//!
+//! Clearing an alarm ends its acknowledgement, note and shelving, so only a real recovery may clear it. The rules also
+//! stop reporting a condition when its node is down or restarting, when a new leader has no measurements yet, or when the
+//! loss of a whole site masks it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use acd::alarm::Alarm;
+use acd::ids::{AlarmId, QueueId};
+
+use super::due::has_ended;
+use super::rules::{Facts, Wanted};
+use crate::raft::NodeId;
+
+/// How long a node must answer this leader before its measurements count. Peers report their links every 5 s.
+const SETTLE_TIME: Duration = Duration::from_secs(10);
+
+/// What the leader can currently observe.
+#[derive(Default)]
+pub(super) struct Visibility {
+    /// The nodes that answer, and for how long they have answered this leader without interruption.
+    pub(super) answering: BTreeMap<NodeId, Duration>,
+    /// The leader itself, if too few peers answer for it to judge its own clock.
+    pub(super) unjudged_clock: Option<NodeId>,
+    /// Queues with stranded callers, who do not count as waiting until their ingress reconnects.
+    pub(super) stranded: BTreeSet<QueueId>,
+}
+
+/// Whether an operator has acknowledged or shelved the alarm.
+pub(super) fn is_handled(alarm: &Alarm) -> bool {
+    alarm.acknowledged_by.is_some() || alarm.shelved_until.is_some()
+}
+
+/// Adds to `wanted` the handled alarms whose recovery is not proven, and keeps their severity from dropping.
+pub(super) fn keep_unproven(
+    wanted: &mut BTreeMap<AlarmId, Wanted>,
+    active: &[Alarm],
+    facts: &Facts,
+    visibility: &Visibility,
+) {
+    for alarm in active.iter().filter(|alarm| is_handled(alarm) && !has_ended(alarm)) {
+        let Some((kind, subject)) = alarm.id.as_str().split_once(':') else { continue };
+        let member = subject.parse::<NodeId>().ok();
+        let member = member.filter(|id| facts.nodes.iter().any(|known| known.node == *id));
+        let answering = member.and_then(|node| visibility.answering.get(&node));
+        let is_settling = answering.is_some_and(|time| *time < SETTLE_TIME);
+        let is_down = member.is_some() && answering.is_none();
+        let is_unobservable = match kind {
+            "node-silent" => is_down,
+            "clock-off" if member.is_some() && member == visibility.unjudged_clock => true,
+            "address-differs" | "certificate-ends" | "clock-off" | "disk-full"
+            | "disk-runs-twice" | "disk-went-back" | "node-unreachable" | "profile-too-fast" => {
+                is_down || is_settling
+            }
+            "connector-gone" => facts.connectors.iter().any(|gone| gone.id.as_str() == subject),
+            "queue-unserved" | "queue-waiting" => {
+                visibility.stranded.iter().any(|queue| queue.as_str() == subject)
+            }
+            _ => false,
+        };
+        let keeps = match wanted.get(&alarm.id) {
+            None => true,
+            // For some seconds after a restart, peers still report the node as unreachable.
+            Some(_) if kind == "address-differs" && is_settling => true,
+            Some(now) => alarm.critical && !now.critical,
+        };
+        if is_unobservable && keeps {
+            wanted.insert(alarm.id.clone(), Wanted::as_raised(alarm));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use acd::ids::{PrincipalId, SiteId};
+
+    use super::*;
+    use crate::leader::alarms::due::tests::{some, standing};
+    use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts};
+    use crate::peers::Vitals;
+
+    /// Returns the severity at which an acknowledged alarm stays, given the severity that the rules report.
+    fn kept(id: &str, was: bool, reported: Option<bool>, visibility: &Visibility) -> Option<bool> {
+        let (site, name) = (SiteId::new("lviv").unwrap(), PrincipalId::new("pbx").unwrap());
+        let node = NodeFacts {
+            node: 2,
+            site: site.clone(),
+            votes: true,
+            silent: Duration::ZERO,
+            clock_is_off: false,
+            vitals: Vitals::default(),
+        };
+        let connectors = vec![ConnectorFacts::new(name.clone(), site, Duration::ZERO, &[])];
+        let facts = Facts { nodes: vec![node], connectors, ..Facts::default() };
+        let mut active = standing(&some([(id.to_owned(), was)]));
+        active[0].acknowledged_by = Some(name);
+        let mut wanted = some(reported.map(|critical| (id.to_owned(), critical)));
+        keep_unproven(&mut wanted, &active, &facts, visibility);
+        wanted.pop_first().map(|(_, alarm)| alarm.critical)
+    }
+
+    fn answering_for(time: Duration) -> Visibility {
+        Visibility { answering: BTreeMap::from([(2, time)]), ..Visibility::default() }
+    }
+
+    #[test]
+    fn node_alarm_survives_downtime_and_leader_change_until_recovery_is_observed() {
+        for id in ["disk-full:2", "clock-off:2", "address-differs:2", "profile-too-fast:2"] {
+            assert_eq!(kept(id, true, None, &Visibility::default()), Some(true), "{id}");
+            assert_eq!(kept(id, true, None, &answering_for(Duration::ZERO)), Some(true), "{id}");
+            assert_eq!(kept(id, true, None, &answering_for(SETTLE_TIME)), None, "{id}");
+        }
+        assert_eq!(kept("disk-full:3", true, None, &Visibility::default()), None, "removed");
+    }
+
+    #[test]
+    fn unobservable_alarm_can_escalate_but_not_drop() {
+        let (id, down) = ("address-differs:2", Visibility::default());
+        assert_eq!(kept(id, false, Some(true), &down), Some(true));
+        assert_eq!(kept(id, true, Some(false), &down), Some(true));
+        assert_eq!(kept(id, false, Some(true), &answering_for(Duration::ZERO)), Some(false));
+    }
+
+    #[test]
+    fn masked_alarm_survives() {
+        let mut visibility = Visibility::default();
+        assert_eq!(kept("node-silent:2", false, None, &visibility), Some(false));
+        assert_eq!(kept("node-silent:2", false, None, &answering_for(Duration::ZERO)), None);
+        assert_eq!(kept("connector-gone:pbx", true, None, &visibility), Some(true));
+        assert_eq!(kept("connector-gone:other", true, None, &visibility), None);
+        assert_eq!(kept("queue-unserved:sales", true, None, &visibility), None);
+        visibility.stranded.insert(QueueId::new("sales").unwrap());
+        assert_eq!(kept("queue-unserved:sales", true, None, &visibility), Some(true));
+    }
+}

@@ -1,0 +1,190 @@
+//! Alarms for credentials that expire soon or have expired.
+
+use std::collections::BTreeMap;
+
+use acd::alarm::{self, Alarm, CERTIFICATE_LEFT_MIN};
+use acd::ids::{AlarmId, PrincipalId};
+use acd::roles::Role;
+use acd::text::Label;
+use acd::time::{LogTime, Millis};
+use openraft_rt::AsyncRuntime;
+
+use super::rules::Wanted;
+use crate::identity::{CredentialKind, Expiry, expiries, utc_date};
+use crate::leader::duties::Duties;
+
+/// The remaining validity at which an essential credential's alarm becomes critical.
+pub(super) const CRITICAL_WITHIN: Millis = Millis::days(7);
+/// The warning period for the CA certificate, whose replacement affects every node and client.
+const CA_WARNING: Millis = Millis::days(180);
+/// The most alarms for other than essential credentials. A roster issued on one day must not displace all other alarms.
+const ALARMS_MAX: usize = 20;
+
+/// How a replacement certificate is issued.
+#[derive(Clone, Copy)]
+enum Remedy {
+    Online,
+    Offline,
+    /// The CA key is offline, and the principal accepts only listed certificates.
+    InstallCaKey,
+}
+
+impl<RT: AsyncRuntime> Duties<RT> {
+    /// Returns the credential alarms that should be active.
+    pub(super) fn credential_alarms(&self, active: &[Alarm]) -> BTreeMap<AlarmId, Wanted> {
+        let has_ca_key = self.key_kept.is_so()
+            || self.neighbours.heard().values().any(|(reading, _)| reading.keeps_authority);
+        let (now, https) = (LogTime(self.wall.now_ms()), &self.vitals.https_reports);
+        let view = self.state.view();
+        let centre = view.centre();
+        let mut due = expiries(centre, &self.vitals.credentials, https, now, now.plus(CA_WARNING));
+        due.retain(|expiry| {
+            expiry.kind == CredentialKind::CaCertificate
+                || expiry.expires < now.plus(CERTIFICATE_LEFT_MIN)
+        });
+        let remedy = |principal: &PrincipalId| match centre.holder(principal) {
+            _ if has_ca_key => Remedy::Online,
+            Some(holder) if holder.good_since().is_none() => Remedy::InstallCaKey,
+            _ => Remedy::Offline,
+        };
+        let mut alarms = wanted(&due, now, active, remedy);
+        // A restarted leader has no reports yet. That is no evidence of a renewal.
+        let is_unreported = |alarm: &&Alarm| {
+            let name = alarm.id.as_str().strip_prefix("https-certificate-expires:");
+            name.and_then(|name| PrincipalId::new(name).ok()).is_some_and(|gateway| {
+                !https.has_report(&gateway)
+                    && centre.roles_of(&gateway).contains(Role::Gateway)
+                    && !centre.is_revoked(&gateway)
+            })
+        };
+        let kept =
+            active.iter().filter(is_unreported).filter(|alarm| !super::due::has_ended(alarm));
+        alarms.extend(kept.map(|alarm| (alarm.id.clone(), Wanted::as_raised(alarm))));
+        alarms
+    }
+}
+
+/// Turns expiries into alarms. Beyond the limit, alarms that are already active keep their place.
+fn wanted(
+    due: &[Expiry],
+    now: LogTime,
+    active: &[Alarm],
+    remedy: impl Fn(&PrincipalId) -> Remedy,
+) -> BTreeMap<AlarmId, Wanted> {
+    let id = |expiry: &Expiry| {
+        let subject = expiry.principal.as_ref().map_or("cluster", PrincipalId::as_str);
+        AlarmId::new(&format!("{}-expires:{subject}", expiry.kind.name())).ok()
+    };
+    let named = due.iter().filter_map(|expiry| Some((id(expiry)?, expiry)));
+    let (essential, mut others): (Vec<_>, Vec<_>) = named.partition(|(_, due)| due.is_essential);
+    others.sort_by_cached_key(|(id, _)| !active.iter().any(|alarm| alarm.id == *id));
+    let has_more = others.len() > ALARMS_MAX;
+    others.truncate(ALARMS_MAX);
+    let alarms = essential.into_iter().chain(others).filter_map(|(id, expiry)| {
+        let critical = expiry.is_essential && expiry.expires < now.plus(CRITICAL_WITHIN);
+        Some((id, Wanted { text: describe(expiry, now, &remedy)?, critical }))
+    });
+    let mut alarms: BTreeMap<_, _> = alarms.collect();
+    if has_more
+        && let Ok(id) = AlarmId::new("credentials-expire:more")
+        && let Ok(text) = Label::new(&alarm::more_credentials_expire())
+    {
+        alarms.insert(id, Wanted { text, critical: false });
+    }
+    alarms
+}
+
+fn describe(
+    expiry: &Expiry,
+    now: LogTime,
+    remedy: &impl Fn(&PrincipalId) -> Remedy,
+) -> Option<Label> {
+    use CredentialKind::{ApiKey, CaCertificate, Certificate, HttpsCertificate, SshKey};
+    let (date, name) = (utc_date(expiry.expires), expiry.principal.as_ref());
+    let who = name.map_or("", PrincipalId::as_str);
+    let condition = match (expiry.kind, expiry.expires <= now) {
+        (CaCertificate, false) => alarm::ca_certificate_expires(date),
+        (CaCertificate, true) => alarm::ca_certificate_expired(date),
+        (Certificate, false) => alarm::certificate_expires(who, date),
+        (Certificate, true) => alarm::certificate_expired(who, date),
+        (HttpsCertificate, false) => alarm::https_certificate_expires(who, date),
+        (HttpsCertificate, true) => alarm::https_certificate_expired(who, date),
+        (ApiKey, false) => alarm::api_key_expires(who, date),
+        (ApiKey, true) => alarm::api_key_expired(who, date),
+        (SshKey, false) => alarm::ssh_key_expires(who, date),
+        (SshKey, true) => alarm::ssh_key_expired(who, date),
+    };
+    let Some(remedy) = name.filter(|_| expiry.kind == Certificate).map(remedy) else {
+        return Label::new(&condition).ok();
+    };
+    let with_command = |who| {
+        let command = match remedy {
+            Remedy::Online => alarm::issue_online(who),
+            Remedy::Offline => alarm::issue_offline(who),
+            Remedy::InstallCaKey => alarm::install_ca_key(),
+        };
+        Label::new(&format!("{condition}; {command}")).ok()
+    };
+    // The longest names do not fit into a label twice.
+    with_command(who).or_else(|| with_command("NAME"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::leader::alarms::due::tests::{some, standing};
+
+    /// 2024-10-04.
+    const NOW: LogTime = LogTime(20_000 * 86_400_000);
+
+    fn certificate(name: &str, day: u64, is_essential: bool) -> Expiry {
+        Expiry {
+            kind: CredentialKind::Certificate,
+            principal: Some(PrincipalId::new(name).unwrap()),
+            expires: LogTime(0).plus(Millis::days(day)),
+            is_essential,
+        }
+    }
+
+    fn only_alarm(expiry: Expiry, remedy: Remedy) -> (String, bool) {
+        let (_, alarm) = wanted(&[expiry], NOW, &[], |_| remedy).pop_first().expect("an alarm");
+        (alarm.text.as_str().to_owned(), alarm.critical)
+    }
+
+    #[test]
+    fn gateway_certificate_warns_then_becomes_critical_then_is_expired() {
+        let at = |day| only_alarm(certificate("pbx", day, true), Remedy::Online);
+        let command = "run `quorumcall identity issue pbx --out FILE`";
+        let text = |state: &str| format!("the certificate of pbx {state}; {command}");
+        assert_eq!(at(20_020), (text("expires on 2024-10-24"), false));
+        assert_eq!(at(20_003), (text("expires on 2024-10-07"), true));
+        assert_eq!(at(19_999), (text("expired on 2024-10-03"), true));
+        assert!(!only_alarm(certificate("vera", 19_999, false), Remedy::Online).1);
+    }
+
+    #[test]
+    fn offline_command_fits_for_every_name_length() {
+        for length in 1..=acd::limits::SLUG_BYTES_MAX {
+            let expiry = certificate(&"x".repeat(length), 20_020, true);
+            let (text, _) = only_alarm(expiry, Remedy::Offline);
+            assert!(
+                text.contains("quorumcall node issue --authority ca.pem --principal"),
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
+    fn mass_expiry_is_summarised_and_keeps_gateways_and_active_alarms() {
+        let mut due: Vec<_> =
+            (0..500).map(|n| certificate(&format!("a{n}"), 20_001, false)).collect();
+        due.push(certificate("pbx", 20_020, true));
+        let active = standing(&some([("certificate-expires:a499".to_owned(), false)]));
+        let alarms = wanted(&due, NOW, &active, |_| Remedy::Online);
+        assert_eq!(alarms.len(), ALARMS_MAX + 2);
+        for id in ["certificate-expires:pbx", "certificate-expires:a499", "credentials-expire:more"]
+        {
+            assert!(alarms.contains_key(&AlarmId::new(id).unwrap()), "{id}");
+        }
+    }
+}

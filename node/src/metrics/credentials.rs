@@ -1,0 +1,34 @@
+//! The expiry dates of credentials other than this node's own certificates.
+
+use std::fmt;
+
+use acd::time::LogTime;
+
+use super::page::Page;
+use crate::identity::expiries;
+use crate::seams::{SystemClock, WallClock};
+use crate::{Node, TokioRuntime};
+
+/// Bounds the cardinality where every agent has a certificate.
+const SERIES_MAX: usize = 1_000;
+
+pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+    let (own, now) = (node.own_vitals(), LogTime(SystemClock.now_ms()));
+    let all = {
+        let view = node.state().view();
+        expiries(view.centre(), &own.credentials, &own.https_reports, now, LogTime(u64::MAX))
+    };
+    page.gauges(
+        "quorumcall_credential_expiry_timestamp_seconds",
+        "Earliest expiry of the credentials of a principal, in seconds since 1970. `kind`: `certificate`, \
+         `https-certificate`, `api-key`, `ssh-key` or `ca-certificate`. At most 1,000 series, those of \
+         gateways first.",
+        |out| {
+            all.iter().take(SERIES_MAX).try_for_each(|expiry| {
+                let principal = expiry.principal.as_ref().map_or("", |name| name.as_str());
+                let labels = [("kind", expiry.kind.name()), ("principal", principal)];
+                out.put(labels, expiry.expires.0 / 1_000)
+            })
+        },
+    )
+}
