@@ -74,12 +74,21 @@ pub fn open(path: &Path) -> io::Result<File> {
 ///
 /// Those of [`open`]; the copy failed.
 pub fn open_seekable(path: &Path) -> io::Result<File> {
-    let mut file = open(path)?;
+    let file = open(path)?;
     let kind = file.metadata()?.file_type();
     // A character device may never end, and `/dev/null` needs no copy.
     if kind.is_file() || kind.is_block_device() || kind.is_char_device() {
         return Ok(file);
     }
+    temporary_copy(file)
+}
+
+/// Copies a stream to a private, unnamed file in `TMPDIR`, positioned at its start.
+///
+/// # Errors
+///
+/// The stream cannot be read, or `TMPDIR` has no room.
+pub fn temporary_copy(mut file: File) -> io::Result<File> {
     let mut copy = unnamed_file(&std::env::temp_dir())?;
     io::copy(&mut file, &mut copy)?;
     copy.rewind()?;

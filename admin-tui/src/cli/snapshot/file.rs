@@ -105,9 +105,9 @@ impl Printed for Summary {
     }
 }
 
-/// Opens a backup argument with one of the functions of [`proto::files`].
-pub(super) fn open(path: &Path, open: fn(&Path) -> io::Result<File>) -> Result<File, Failure> {
-    let file = open(path).map_err(|error| Failure::unreadable(path, &error))?;
+/// Opens a backup argument, which may be a stream.
+pub(super) fn open(path: &Path) -> Result<File, Failure> {
+    let file = proto::files::open(path).map_err(|error| Failure::unreadable(path, &error))?;
     match file.is_terminal() {
         false => Ok(file),
         true => Err(Failure::new(

@@ -30,5 +30,5 @@ pub(super) fn run(
 ) -> Result<String, Failure> {
     let InspectArgs { file: path, passphrase_file } = args;
     let passphrase = || secret::to_open(Opens::Backup, passphrase_file.as_deref(), terminal);
-    print(&file::read(path, file::open(path, proto::files::open)?, passphrase)?, options.output)
+    print(&file::read(path, file::open(path)?, passphrase)?, options.output)
 }

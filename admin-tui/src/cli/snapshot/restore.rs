@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::fd::{AsRawFd, OwnedFd};
+use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
@@ -97,7 +98,7 @@ impl Inherited {
     /// The daemon's standard input carries the passphrase, so an argument that names standard input is passed as a copy.
     fn argument(&mut self, path: &Path) -> io::Result<PathBuf> {
         match files::is_stdin(path) {
-            true => self.pass(&files::open_seekable(path)?),
+            true => self.pass(&files::temporary_copy(files::open(path)?)?),
             false => Ok(path.to_owned()),
         }
     }
@@ -105,12 +106,14 @@ impl Inherited {
 
 pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
     let unreadable = |error| Failure::unreadable(&args.file, &error);
-    let backup = file::open(&args.file, files::open_seekable)?;
-    let mut inherited = Inherited::default();
-    let backup_path = match files::is_stream(&args.file) {
-        true => inherited.pass(&backup).map_err(unreadable)?,
-        false => args.file.clone(),
-    };
+    let mut backup = file::open(&args.file)?;
+    let (mut inherited, mut backup_path) = (Inherited::default(), args.file.clone());
+    // Also a file on standard input is copied: under `runuser`, the daemon may lack the permission to reopen it.
+    let is_device = backup.metadata().map_err(unreadable)?.file_type().is_char_device();
+    if files::is_stream(&args.file) && !is_device {
+        backup = files::temporary_copy(backup).map_err(unreadable)?;
+        backup_path = inherited.pass(&backup).map_err(unreadable)?;
+    }
     let mut ask = |what| secret::to_open(what, args.passphrase_file.as_deref(), terminal);
     let mut passphrase = None;
     let summary =
