@@ -2,7 +2,7 @@
 //! addresses of nodes.
 
 use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 use std::net::IpAddr;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -190,11 +190,7 @@ pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
     if mode & 0o077 != 0 {
         return Err(IdentityError::Exposed { mode });
     }
-    let mut text = String::new();
-    file.take(FILE_BYTES_MAX)
-        .read_to_string(&mut text)
-        .map_err(|error| IdentityError::File { error })?;
-    Ok(text)
+    proto::text_file::read_from(file, FILE_BYTES_MAX).map_err(|error| IdentityError::File { error })
 }
 
 /// The cluster, the principal and the serial number of a certificate.

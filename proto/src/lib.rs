@@ -8,6 +8,7 @@ pub mod files;
 pub mod older;
 pub mod passphrase;
 mod secrets;
+pub mod text_file;
 
 use ring::hmac;
 

@@ -27,8 +27,7 @@ mod send;
 #[cfg(test)]
 mod tests;
 
-use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 use std::path::Path;
 
 use acd::command::Command;
@@ -263,35 +262,25 @@ fn failure_of(changes: &[Change], outcomes: &[Outcome]) -> Option<Failure> {
 /// Reads a file, and refuses an empty one: nobody can want a centre like that. With `prune`, a file
 /// with settings alone counts as empty.
 fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
-    let mut text = String::new();
     let read = match path == Path::new(STANDARD_INPUT) {
-        true => io::stdin().lock().take(FILE_BYTES_MAX + 1).read_to_string(&mut text),
-        false => File::open(path).and_then(|file| {
-            if file.metadata()?.is_dir() {
-                return Err(io::ErrorKind::IsADirectory.into());
-            }
-            file.take(FILE_BYTES_MAX + 1).read_to_string(&mut text)
-        }),
+        true => proto::text_file::read_from(io::stdin().lock(), FILE_BYTES_MAX),
+        false => proto::text_file::read(path, FILE_BYTES_MAX),
     };
-    if let Err(error) = read {
-        return Err(match error.kind() {
-            io::ErrorKind::InvalidData => Failure {
-                code: ErrorCode::CentreRefused,
-                why: tr!("it is not UTF-8").into(),
-                remedy: tr!("save it as UTF-8").into(),
-                ..Failure::unreadable(path, &error)
-            },
-            _ => Failure::unreadable(path, &error),
-        });
-    }
-    if text.len() as u64 > FILE_BYTES_MAX {
-        return Err(Failure::new(
+    let text = read.map_err(|error| match error.kind() {
+        io::ErrorKind::InvalidData => Failure {
+            code: ErrorCode::CentreRefused,
+            why: tr!("it is not UTF-8").into(),
+            remedy: tr!("save it as UTF-8").into(),
+            ..Failure::unreadable(path, &error)
+        },
+        io::ErrorKind::FileTooLarge => Failure::new(
             ErrorCode::CentreRefused,
             tr!("{file} is no centre.toml", file = path.display()),
             tr!("it has more than {bytes} bytes", bytes = FILE_BYTES_MAX),
             tr!("give the file of a contact centre"),
-        ));
-    }
+        ),
+        _ => Failure::unreadable(path, &error),
+    })?;
     let file = CentreFile::parse(&text).map_err(|error| refused(path, &error))?;
     if file.names_nothing() && (prune || file.settings.is_none()) {
         return Err(Failure::new(

@@ -80,11 +80,15 @@ fn changed(files: &TlsFiles) -> Changed {
 fn read(files: &TlsFiles) -> Result<Arc<ServerConfig>, String> {
     let TlsFiles { certificate, key } = files;
     let wrong = |path: &Path, why: String| format!("{}: {why}", path.display());
-    let chain = CertificateDer::pem_file_iter(certificate)
-        .and_then(Iterator::collect::<Result<Vec<_>, _>>)
+    let pem = |path: &Path| {
+        const FILE_BYTES_MAX: u64 = 1 << 20;
+        proto::text_file::read(path, FILE_BYTES_MAX).map_err(|error| wrong(path, error.to_string()))
+    };
+    let chain = CertificateDer::pem_slice_iter(pem(certificate)?.as_bytes())
+        .collect::<Result<Vec<_>, _>>()
         .map_err(|error| wrong(certificate, error.to_string()))?;
-    let private =
-        PrivateKeyDer::from_pem_file(key).map_err(|error| wrong(key, error.to_string()))?;
+    let private = PrivateKeyDer::from_pem_slice(pem(key)?.as_bytes())
+        .map_err(|error| wrong(key, error.to_string()))?;
     let mut config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
         .with_protocol_versions(&[&TLS13])
         .map_err(|error| error.to_string())?

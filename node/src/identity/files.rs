@@ -224,6 +224,7 @@ pub(super) fn parse_pem(
 ) -> Result<Vec<(&'static str, Vec<u8>)>, IdentityError> {
     // The parser's messages may quote the file.
     let malformed = |what| IdentityError::Malformed { path: path.to_owned(), what };
+    let text = proto::text_file::decode(text.to_vec()).map_err(|_| malformed("it is no PEM"))?;
     let parts = pem::parse_many(text).map_err(|_| malformed("it is no PEM"))?;
     parts
         .into_iter()

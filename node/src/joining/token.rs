@@ -52,7 +52,8 @@ impl Token {
     /// [`JoinError::Token`].
     pub fn parse(text: &str) -> Result<Self, JoinError> {
         let refused = |what| JoinError::Token { what };
-        let text = text.trim();
+        // `--token "$(cat file)"` keeps a byte-order mark.
+        let text = text.trim_start_matches('\u{feff}').trim();
         if text.len() > TEXT_BYTES_MAX {
             return Err(refused("it is too long to be a token"));
         }

@@ -1,6 +1,5 @@
 //! The list of erased customers for `quorumcall node restore`: a file that is given, or that a person names.
 
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use crate::backup::BackupError;
@@ -12,9 +11,8 @@ const LIST_BYTES_MAX: u64 = 64 << 20;
 
 pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
     let failed = |error| BackupError::File { path: path.to_owned(), error };
-    let mut text = String::new();
-    proto::files::open(path)
-        .and_then(|file| file.take(LIST_BYTES_MAX).read_to_string(&mut text))
+    let text = proto::files::open(path)
+        .and_then(|file| proto::text_file::read_from(file, LIST_BYTES_MAX))
         .map_err(failed)?;
     text.parse().map_err(|what| BackupError::List { path: path.to_owned(), what })
 }

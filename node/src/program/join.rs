@@ -1,7 +1,6 @@
 //! `quorumcall node join`.
 
-use std::fs;
-use std::io::{self, Read};
+use std::io;
 use std::pin::pin;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -42,16 +41,11 @@ fn read_token(argument: &str) -> Result<Token, JoinError> {
     let text = match argument.strip_prefix('@') {
         Some(path) => {
             let failed = |error| JoinError::File { path: path.into(), error };
-            let mut text = String::new();
-            let file = fs::File::open(path).map_err(failed)?;
-            file.take(TOKEN_FILE_BYTES_MAX).read_to_string(&mut text).map_err(failed)?;
-            text
+            proto::text_file::read(path.as_ref(), TOKEN_FILE_BYTES_MAX).map_err(failed)?
         }
         None if argument == "-" => {
             let failed = |error| JoinError::File { path: "standard input".into(), error };
-            let mut text = String::new();
-            io::stdin().take(TOKEN_FILE_BYTES_MAX).read_to_string(&mut text).map_err(failed)?;
-            text
+            proto::text_file::read_from(io::stdin(), TOKEN_FILE_BYTES_MAX).map_err(failed)?
         }
         None => argument.to_owned(),
     };

@@ -1,6 +1,5 @@
 //! `quorumcall node recover`.
 
-use std::io::Read;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -95,10 +94,9 @@ fn report(path: &Path, now_ms: u64) -> Result<Report, Failure> {
     let report: Report = if path.is_dir() {
         survey(path, now_ms)?.report
     } else {
-        let mut text = String::new();
-        let read = proto::files::open(path)
-            .and_then(|file| file.take(REPORT_BYTES_MAX).read_to_string(&mut text));
-        read.map_err(|error| failed(error.to_string()))?;
+        let text = proto::files::open(path)
+            .and_then(|file| proto::text_file::read_from(file, REPORT_BYTES_MAX))
+            .map_err(|error| failed(error.to_string()))?;
         serde_json::from_str(&text).map_err(|error| failed(error.to_string()))?
     };
     match report.doubt() {

@@ -88,6 +88,9 @@ impl<'a> Reader<'a> {
             return refused(from, tr!("the files have more than {max} bytes", max = BYTES_MAX));
         }
         self.bytes += bytes.len() as u64;
+        if let Ok(text) = proto::text_file::decode(bytes.clone()) {
+            return Ok(text);
+        }
         let text = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
         Ok(String::from_utf8_lossy(text).into_owned())
     }

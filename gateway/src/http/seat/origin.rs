@@ -5,7 +5,7 @@
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::path::{Path, PathBuf};
-use std::{fmt, fs, io};
+use std::{fmt, io};
 
 use hyper::header::{
     ACCESS_CONTROL_ALLOW_CREDENTIALS, ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS,
@@ -182,8 +182,9 @@ impl Pages {
 
     /// The secret of the contact centre at the OpenID provider, if it has one. Read each time: it may have been renewed.
     pub(super) fn client_secret(&self) -> io::Result<Option<String>> {
+        const SECRET_FILE_BYTES_MAX: u64 = 64 << 10;
         let Some(file) = &self.client_secret else { return Ok(None) };
-        let text = fs::read_to_string(file).inspect_err(|error| {
+        let text = proto::text_file::read(file, SECRET_FILE_BYTES_MAX).inspect_err(|error| {
             tracing::error!(file = %file.display(), %error, "nobody signs in by the OpenID provider");
         })?;
         Ok(text.lines().next().map(|secret| secret.trim().to_owned()))

@@ -1,0 +1,85 @@
+//! Decoding of text files that people edit or copy: settings, identities, tokens and lists.
+//!
+//! Notepad, and `>` in PowerShell, write UTF-16 or add a byte-order mark. Such a file reads like the same text in UTF-8.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, Read};
+use std::path::Path;
+
+/// Reads and [decodes](decode) a file of at most `bytes_max` bytes.
+///
+/// # Errors
+///
+/// As for [`read_from`].
+pub fn read(path: &Path, bytes_max: u64) -> io::Result<String> {
+    read_from(File::open(path)?, bytes_max)
+}
+
+/// Reads and [decodes](decode) an input of at most `bytes_max` bytes.
+///
+/// # Errors
+///
+/// Those of the input and of [`decode`], and [`ErrorKind::FileTooLarge`] for a longer input.
+pub fn read_from(input: impl Read, bytes_max: u64) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    input.take(bytes_max.saturating_add(1)).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > bytes_max {
+        let why = format!("it has more than {bytes_max} bytes");
+        return Err(io::Error::new(ErrorKind::FileTooLarge, why));
+    }
+    decode(bytes)
+}
+
+/// Decodes UTF-8 or UTF-16, with or without a byte-order mark, which is dropped.
+///
+/// # Errors
+///
+/// [`ErrorKind::InvalidData`] for any other encoding.
+pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
+    // Without a mark, UTF-16 shows by the zero byte of its first character: all these formats begin with ASCII.
+    let text = match bytes[..] {
+        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => utf_16(&bytes, u16::from_le_bytes),
+        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => utf_16(&bytes, u16::from_be_bytes),
+        _ => String::from_utf8(bytes).ok(),
+    };
+    // A NUL means UTF-32 or binary data.
+    let mut text = text.filter(|text| !text.contains('\0')).ok_or_else(|| {
+        io::Error::new(ErrorKind::InvalidData, "the text is not valid UTF-8 or UTF-16")
+    })?;
+    text.drain(..text.len() - text.trim_start_matches('\u{feff}').len());
+    Ok(text)
+}
+
+fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
+    let (units, []) = bytes.as_chunks() else { return None };
+    char::decode_utf16(units.iter().copied().map(unit)).collect::<Result<_, _>>().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_unicode_encoding_gives_the_same_text() {
+        let text = "name = \"Київ 🙂\"\r\n";
+        for saved in [text.to_owned(), format!("\u{feff}{text}")] {
+            let wide = |unit: fn(u16) -> [u8; 2]| saved.encode_utf16().flat_map(unit).collect();
+            for bytes in
+                [saved.clone().into_bytes(), wide(u16::to_le_bytes), wide(u16::to_be_bytes)]
+            {
+                assert_eq!(decode(bytes).unwrap(), text);
+            }
+        }
+        assert_eq!(decode(Vec::new()).unwrap(), "");
+    }
+
+    #[test]
+    fn other_encodings_and_endless_inputs_are_rejected() {
+        let (windows_1251, utf_32) = (b"name = \xca\xe8\xbf\xe2", b"\xff\xfe\0\0a\0\0\0");
+        for bytes in [&windows_1251[..], utf_32, b"\xff\xfea", b"\xff\xfe\x00\xd8"] {
+            assert_eq!(decode(bytes.to_vec()).unwrap_err().kind(), ErrorKind::InvalidData);
+        }
+        assert_eq!(read_from(io::repeat(b'a'), 10).unwrap_err().kind(), ErrorKind::FileTooLarge);
+        assert_eq!(read_from(&b"abc"[..], 3).unwrap(), "abc");
+    }
+}
