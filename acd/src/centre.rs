@@ -187,6 +187,8 @@ pub(crate) struct EntryProgress {
     pub(crate) setter: Option<(AgentId, PrincipalId)>,
     /// Set while a command that reports an earlier event is applied.
     pub(crate) late: crate::apply::late_events::LateEvent,
+    /// The numbers that the receiving node completed for the present command.
+    pub(crate) numbers: Vec<crate::command::CompletedNumber>,
 }
 
 impl Centre {

@@ -24,7 +24,7 @@ use crate::digest::Digest;
 use crate::event::{OfferEnd, OfferReason};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, Seq};
 use crate::queue::Queue;
-use crate::record::{as_written, own_names, somebody, with_plain};
+use crate::record::{as_written, erasure_names, own_names, somebody};
 use crate::site::Site;
 use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::{Attributes, Notes};
@@ -339,7 +339,12 @@ impl Contact {
 
     /// The same, and each as it was written. Earlier releases erased customers by that.
     pub fn customers_as_written(&self) -> Vec<String> {
-        with_plain(self.names())
+        self.erasure_names(crate::limits::CLUSTER_VERSION_MAX)
+    }
+
+    /// The names whose hashes an erasure matches at a feature level.
+    pub(crate) fn erasure_names(&self, level: u32) -> Vec<String> {
+        erasure_names(self.names(), level)
     }
 
     /// What its customer is called, as it was written.

@@ -117,12 +117,12 @@ slug_type!(
     PrincipalId, "principal"
 );
 
-/// The start of a text that is not what it should be, fit for an error message: printable
-/// ASCII, at most 64 characters.
+/// The start of an invalid text, for an error message: at most 64 characters, with `?` for any but printable ASCII and letters
+/// or digits of other scripts.
 pub(crate) fn excerpt(text: &str) -> String {
     text.chars()
         .take(limits::SLUG_BYTES_MAX + 1)
-        .map(|c| if c.is_ascii_graphic() || c == ' ' { c } else { '?' })
+        .map(|c| if c.is_ascii_graphic() || c == ' ' || c.is_alphanumeric() { c } else { '?' })
         .collect()
 }
 

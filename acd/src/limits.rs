@@ -80,6 +80,8 @@ pub const SKILLS_MAX: usize = 4_096;
 pub const CALENDARS_MAX: usize = 256;
 /// Open intervals of one calendar: 400 days with 8 openings a day.
 pub const CALENDAR_INTERVALS_MAX: usize = 3_200;
+/// Telephone numbers that a node completes for one command.
+pub const COMPLETED_NUMBERS_MAX: usize = 16;
 /// Bytes of the rules of a timetable: a week, 400 holidays and 400 special days.
 pub const TIMETABLE_BYTES_MAX: usize = 32_768;
 /// Breaks, and dispositions: in longer lists nobody finds anything. With all that each may have 8 KB, 2 MB a list.

@@ -1,6 +1,7 @@
 //! Who may be on the same line: calls by the names of their customers, and agents by their phones. Both follow from
 //! the state.
 
+use alloc::borrow::Cow;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
@@ -9,18 +10,39 @@ use crate::channel::Medium;
 use crate::config::{Phone, PhoneName};
 use crate::contact::Contact;
 use crate::ids::SiteId;
-use crate::naming::plain;
+use crate::naming::{canonical, plain};
+use crate::rules;
 use crate::table::Slot;
 
 /// Live calls, by hashes of the names of their customers.
 #[derive(Clone, Default)]
-pub(crate) struct Calls(BTreeSet<(u64, Slot<Contact>)>);
+pub(crate) struct Calls {
+    /// By the plain form of each name.
+    plain: CallIndex,
+    /// By the canonical form, where that differs.
+    aliases: CallIndex,
+}
+
+type CallIndex = BTreeSet<(u64, Slot<Contact>)>;
 
 /// The hashes by which a contact is found. None: it is no call of a customer.
 pub(crate) fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
+    names(contact).map(|name| hash(&name))
+}
+
+fn names(contact: &Contact) -> impl Iterator<Item = Cow<'_, str>> {
     let is_call = contact.channel.medium() == Medium::Voice && contact.consult_of().is_none();
-    let names = is_call.then(|| contact.reached_by()).into_iter().flatten();
-    names.map(|name| hash(&name))
+    is_call.then(|| contact.reached_by()).into_iter().flatten()
+}
+
+/// The hash of the canonical form of a plain name, if the two differ.
+fn alias(name: &str) -> Option<u64> {
+    let canonical = (!name.is_ascii()).then(|| canonical(name))?;
+    (canonical != name).then(|| hash(&canonical))
+}
+
+fn slots(index: &CallIndex, name: u64) -> impl Iterator<Item = Slot<Contact>> {
+    index.range((name, Slot::new(0))..=(name, Slot::new(u32::MAX))).map(|(_, slot)| *slot)
 }
 
 fn hash(name: &str) -> u64 {
@@ -34,24 +56,39 @@ pub(crate) fn customer_of(name: &str) -> u64 {
 
 impl Calls {
     pub(crate) fn add(&mut self, slot: Slot<Contact>, contact: &Contact) {
-        self.0.extend(hashes(contact).map(|name| (name, slot)));
+        for name in names(contact) {
+            self.plain.insert((hash(&name), slot));
+            self.aliases.extend(alias(&name).map(|alias| (alias, slot)));
+        }
     }
 
     pub(crate) fn remove(&mut self, slot: Slot<Contact>, contact: &Contact) {
-        for name in hashes(contact) {
-            self.0.remove(&(name, slot));
+        for name in names(contact) {
+            self.plain.remove(&(hash(&name), slot));
+            if let Some(alias) = alias(&name) {
+                self.aliases.remove(&(alias, slot));
+            }
         }
     }
 
     /// Calls whose customer has a name with this hash.
     pub(crate) fn with(&self, name: u64) -> impl Iterator<Item = Slot<Contact>> {
-        let all = (name, Slot::new(0))..=(name, Slot::new(u32::MAX));
-        self.0.range(all).map(|(_, slot)| *slot)
+        slots(&self.plain, name)
     }
 
     /// Other calls of a contact's customer, each once, in no order that means anything.
-    pub(crate) fn others(&self, slot: Slot<Contact>, contact: &Contact) -> Vec<Slot<Contact>> {
-        let same = hashes(contact).flat_map(|name| self.with(name));
+    pub(crate) fn others(
+        &self,
+        slot: Slot<Contact>,
+        contact: &Contact,
+        level: u32,
+    ) -> Vec<Slot<Contact>> {
+        let is_canonical = level >= rules::LEVEL_5;
+        let same = names(contact).flat_map(|name| {
+            let name = alias(&name).filter(|_| is_canonical).unwrap_or_else(|| hash(&name));
+            let aliased = is_canonical.then(|| slots(&self.aliases, name));
+            self.with(name).chain(aliased.into_iter().flatten())
+        });
         let mut others: Vec<_> = same.filter(|other| *other != slot).collect();
         others.sort();
         others.dedup();

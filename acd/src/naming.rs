@@ -4,10 +4,15 @@
 //! Only what is compared has this form. Attributes stay as front ends sent them, but for numbers that the centre
 //! [completes](crate::config::NumberPlan).
 
+mod folding;
+mod unicode_14;
+
 use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use core::net::IpAddr;
+
+use folding::{Case, normalise};
 
 /// What stands in the place of a number or address that is withheld or not known: words of telephone systems (RFC 3323, 3GPP
 /// TS 23.003), the name that an Asterisk without a number gives itself, and what programs write into an empty field.
@@ -56,6 +61,18 @@ pub fn plain(written: &str) -> Cow<'_, str> {
         Some(_) => Cow::Borrowed(text),
         None => number(text).unwrap_or(Cow::Borrowed(text)),
     }
+}
+
+/// The [plain] form, normalised so that names which look the same are equal: `анна@приклад.укр` for `Анна@Приклад.укр`. Only
+/// addresses lose their letter case.
+///
+/// Reads always use this form; replicated state does from feature level 5. The result never changes between releases.
+pub fn canonical(written: &str) -> Cow<'_, str> {
+    let name = plain(written);
+    if name.is_ascii() {
+        return name;
+    }
+    Cow::Owned(normalise(&name, if name.contains('@') { Case::Fold } else { Case::Keep }))
 }
 
 /// A telephone number without the signs between its digits, with `+` before its country code. None: it may be something else,

@@ -14,7 +14,7 @@ use crate::contact::Origin;
 use crate::event::{AgentEvent, ContactEvent, Event, NotReadyReason};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
 use crate::limits;
-use crate::naming::{is_withheld, plain};
+use crate::naming::{canonical, is_withheld, plain};
 use crate::rejection::Rejection;
 use crate::report::Tally;
 use crate::text::{Attributes, Label, Notes};
@@ -188,7 +188,12 @@ impl ContactRecord {
 
     /// The same, and each as it was written. Earlier releases erased customers by that.
     pub fn customers_as_written(&self) -> Vec<String> {
-        with_plain(self.names())
+        self.erasure_names(limits::CLUSTER_VERSION_MAX)
+    }
+
+    /// The names whose hashes an erasure matches at a feature level.
+    pub(crate) fn erasure_names(&self, level: u32) -> Vec<String> {
+        erasure_names(self.names(), level)
     }
 
     /// What its customer is called, as it was written.
@@ -237,20 +242,23 @@ pub fn agents_on(way: &[Moment]) -> impl Iterator<Item = &AgentId> {
 }
 
 /// By what the customer of a contact is known: the attributes `customer` and `from`, `to` if an agent called them, and
-/// `callback`, the number that they left. Each is in its [plain] form.
+/// `callback`, the number that they left. Each is in its [canonical] form.
 pub fn customers(channel: Channel, attributes: &Attributes) -> Vec<String> {
     somebody(&as_written(channel, attributes, None))
 }
 
-/// The names among these that are somebody's, in their [plain] form.
+/// The names among these that are somebody's, in their [canonical] form.
 pub(crate) fn somebody(written: &[String]) -> Vec<String> {
     let names = written.iter().filter(|name| !is_withheld(name));
-    each_once(names.map(|name| plain(name).into_owned()))
+    each_once(names.map(|name| canonical(name).into_owned()))
 }
 
-/// The same, and all as they were written.
-pub(crate) fn with_plain(written: Vec<String>) -> Vec<String> {
-    each_once(somebody(&written).into_iter().chain(written))
+/// Every form of these names that an erasure may have hashed: plain, as written, and from feature level 5 canonical.
+pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
+    let canonical = if level >= crate::rules::LEVEL_5 { somebody(&written) } else { Vec::new() };
+    let names = written.iter().filter(|name| !is_withheld(name));
+    let plain: Vec<_> = names.map(|name| plain(name).into_owned()).collect();
+    each_once(plain.into_iter().chain(written).chain(canonical))
 }
 
 /// The names of a contact's customer as they were written, with [further](ContactRecord::about) ones.
@@ -307,7 +315,7 @@ pub(crate) fn can_name(text: &str) -> bool {
 }
 
 /// By what the customer of a contact is told from others: the attribute `customer`, or else the number or the address, or the
-/// number that they left, in its [plain] form. None: nothing is known, as of who withholds the number.
+/// number that they left, in its [canonical] form. None: nothing is known, as of who withholds the number.
 pub fn customer(channel: Channel, attributes: &Attributes) -> Option<String> {
     let number = if channel == Channel::Outgoing { "to" } else { "from" };
     let (mut customer, mut address, mut left) = (None, None, None);
@@ -322,7 +330,7 @@ pub fn customer(channel: Channel, attributes: &Attributes) -> Option<String> {
         }
     }
     let name = customer.or(address.filter(|address| !is_word(address))).or(left)?;
-    Some(plain(name).into_owned())
+    Some(canonical(name).into_owned())
 }
 
 pub(crate) fn each_once<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {

@@ -29,7 +29,7 @@ export async function pickTarget(title, contact) {
     search(form, {
       read: text => read(text, CALLS.includes(contact.channel)),
       key: ({to}) => JSON.stringify(to),
-      isNamed: ({name}, text) => name.toLowerCase() === text.toLowerCase(),
+      isNamed: ({name}, text) => folded(name) === folded(text),
       hasWords: ({to, name}, text) => 'number' in to || wordsIn(text).every(word => wordsIn(name).includes(word)),
       make: makeChoice,
       show: showChoice,
@@ -40,7 +40,10 @@ export async function pickTarget(title, contact) {
 }
 
 /** @param {string} text */
-const wordsIn = text => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
+const folded = text => text.replace(/[`´ʼ‘’]/g, "'").normalize('NFKC').toLowerCase()
+
+/** @param {string} text */
+const wordsIn = text => folded(text).match(/[\p{L}\p{N}]+/gu) ?? []
 
 /** Who fits a text. @param {string} text @param {boolean} isCall whether it may be a number outside */
 async function read(text, isCall) {

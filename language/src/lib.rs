@@ -18,16 +18,23 @@
 //!
 //! [`refusal`] puts a refusal into words, by its code and what it names. [`received`] translates what nodes write as text, where
 //! English is the only language, and [`quoted`] what may be the words of a library. [`Advice`] says what alarms mean.
+//!
+//! The crate also reads what people write, in the same way at every entry point: [`fold`] and [`CollationKey`] compare and sort
+//! text, [`numbers`] completes telephone numbers, and [`durations`] parses durations.
 
 mod advice;
 mod bundle;
 mod choice;
 mod date;
+pub mod durations;
+pub mod numbers;
 mod received;
 mod refusal;
 mod sought;
 mod texts;
+mod type_errors;
 mod typist;
+mod unicode;
 mod values;
 
 use std::borrow::Cow;
@@ -42,7 +49,9 @@ pub use received::{quoted, received};
 pub use refusal::{refusal, refusal_values, rejection};
 pub use sought::Sought;
 pub use texts::errors;
+pub use type_errors::parser_message;
 pub use typist::ask_typist;
+pub use unicode::{CollationKey, fold};
 #[doc(hidden)] // for `tr!`
 pub use values::{counted, filled, has_values};
 

@@ -4,13 +4,17 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use acd::rejection::Rejection;
+use acd::time::Millis;
 
-use crate::Language;
 use crate::received::{BYTES_MAX, filled, received, values_in};
+use crate::{Language, durations, tr};
 
 /// A refusal in the current language. `words`: the same in English. `values`: what it names. If there are none, they are read
 /// from the words, as those of [`refusal_values`].
 pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>) -> Cow<'a, str> {
+    if let Some(with_units) = duration_out_of_range(code, words) {
+        return Cow::Owned(with_units);
+    }
     if Language::current() == Language::English || words.len() > BYTES_MAX {
         return Cow::Borrowed(words);
     }
@@ -24,6 +28,23 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
         filled(sentence, found?)
     });
     translated.map_or_else(|| received(words), Cow::Owned)
+}
+
+/// Words a duration's range error with units. The state machine counts milliseconds, and its words are replicated.
+fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
+    let values = (code == "out-of-range").then(|| refusal_values(code, words))?;
+    let [(_, subject), (_, value), (_, min), (_, max)] = values[..] else { return None };
+    let with_unit = |ms: &str| ms.parse().ok().map(|ms| durations::format(Millis(ms)));
+    let (value, min, max) = (with_unit(value)?, with_unit(min)?, with_unit(max)?);
+    match subject {
+        "duration in ms" | "deadline in ms" => {
+            Some(tr!("a duration of {value} is outside the range {min} to {max}", value, min, max))
+        }
+        "time of a callback from now, ms" => {
+            Some(tr!("a callback can be scheduled at most {max} ahead", max))
+        }
+        _ => None,
+    }
 }
 
 /// A refusal of the contact centre in this process, in the current language.
@@ -85,6 +106,13 @@ mod tests {
         let other = "no answer in time";
         assert!(refusal_values(code, other).is_empty());
         assert_eq!(Language::Ukrainian.within(|| told(code, other, &[])), "немає відповіді вчасно");
+    }
+
+    #[test]
+    fn durations_out_of_range_have_units() {
+        let (value, max) = (Millis::days(401).0, Millis::days(400).0);
+        let why = Rejection::OutOfRange { what: "duration in ms", value, min: 0, max };
+        assert_eq!(rejection(&why), "a duration of 401d is outside the range 0s to 400d");
     }
 
     #[test]

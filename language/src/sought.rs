@@ -3,7 +3,7 @@
 /// A word, or a part of one, that somebody looks for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sought {
-    /// In lower case.
+    /// [Folded](crate::fold).
     written: String,
     /// As it sounds, in Latin letters.
     sound: String,
@@ -12,11 +12,11 @@ pub struct Sought {
 impl Sought {
     /// A word as somebody typed it.
     pub fn new(word: &str) -> Self {
-        let written = word.to_lowercase();
+        let written = crate::fold(word);
         Self { sound: sound(&written), written }
     }
 
-    /// Whether it is in a text, which is in lower case. If one of the two is in Cyrillic letters, they are compared as they
+    /// Whether it is in a text, which is [folded](crate::fold). If one of the two is in Cyrillic letters, they are compared as they
     /// sound, since people spell Сергій as Serhii, Sergiy or Serhij.
     pub fn is_in(&self, text: &str) -> bool {
         text.contains(&self.written)
@@ -64,7 +64,7 @@ fn sound(text: &str) -> String {
             'щ' => all.push_str("shch"),
             'ю' => all.push_str("iu"),
             'я' => all.push_str("ia"),
-            'ь' | 'ъ' | '\'' | '’' | 'ʼ' => {}
+            'ь' | 'ъ' | '\'' => {}
             other => all.push(other),
         }
     }
@@ -81,13 +81,14 @@ mod tests {
             ("Тарас Шевченко", &["шевч", "Shevchenko", "TARAS", "taras"][..]),
             ("Сергій Гнатюк", &["Serhii", "sergiy", "hnatiuk", "hnatyuk"]),
             ("Мар'яна Юрченко", &["maryana", "мар’яна", "Mariana", "yurchenko"]),
+            ("D’Arcy Mu\u{308}ller", &["d'arcy", "MÜLLER"]),
             ("Київ", &["kyiv", "КИЇ"]),
             ("Olena Kovalchuk", &["олена", "ковальчук", "Koval"]),
             ("Yevhen", &["Євген"]),
             ("Oksana (VIP)", &["vip)", "оксана"]),
         ] {
             for word in words {
-                assert!(Sought::new(word).is_in(&name.to_lowercase()), "{word} in {name}");
+                assert!(Sought::new(word).is_in(&crate::fold(name)), "{word} in {name}");
             }
         }
     }

@@ -27,6 +27,7 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[13, 11], 5), // DutyCommand.access
     (&[14], 4),     // Submission.way
     (&[15], 5),     // Submission.age_ms
+    (&[16], 5),     // Submission.numbers
 ];
 
 /// The same submission for a program that goes by a version of the rules. Later fields get a number that no message has, so

@@ -39,7 +39,7 @@ impl Centre {
         let contact = self.contacts.remove(slot);
         self.calls.remove(slot, &contact);
         let others = match self.goes_by(4) {
-            true => self.calls.others(slot, &contact),
+            true => self.other_calls(slot, &contact),
             false => Vec::new(),
         };
         let was_passed_out = contact.details.as_ref().is_some_and(|details| details.passed_out);

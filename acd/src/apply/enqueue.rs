@@ -7,7 +7,7 @@ use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::{Enqueue, TransferTarget};
 use crate::config::queue::normalise_requirements;
-use crate::config::{NumberPlan, PhoneNumber, Priority, Requirements};
+use crate::config::{Priority, Requirements};
 use crate::contact::{Contact, Stage};
 use crate::digest::Digest;
 use crate::event::ContactEvent;
@@ -25,7 +25,6 @@ use crate::time::{LogTime, Millis};
 use crate::way::Way;
 
 use super::admission::Admission;
-use super::outside_consultations::CALLED;
 use super::{Outcome, unknown};
 
 /// A contact that is about to exist.
@@ -271,34 +270,6 @@ impl Centre {
         (slot, Reply::Enqueued { seq, arrived: now })
     }
 
-    /// How telephone numbers are dialled at a site; none: nobody has said so.
-    fn numbers_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
-        let own = site.and_then(|site| self.sites.get(site).options.numbers.as_ref());
-        own.or(self.settings_options.numbers.as_ref())
-    }
-
-    /// A number in full that is dialled or shown at a site, or anywhere.
-    pub(crate) fn number_in_full(
-        &self,
-        site: Option<Slot<Site>>,
-        number: PhoneNumber,
-    ) -> PhoneNumber {
-        let whole = self.numbers_at(site).and_then(|plan| plan.in_full(number.as_str()));
-        whole.and_then(|whole| PhoneNumber::new(&whole).ok()).unwrap_or(number)
-    }
-
-    /// Has the numbers of a new contact's customer in full, so that one customer is one, however front ends write the number. The
-    /// command stays as it came: a repeat is one, whatever the settings are by then.
-    fn complete_numbers(&self, contact: &mut Contact) {
-        let Some(plan) = self.numbers_at(Some(contact.site)) else { return };
-        let number = if contact.channel == Channel::Outgoing { CALLED } else { "from" };
-        let is_number = |name: &str| name == number || name == "callback";
-        // If there is no room, they stay as they are.
-        if let Ok(all) = contact.attributes.with_changed(is_number, |it| plan.in_full(it)) {
-            contact.attributes = all;
-        }
-    }
-
     /// Names the customer of a new contact in the attribute `customer`, too, where everybody looks, if the settings have
     /// other attributes for that. A name for which there is no room is kept beside the attributes, and only searched for.
     fn name_customer(&self, contact: &mut Contact) {
@@ -306,7 +277,8 @@ impl Centre {
         for attribute in &self.customer_attributes {
             let name = contact.attributes.value(attribute.as_str());
             let is_new = |name: &String| {
-                let (known, whole) = (contact.names(), plan.and_then(|plan| plan.in_full(name)));
+                let (known, whole) =
+                    (contact.names(), plan.and_then(|plan| self.complete_number(plan, name)));
                 can_name(name)
                     && !known.contains(name)
                     && whole.is_none_or(|whole| !known.contains(&whole))

@@ -33,6 +33,11 @@ use crate::time::Millis;
 impl Centre {
     // -- Customers ------------------------------------------------------------------------------------
 
+    /// The other live calls of a contact's customer, in no particular order.
+    pub(crate) fn other_calls(&self, slot: Slot<Contact>, contact: &Contact) -> Vec<Slot<Contact>> {
+        self.calls.others(slot, contact, self.version)
+    }
+
     /// Whether the customer of a call is on the line, or is being called.
     fn is_on_the_line(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
@@ -53,7 +58,7 @@ impl Centre {
                 || now < contact.callback().called_until
         };
         let contact = self.contacts.get(slot);
-        self.calls.others(slot, contact).iter().any(may_be) || self.has_open_line(contact)
+        self.other_calls(slot, contact).iter().any(may_be) || self.has_open_line(contact)
     }
 
     fn has_open_line(&self, contact: &Contact) -> bool {
@@ -81,7 +86,7 @@ impl Centre {
     /// The customer of a call may have left the line: callbacks that were held for that are due.
     pub(crate) fn leaves_line(&mut self, slot: Slot<Contact>) {
         if self.goes_by(4) {
-            let others = self.calls.others(slot, self.contacts.get(slot));
+            let others = self.other_calls(slot, self.contacts.get(slot));
             self.review_held_for_line(others);
         }
     }
@@ -102,7 +107,7 @@ impl Centre {
     /// The customer of a call is on the line: whoever was to call them back is not to.
     pub(crate) fn comes_on_line(&mut self, slot: Slot<Contact>) {
         if self.goes_by(4) && self.is_on_the_line(slot) {
-            self.withdraw_calls_back(self.calls.others(slot, self.contacts.get(slot)));
+            self.withdraw_calls_back(self.other_calls(slot, self.contacts.get(slot)));
         }
     }
 
@@ -160,7 +165,7 @@ impl Centre {
             return;
         }
         let soonest = self.clocks.now.plus(after);
-        let mut others = self.calls.others(slot, self.contacts.get(slot));
+        let mut others = self.other_calls(slot, self.contacts.get(slot));
         others.retain(|other| self.is_called_back(*other));
         others.sort_by_key(|other| self.contacts.get(*other).place());
         for other in others {

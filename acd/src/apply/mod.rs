@@ -55,6 +55,7 @@ mod links;
 mod membership;
 mod nodes;
 mod notes;
+mod numbers;
 mod offers;
 mod outgoing;
 mod outside_consultations;
@@ -142,12 +143,18 @@ impl Centre {
     /// Applies one command of the entry that was begun. One that the cluster's rules do not have yet
     /// leaves no trace of any kind, not even in the audit trail: to a program that knows no later
     /// rules it is a command it cannot read.
-    pub fn execute(&mut self, submission: Submission, events: &mut Vec<Event>) -> Outcome {
+    pub fn execute(&mut self, mut submission: Submission, events: &mut Vec<Event>) -> Outcome {
         self.require_version(submission.command.since())?;
         if let Some(last) = self.last_answer(&submission.command) {
             return last;
         }
-        self.conclude(events, |centre| centre.answer(submission))
+        let numbers = core::mem::take(&mut submission.numbers);
+        if self.goes_by(crate::rules::LEVEL_5) {
+            self.entry.numbers = numbers;
+        }
+        let outcome = self.conclude(events, |centre| centre.answer(submission));
+        self.entry.numbers.clear();
+        outcome
     }
 
     /// Decodes one command of the entry that was begun, and applies it: the same as [`codec::decode_submission`] and

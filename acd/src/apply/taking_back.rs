@@ -187,9 +187,9 @@ impl Centre {
     /// Records a contact that was over in the island. False: the cluster has done so before.
     fn take_closed(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
         let id = record.contact.clone();
-        let erased = self.erased_since(island, || record.customers_as_written());
+        let erased = self.erased_since(island, || record.erasure_names(self.version));
         let call = self.contacts.find(id.as_str());
-        let others = call.map(|call| self.calls.others(call, self.contacts.get(call)));
+        let others = call.map(|call| self.other_calls(call, self.contacts.get(call)));
         let here = self.replace(island, &id, record.seq, &record.ingress);
         if let Some(customer) = erased {
             self.make_nameless(&mut record, customer);
@@ -284,7 +284,7 @@ impl Centre {
             earlier.wrap_up = earlier.wrap_up.max(wrap_up);
             earlier.notes = earlier.notes.take().or(notes);
         }
-        let erased = self.erased_since(island, || contact.customers_as_written());
+        let erased = self.erased_since(island, || contact.erasure_names(self.version));
         let (id, queue, stage) = (contact.id.clone(), contact.queue, contact.stage);
         let (medium, in_line) = (contact.channel.medium(), contact.is_in_line(self.version));
         let slot = self.contacts.insert(contact);

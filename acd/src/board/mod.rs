@@ -106,10 +106,16 @@ impl Board {
     }
 
     /// The names under which a customer may be recorded who is asked for by this one, each in its
-    /// [plain](crate::naming::plain) form: a number also in full, and as lines show it.
+    /// [canonical](crate::naming::canonical) form: a number also in full, and as lines show it.
     pub fn names_of(&self, customer: &str) -> Vec<String> {
+        let (general, sites) = self.number_plans();
+        recorded_names(customer, general, &sites)
+    }
+
+    /// The numbering plan of the settings, and those of the sites that have their own.
+    pub fn number_plans(&self) -> (Option<&NumberPlan>, Vec<&NumberPlan>) {
         let sites = self.sites.iter().filter_map(|site| site.options.numbers.as_ref());
-        recorded_names(customer, self.numbers.as_ref(), &sites.collect::<Vec<_>>())
+        (self.numbers.as_ref(), sites.collect())
     }
 
     /// Live contacts, in no order that means anything.

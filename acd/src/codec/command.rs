@@ -8,6 +8,7 @@ use proto::stored::v1::config_command::put;
 use super::stored::{Stored, malformed, no_choice, required, stored_messages, stored_words};
 use crate::channel::Channel;
 use crate::command::AccessKind;
+use crate::command::CompletedNumber;
 use crate::command::{
     AgentCommand, BridgeFailure, CheckpointVote, ClusterCommand, Command, ConfigCommand,
     ContactCommand, DrillCommand, DutyCommand, Enqueue, HeldContact, IdentityCommand, LeaderChoice,
@@ -42,7 +43,8 @@ pub fn command_from_stored(stored: v1::AnyCommand) -> Result<Command, Rejection>
 }
 
 stored_messages! {
-    Submission { principal, session, request, reason, way, command; age as age_ms }
+    Submission { principal, session, request, reason, way, numbers => few_numbers, command; age as age_ms }
+    CompletedNumber { written, full }
     Request { id, elevation; issued_at as issued_at_ms }
 }
 
@@ -197,6 +199,11 @@ fn few_intervals(open: Vec<Interval>) -> Result<Vec<Interval>, Rejection> {
 fn few_days(days: Vec<LogTime>) -> Result<Vec<LogTime>, Rejection> {
     limit("reporting days", days.len(), limits::REPORTING_DAYS_MAX)?;
     Ok(days)
+}
+
+fn few_numbers(numbers: Vec<CompletedNumber>) -> Result<Vec<CompletedNumber>, Rejection> {
+    limit("completed telephone numbers", numbers.len(), limits::COMPLETED_NUMBERS_MAX)?;
+    Ok(numbers)
 }
 
 fn few_customers(customers: Vec<u128>) -> Result<Vec<u128>, Rejection> {

@@ -99,6 +99,7 @@ impl Chance {
             session: self.maybe(Self::number),
             way: if self.below(20) == 0 { Some("key".into()) } else { None },
             age_ms: None,
+            numbers: Vec::new(),
             command: Some(self.command()),
         };
         submission.encode_to_vec()

@@ -253,7 +253,7 @@ fn what_is_no_id_text_or_word_is_refused() {
         ),
         (enqueue!(e => e.contact = "a b".into()), "\"a b\" is not a contact id"),
         (enqueue!(e => e.queue.clear()), "\"\" is not a queue id"),
-        (enqueue!(e => e.site = Some("Київ".into())), "\"????\" is not a site id"),
+        (enqueue!(e => e.site = Some("Київ".into())), "\"Київ\" is not a site id"),
         (
             enqueue!(e => e.attributes = vec![0xff].into()),
             "attributes refused: not an encoded Attributes message",

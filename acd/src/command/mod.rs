@@ -2,6 +2,7 @@
 
 mod agent;
 mod cluster;
+mod completion;
 mod config;
 mod contact;
 mod drill;
@@ -15,6 +16,7 @@ mod work;
 
 pub use agent::AgentCommand;
 pub use cluster::{CheckpointVote, ClusterCommand, LeaderChoice};
+pub use completion::CompletedNumber;
 pub use config::ConfigCommand;
 pub use contact::{
     BridgeFailure, ContactCommand, Enqueue, HeldContact, ListenerPhone, Overhearing,
@@ -27,6 +29,8 @@ pub use site::SiteCommand;
 pub use subject::Subject;
 pub use terms::{Limit, SentBy, Terms};
 pub use work::{TransferTarget, WorkCommand};
+
+use alloc::vec::Vec;
 
 use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
@@ -87,6 +91,9 @@ pub struct Submission {
     /// For an event that an ingress reports late: how long before this command the event happened. Ignored below feature
     /// level 5.
     pub age: Option<Millis>,
+    /// Telephone numbers of the command that the receiving node completed. Not part of what identifies a retry, and ignored
+    /// below feature level 5.
+    pub numbers: Vec<CompletedNumber>,
     /// The command itself.
     pub command: Command,
 }
@@ -101,6 +108,7 @@ impl Submission {
             reason: None,
             way: None,
             age: None,
+            numbers: Vec::new(),
             command,
         }
     }

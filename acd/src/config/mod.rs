@@ -22,8 +22,8 @@ pub(crate) use agent::{in_range, limit};
 pub use calendar::{Calendar, Interval};
 pub use card::{CardPage, CardRules, CardUrl, LookUp, PastFor, WebUrl};
 pub use choice::{Choice, ChoiceEntry, ChoiceKey, ChoiceList, Language, Translation};
-pub use numbers::NumberPlan;
 pub(crate) use numbers::recorded_names;
+pub use numbers::{NumberPlan, NumberSource};
 pub use options::{
     AgentOptions, CalendarOptions, ChoiceOptions, PrincipalOptions, QueueOptions, SettingsOptions,
     SiteOptions, SkillOptions,

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use core::net::Ipv4Addr;
 
 use super::in_range;
-use crate::naming::{Dialling, is_withheld, plain};
+use crate::naming::{Dialling, canonical, is_withheld, plain};
 use crate::record::each_once;
 use crate::rejection::Rejection;
 
@@ -19,6 +19,15 @@ const CODE_DIGITS_MAX: usize = 5;
 const NUMBER_DIGITS_MAX: u32 = 15;
 /// The fewest digits without a 0 before them that are taken for a number with its country code. Ids of messengers have up to 10.
 const WHOLE_DIGITS_MIN: usize = 11;
+
+/// Where a text comes from, which decides whether bare digits are a telephone number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NumberSource {
+    /// A caller id or a number to dial.
+    Telephone,
+    /// The sender of a chat or message, which may also be a messenger's user id.
+    Text,
+}
 
 /// How telephone numbers are dialled at a site, or in the whole centre.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,7 +91,7 @@ impl NumberPlan {
     }
 }
 
-/// The names under which a customer may be recorded who is asked for as `written`, each in its [plain] form. Contacts from
+/// The names under which a customer may be recorded who is asked for as `written`, each in its [canonical] form. Contacts from
 /// before there was a plan have numbers as they are dialled in the country, or without the `+`, as some lines show them.
 ///
 /// `general` is the plan of the settings, by which people write numbers. Those of `sites` count where none contradicts another.
@@ -98,7 +107,7 @@ pub(crate) fn recorded_names(
             wholes.all(|other| other == first).then_some(first)
         })
     };
-    let name = plain(written).into_owned();
+    let name = canonical(written).into_owned();
     let is_number = is_no_id(&name) || written.trim_start().starts_with('(');
     let whole = if is_number { meant(&name) } else { None };
     let whole = whole.unwrap_or_else(|| name.clone());

@@ -1,9 +1,9 @@
 //! Customers are found by the attributes by which front ends name them.
 
 use acd::channel::Channel;
-use acd::command::{ConfigCommand, Enqueue, Put};
-use acd::config::{NumberPlan, SiteConfig, SiteOptions, WholeSettings, WholeSite};
-use acd::naming::{lacks_country, plain};
+use acd::command::{CompletedNumber, ConfigCommand, Enqueue, Put, Submission};
+use acd::config::{NumberPlan, PhoneNumber, SiteConfig, SiteOptions, WholeSettings, WholeSite};
+use acd::naming::{canonical, lacks_country, plain};
 use acd::record::{customer, customers};
 use acd::text::Attributes;
 
@@ -299,4 +299,45 @@ fn few_attributes_name_customers_each_once() {
         assert_eq!(s.refused("olena", known_by(wrong)).code(), code);
     }
     assert_eq!(s.centre.customer_attributes().len(), 8);
+}
+
+#[test]
+fn names_that_look_the_same_have_one_canonical_form() {
+    for (written, name) in [
+        ("Анна <Анна@Приклад.УКР>", "анна@приклад.укр"),
+        ("АНДРІИ\u{306}@киі\u{308}в.укр", "андрій@київ.укр"),
+        ("O’Brien\u{200b}@example.com", "o'brien@example.com"),
+        ("STRAẞE@example.de", "straße@example.de"),
+        // Ids keep their letter case.
+        ("Марʼяна-17", "Мар'яна-17"),
+    ] {
+        assert_eq!(canonical(written), name);
+        let from = Attributes::default().before("from", written).unwrap();
+        assert_eq!(customers(Channel::Email, &from), [name]);
+    }
+    assert_eq!(plain("Анна@Example.com"), "Анна@example.com", "level 4 is frozen");
+}
+
+#[test]
+fn a_number_that_the_node_completed_is_used_from_level_5() {
+    for (level, expected) in [(4, "+493008921800"), (5, "+498921800")] {
+        let mut s = Scene::of_rules(level);
+        s.put_queue(queue_config("loans"));
+        let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
+        s.must("olena", dialled_as(Some(plan)));
+        let call = with("munich", &[("from", "08921800"), ("callback", "12345678")]);
+        let bare = Submission::new(
+            principal("edge-kyiv"),
+            acd::command::ContactCommand::Enqueue(call).into(),
+        );
+        assert_eq!(s.centre.numbers_to_complete(&bare).is_some(), level == 5);
+        let full = Some(PhoneNumber::new("+498921800").unwrap());
+        let numbers = vec![CompletedNumber { written: label("08921800"), full }];
+        let completed = Submission { numbers, ..bare.clone() };
+        let bytes = acd::codec::encode_submission(&completed);
+        assert_eq!(acd::codec::decode_submission(&bytes).as_ref(), Ok(&completed));
+        let first = s.submit(completed);
+        assert_eq!(s.contact("munich").customers(), ["+493012345678", expected]);
+        assert_eq!(s.submit(bare), first, "a retry through another node is the same request");
+    }
 }

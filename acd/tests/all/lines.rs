@@ -276,6 +276,19 @@ fn a_customer_who_is_on_the_line_is_known_however_the_number_is_written() {
 }
 
 #[test]
+fn a_customer_on_the_line_is_recognised_in_any_letter_case_from_level_5() {
+    for (level, state) in [(4, "offered"), (5, "scheduled")] {
+        let mut s = of_rules(level);
+        comes(&mut s, Channel::Voice, "call", "sales", "Анна@Приклад.укр", "kyiv");
+        comes(&mut s, Channel::Callback, "back", "support", "анна@приклад.укр", "kyiv");
+        s.staff("anna", "kyiv", &[("support", 1)]);
+        assert_eq!(s.state("back"), state);
+        s.hang_up("call", "kyiv");
+        assert_eq!(s.state("back"), "offered");
+    }
+}
+
+#[test]
 fn callers_from_one_switchboard_are_called_back_at_the_numbers_that_they_left() {
     const LEFT: [&str; 2] = ["+380501234567", "+380671234567"];
 

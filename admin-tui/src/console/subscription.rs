@@ -114,7 +114,7 @@ const WORDS_MAX: usize = 32;
 /// A word of a filter, with those of these states and kinds that the operator's language calls so.
 fn word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String)>) -> Word {
     let sought = Sought::new(text);
-    let meant = called.into_iter().filter(|(_, name)| sought.is_in(&name.to_lowercase()));
+    let meant = called.into_iter().filter(|(_, name)| sought.is_in(&language::fold(name)));
     Word { text: short(text), means: meant.map(|(state, _)| state.to_owned()).collect() }
 }
 

@@ -47,7 +47,8 @@ pub(super) fn survives(history: &History, log: &Log) -> Verdict {
 
 /// Whether this is what a client has sent. Nodes add by which way an act came.
 fn is_same(found: &Submission, sent: &Submission) -> bool {
-    let Submission { principal, session, request, reason, way: _, age: _, command } = found;
+    let Submission { principal, session, request, reason, way: _, age: _, numbers: _, command } =
+        found;
     *principal == sent.principal
         && *session == sent.session
         && *request == sent.request

@@ -10,13 +10,15 @@ mod answer;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use acd::codec::{card_rules_from_stored, number_plan_from_stored};
-use acd::config::{self as centre, CardRules, LookUp};
+use acd::config::{self as centre, CardRules, LookUp, NumberSource};
 use acd::ids::ContactId;
 use acd::rejection::Rejection;
+use acd::rules::LEVEL_5;
 use client::{Client, ClientError};
 use futures::future::join_all;
 use hyper::body::Bytes;
@@ -56,6 +58,8 @@ pub(crate) struct Crm {
     pub numbers: NumberPlan,
     /// How the centre says that numbers are dialled, by site. The empty name stands for all others.
     dialled: Mutex<BTreeMap<String, centre::NumberPlan>>,
+    /// The cluster's feature level, which decides how it completes numbers.
+    level: AtomicU32,
     /// None: not known yet.
     rules: watch::Sender<Option<Arc<Rules>>>,
     questions: Semaphore,
@@ -104,6 +108,7 @@ impl Crm {
             secret,
             numbers,
             dialled: Mutex::default(),
+            level: AtomicU32::new(0),
             rules: watch::Sender::new(None),
             questions: Semaphore::new(QUESTIONS_MAX),
             complained: Mutex::default(),
@@ -114,6 +119,7 @@ impl Crm {
     pub async fn read_rules(&self, client: &Client) {
         match client.ask(api::GetRulesRequest {}).await {
             Ok(rules) => {
+                self.level.store(rules.version, Ordering::Relaxed);
                 self.learn_numbers(rules.numbers);
                 self.learn(rules.cards);
             }
@@ -151,13 +157,17 @@ impl Crm {
     }
 
     /// The number that the centre will have for this one of a customer. None: the same.
-    fn in_full(&self, number: &str, site: Option<&str>) -> Option<String> {
+    fn in_full(&self, number: &str, source: NumberSource, site: Option<&str>) -> Option<String> {
+        let complete = |plan: &centre::NumberPlan| match self.level.load(Ordering::Relaxed) {
+            ..LEVEL_5 => plan.in_full(number),
+            _ => language::numbers::complete(plan, number, source),
+        };
         let dialled = self.dialled.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(site) = site {
-            return dialled.get(site).or_else(|| dialled.get(""))?.in_full(number);
+            return complete(dialled.get(site).or_else(|| dialled.get(""))?);
         }
         // The site is that of the program, and not known here.
-        let mut wholes = dialled.values().map(|plan| plan.in_full(number));
+        let mut wholes = dialled.values().map(complete);
         let first = wholes.next()?;
         if wholes.all(|other| other == first) { first } else { None }
     }
@@ -260,9 +270,11 @@ impl Crm {
     /// The request to the CRM about a contact. Its numbers are those that the contact will have: one customer is one there, too.
     fn question_about(&self, new: &stored::Enqueue) -> serde_json::Value {
         let mut attributes = attributes(&new.attributes);
-        for name in ["from", CALLBACK] {
+        let is_call = matches!(new.channel(), stored::Channel::Voice | stored::Channel::Callback);
+        let sender = if is_call { NumberSource::Telephone } else { NumberSource::Text };
+        for (name, source) in [("from", sender), (CALLBACK, NumberSource::Telephone)] {
             if let Some(number) = attributes.get_mut(name)
-                && let Some(whole) = self.in_full(number, new.site.as_deref())
+                && let Some(whole) = self.in_full(number, source, new.site.as_deref())
             {
                 *number = whole;
             }

@@ -122,6 +122,8 @@ const NODES: &[&str] = &[
     "records are missing or damaged at every node; according to the rest, {what}",
     "records are missing or damaged at this node, and recordings that only they name would be kept; \
      ask {text} instead",
+    // Settings files.
+    "it has more than {bytes} bytes",
     // Records and reports.
     "the records of this node cannot be read: {error}",
     "a customer's number or id has 1 to {max} bytes",

@@ -19,10 +19,11 @@ use std::sync::Arc;
 use acd::board::Board;
 use acd::ids::{ContactId, RequestId};
 use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX};
-use acd::naming::is_withheld;
+use acd::naming::{canonical, is_withheld, plain};
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
+use language::numbers::recorded_names;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer as Outcome, Refused, Unknown};
@@ -46,6 +47,9 @@ use crate::submit::answer_to_wire;
 pub const RECORDS_MISSING: &str = "quorumcall-records-missing";
 /// The time after which no connector comes back that still has a recording to tell.
 const RECORDINGS_TOLD_WITHIN: Millis = Millis::days(30);
+
+/// The most [spellings](Traces::spellings) that one erasure lists.
+const SPELLINGS_MAX: usize = 64;
 
 /// Ranges of the log.
 type Ranges = [RangeInclusive<u64>];
@@ -107,10 +111,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let key = known.unwrap_or_else(|| RT::thread_rng().random());
         // Comes before the records, so that a contact that is closed meanwhile is in one of the two.
         let board = self.state.view().centre().board();
-        let names = board.names_of(&customer);
-        // During an upgrade, nodes of the earlier release look for the name as it was typed.
-        let as_typed = Some(&customer).filter(|customer| !names.contains(customer));
-        let hashes: Vec<_> = names.iter().chain(as_typed).map(|name| hashed(key, name)).collect();
+        let names = recorded_names(&board, &customer);
+        // Earlier releases, which may run beside this one, match the name as typed or in its plain form.
+        let typed = [customer.clone(), plain(&customer).into_owned()];
+        let mut spellings: BTreeSet<_> = names.iter().cloned().chain(typed).collect();
         let (records, recent) = (self.records.clone(), self.state.recent_records());
         let found = RT::spawn_blocking(move || traces(&board, &records, &recent, &names)).await;
         let found = found.map_err(|error| Status::internal(error.to_string()))?;
@@ -118,6 +122,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             Ok(found) => found,
             Err(error) => return Ok(not_begun(NOTHING_DONE, &error)),
         };
+        spellings.extend(found.spellings.iter().take(SPELLINGS_MAX).cloned());
+        let hashes: Vec<_> = spellings.iter().map(|name| hashed(key, name)).collect();
         let (contacts, recordings) = (found.contacts_to_name(now), found.recordings);
         let recordings: Vec<_> = recordings.into_iter().collect();
         let commands = recordings.len().div_ceil(ERASED_RECORDINGS_MAX);
@@ -227,10 +233,18 @@ struct Traces {
     contacts: BTreeMap<ContactId, LogTime>,
     /// Those that are not over.
     live: BTreeSet<ContactId>,
+    /// Plain forms of the customer's name that differ from the canonical one. Nodes of the previous release, and a restore by
+    /// that release, match only these.
+    spellings: BTreeSet<String>,
 }
 
 impl Traces {
-    fn add(&mut self, contact: &ContactRecord) {
+    fn add(&mut self, contact: &ContactRecord, names: &[String]) {
+        for written in contact.customers_as_written().iter().filter(|name| !name.is_ascii()) {
+            if names.iter().any(|name| *name == canonical(written)) {
+                self.spellings.insert(plain(written).into_owned());
+            }
+        }
         self.recordings.extend(contact.recording.clone());
         self.contacts.insert(contact.contact.clone(), contact.closed);
     }
@@ -259,7 +273,7 @@ fn traces(
         let Record::Contact(contact) = logged.record else { return };
         // The index may list other customers under the same key.
         if has_any(&contact.customers(), names) {
-            found.add(&contact);
+            found.add(&contact, names);
         }
     })?;
     // References that came after the contact was closed.
@@ -269,7 +283,7 @@ fn traces(
     for logged in recent {
         match &logged.record {
             Record::Contact(contact) if has_any(&contact.customers(), names) => {
-                found.add(contact);
+                found.add(contact, names);
             }
             Record::Amendment(amendment) if found.contacts.contains_key(&amendment.contact) => {
                 found.recordings.extend(told_later(LoggedRecord::clone(logged)));

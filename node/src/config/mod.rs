@@ -110,6 +110,14 @@ pub enum ConfigError {
 impl Explain for ConfigError {
     fn explain(&self) -> Explanation {
         match self {
+            Self::File { path, error } if error.kind() == std::io::ErrorKind::InvalidData => {
+                Explanation::new(
+                    "E-CONFIG-FILE",
+                    tr!("{file} cannot be read", file = path.display()),
+                    error.to_string(),
+                    "save it as UTF-8",
+                )
+            }
             Self::File { path, error } => Explanation::new(
                 "E-CONFIG-FILE",
                 tr!("{file} cannot be read", file = path.display()),

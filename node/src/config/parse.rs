@@ -16,6 +16,9 @@ use super::{
     NodeConfig, Profile, Timing, TimingError,
 };
 
+/// The largest settings file, in bytes.
+const FILE_BYTES_MAX: u64 = 1 << 20;
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Written {
@@ -83,7 +86,7 @@ pub(crate) struct Source<'a> {
 }
 
 pub(crate) fn read_file(path: &Path) -> Result<String, ConfigError> {
-    std::fs::read_to_string(path)
+    proto::text_file::read(path, FILE_BYTES_MAX)
         .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
@@ -124,7 +127,7 @@ impl Source<'_> {
         toml::from_str(self.text).map_err(|error| ConfigError::Syntax {
             path: self.path.to_owned(),
             line: error.span().map(|span| self.line(span.start)),
-            what: error.message().to_owned(),
+            what: language::parser_message(error.message()),
         })
     }
 

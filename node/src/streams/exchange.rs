@@ -6,7 +6,7 @@
 use std::pin::pin;
 use std::sync::Arc;
 
-use acd::codec::decode_submission;
+use acd::codec::{decode_submission, encode_submission};
 use acd::command::Submission;
 use acd::rejection::Rejection;
 use bytes::Bytes;
@@ -83,8 +83,10 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
         submission: &stored::Submission,
     ) -> Result<u64, Answer> {
         let bytes: Bytes = submission.encode_to_vec().into();
-        let Submission { principal, command, .. } =
-            decode_submission(&bytes).map_err(|why| Answer::refused(0, &why))?;
+        let decoded = decode_submission(&bytes).map_err(|why| Answer::refused(0, &why))?;
+        let completed = self.arrivals.complete_numbers(&decoded);
+        let bytes = completed.map_or(bytes, |completed| encode_submission(&completed).into());
+        let Submission { principal, command, .. } = decoded;
         let terms = command.terms();
         if let Some(why) = terms.sent_by.not_streamed() {
             return Err(Answer::refused(0, &Rejection::WrongMethod { why }));

@@ -8,15 +8,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use acd::command::{Command, ContactCommand, WorkCommand};
+use acd::command::{Command, ContactCommand, Submission, WorkCommand};
+use acd::config::NumberSource;
 use acd::ids::{PrincipalId, Seq};
 use acd::naming::lacks_country;
 use acd::reply::Reply;
+use acd::rules::LEVEL_5;
 use acd::text::Attributes;
+use language::numbers::complete;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Wire;
 
 use super::answer::Answer;
+use super::numbers::with_completed_numbers;
 use super::service::answer_to_wire;
 use crate::replica::State;
 
@@ -33,6 +37,11 @@ pub struct Arrivals {
 impl Arrivals {
     pub fn new(state: State) -> Self {
         Self { state, named: Arc::default() }
+    }
+
+    /// Returns the submission to propose instead, if telephone numbers in it need this node's completion.
+    pub fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
+        with_completed_numbers(&self.state, submission)
     }
 
     /// The number of the contact that a command puts in, if it has ended as far as this node knows: a follower hears of the end
@@ -62,7 +71,15 @@ impl Arrivals {
         let Some((_, number)) = numbers.next().filter(|(_, number)| lacks_country(number)) else {
             return false;
         };
-        if self.state.view().centre().completes(number) {
+        let plans: Vec<_> = {
+            let view = self.state.view();
+            if view.centre().completes(number) {
+                return false;
+            }
+            let plans = view.centre().number_plans().filter(|_| view.centre().version() >= LEVEL_5);
+            plans.map(|(_, plan)| plan.clone()).collect()
+        };
+        if plans.iter().any(|plan| complete(plan, number, NumberSource::Telephone).is_some()) {
             return false;
         }
         let mut named = self.named.lock().unwrap_or_else(PoisonError::into_inner);
@@ -101,7 +118,7 @@ impl PutAgain {
 
 #[cfg(test)]
 mod tests {
-    use acd::command::{ClusterCommand, Put, Submission};
+    use acd::command::{ClusterCommand, Put};
     use acd::config::{NumberPlan, WholeSettings};
     use acd::ids::SiteId;
     use acd::text::Label;

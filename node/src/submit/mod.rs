@@ -16,6 +16,7 @@ mod batcher;
 mod event_age;
 mod forward;
 mod inbox;
+mod numbers;
 mod router;
 mod service;
 mod tally;

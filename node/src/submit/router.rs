@@ -148,6 +148,11 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.arrivals.ended(&submission.principal, &submission.command)
     }
 
+    /// See [`Arrivals::complete_numbers`].
+    pub(super) fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
+        self.arrivals.complete_numbers(submission)
+    }
+
     /// The age of a contact at the entry with this index, which a follower applies in a moment.
     pub async fn age_at(&self, index: u64, arrived: LogTime) -> Millis {
         // If that takes longer, the contact only seems younger.
@@ -186,7 +191,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         if let Some(refused) = self.unreadable_to_leader(submission) {
             return refused;
         }
-        self.wait(submission, Self::submit).await
+        let completed = self.complete_numbers(submission);
+        self.wait(completed.as_ref().unwrap_or(submission), Self::submit).await
     }
 
     /// Refuses a command that needs later rules than the leader's software supports, as the leader

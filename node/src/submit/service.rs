@@ -220,9 +220,12 @@ impl<RT: AsyncRuntime> Session<RT> {
             decoded.way = self.router.way_in(caller);
         }
         // Where a program of an earlier release reads another command, it must not get one that was not checked here.
-        let submission = match terms.is_administration() || terms.since > 1 {
-            true => encode_submission(&decoded).into(),
-            false => submission,
+        let submission = match self.router.complete_numbers(&decoded) {
+            Some(completed) => encode_submission(&completed).into(),
+            None if terms.is_administration() || terms.since > 1 => {
+                encode_submission(&decoded).into()
+            }
+            None => submission,
         };
         self.router.submit_by(route, Submitted::new(submission, &decoded.command, reply_to));
     }

@@ -3803,6 +3803,10 @@ pub struct Submission {
     /// `hang_up`, `hold`, `retrieve`, `end` and `transfer`. More than an hour counts as an hour. Since feature level 5.
     #[prost(uint64, optional, tag = "15")]
     pub age_ms: ::core::option::Option<u64>,
+    /// Telephone numbers of the command that the receiving node completed, at most 16. Nodes replace what a client sends here.
+    /// Not part of what identifies a retry. Ignored below feature level 5.
+    #[prost(message, repeated, tag = "16")]
+    pub numbers: ::prost::alloc::vec::Vec<CompletedNumber>,
     /// What is asked; required.
     #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13")]
     pub command: ::core::option::Option<submission::Command>,
@@ -3831,6 +3835,16 @@ pub mod submission {
         #[prost(message, tag = "13")]
         Duty(super::DutyCommand),
     }
+}
+/// Overrides the state machine's own completion of a telephone number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompletedNumber {
+    /// The number as the command has it, 1-200 bytes.
+    #[prost(string, tag = "1")]
+    pub written: ::prost::alloc::string::String,
+    /// The number in E.164. Absent: it stays as written.
+    #[prost(string, optional, tag = "2")]
+    pub full: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// Identifies an administrative request, so that a retry gets the first answer.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -71,6 +71,7 @@ pub(super) fn enqueue() -> Submission {
         reason: Some(label()),
         way: Some(label()),
         age: None,
+        numbers: Vec::new(),
         command: command.into(),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use acd::naming::plain;
+use acd::naming::{canonical, plain};
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
@@ -82,7 +82,9 @@ impl Proof {
     fn find(conversation: &Conversation, name: &str) -> Result<Self, Failure> {
         // A node that is behind may not know it yet.
         let list = all(conversation, ReadArgs { linearizable: true })?;
-        let hashes = list.key.map(|key| [&*plain(name), name].map(|name| hashed(key, name)));
+        let hashes = list
+            .key
+            .map(|key| [&*canonical(name), &*plain(name), name].map(|name| hashed(key, name)));
         let mut hashes = hashes.into_iter().flatten();
         let found = hashes.find_map(|hash| Some((hash, (*list.customers.get(&hash)?)?)));
         let (hash, index) = found.ok_or_else(|| {

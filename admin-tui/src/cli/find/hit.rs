@@ -119,7 +119,7 @@ impl Hit {
     /// Whether its id and its name have all these words.
     pub(super) fn has(&self, words: &[Sought]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
-        let text = format!("{} {name}", self.id).to_lowercase();
+        let text = language::fold(&format!("{} {name}", self.id));
         words.iter().all(|word| word.is_in(&text))
     }
 

@@ -170,7 +170,7 @@ fn main_reasons(rows: &[Row]) -> Vec<String> {
     sums.sort_by_key(|(_, ms)| Reverse(*ms));
     sums.truncate(REASON_COLUMNS_MAX);
     let mut reasons: Vec<_> = sums.into_iter().map(|(reason, _)| reason.clone()).collect();
-    reasons.sort();
+    reasons.sort_by_cached_key(|reason| language::CollationKey::new(reason));
     reasons
 }
 

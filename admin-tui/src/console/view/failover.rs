@@ -279,9 +279,9 @@ fn back(model: &Model, board: &Board, course: &Course) -> [Phase; 2] {
 pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {
     let course = model.page.course.as_ref();
     let mut phases = course.map(|course| phases(model, board, course)).unwrap_or_default();
-    let wanted = place.filter.to_lowercase();
+    let wanted = language::fold(&place.filter);
     phases.retain(|phase| {
-        let text = format!("{} {}", phase.what, phase.remark_and_hint()).to_lowercase();
+        let text = language::fold(&format!("{} {}", phase.what, phase.remark_and_hint()));
         wanted.split_whitespace().all(|word| text.contains(word))
     });
     Listing {

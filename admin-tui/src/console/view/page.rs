@@ -22,7 +22,7 @@ fn lines(model: &Model) -> Vec<StyledLine<'_>> {
     if !place.filter.is_empty() {
         let wanted: Vec<_> = place.filter.split_whitespace().map(Sought::new).collect();
         all.retain(|(line, _)| {
-            let text = line.to_lowercase();
+            let text = language::fold(line);
             names_columns(line) || wanted.iter().all(|word| word.is_in(&text))
         });
         if all.is_empty() {

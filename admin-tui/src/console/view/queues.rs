@@ -68,7 +68,7 @@ const SHAPE: Shape<QueueRow> = Shape {
     },
     orders: &[1, 2, 3, 4, LEVEL_NOW, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
     key: |queue, column| match column {
-        1 => Key::Text(queue.name.to_lowercase()),
+        1 => Key::Text(queue.name.clone()),
         2 => Key::Text(queue.open_text().into()),
         3 => Key::Number(queue.all_waiting().into()),
         4 => Key::Number(queue.oldest_wait_ms.unwrap_or(0)),

@@ -1,7 +1,7 @@
 //! Lists that are loaded as a whole, so that the console filters and sorts them.
 
 use acd::metrics::Ratio;
-use language::{Language, Sought};
+use language::{CollationKey, Language, Sought, fold};
 use unicode_width::UnicodeWidthStr;
 
 use crate::console::list::{Cell, Column, Listing, Place};
@@ -48,7 +48,7 @@ pub(super) fn lasting(model: &Model, ms: u64) -> String {
 pub(super) const WORST_FIRST: usize = usize::MAX;
 
 /// The value that rows are sorted by.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug)]
 pub(super) enum Key {
     Number(u64),
     Text(String),
@@ -79,13 +79,16 @@ impl<T> Shape<T> {
         let is_wanted = |item: &'a T| {
             let mut text = (self.words)(item);
             cells(item).iter().for_each(|cell| text.extend(["\n", &*cell.text]));
-            let text = text.to_lowercase();
+            let text = fold(&text);
             wanted.iter().all(|word| word.is_in(&text))
         };
         let matches = |item: &&'a T| wanted.is_empty() || is_wanted(item);
         let mut rows: Vec<&T> = items.into_iter().filter(matches).collect();
         if place.order > 0 {
-            rows.sort_by_cached_key(|item| (self.key)(item, place.order));
+            rows.sort_by_cached_key(|item| match (self.key)(item, place.order) {
+                Key::Number(number) => (None, number),
+                Key::Text(text) => (Some(CollationKey::new(&text)), 0),
+            });
         }
         if place.descending {
             rows.reverse();

@@ -34,7 +34,7 @@ const SHAPE: Shape<SiteRow> = Shape {
     words: |site| format!("{} {} {} {}", site.id, site.name, site.state, site.state_text()),
     orders: &[1, 2, 3, 7, 8, 9, 10, 11],
     key: |site, column| match column {
-        1 => Key::Text(site.name.to_lowercase()),
+        1 => Key::Text(site.name.clone()),
         2 => Key::Text(site.state.into()),
         3 => Key::Number(site.silent_nodes as u64),
         7 => Key::Number(site.agents),

@@ -1,7 +1,7 @@
 //! The past: a curve of the last hours, events up to the selected moment, and the first screen of
 //! that moment.
 
-use language::{Sought, received, tr};
+use language::{CollationKey, Sought, fold, received, tr};
 use proto::api::v1::get_curve_response::Point;
 use ratatui::layout::Rect;
 
@@ -34,14 +34,14 @@ pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
     let wanted: Vec<_> = place.filter.split_whitespace().map(Sought::new).collect();
     let matches = |event: &&PastEvent| {
         let PastEvent { at_ms, who, what, .. } = event;
-        let text = format!("{} {who} {what}", time(*at_ms)).to_lowercase();
+        let text = fold(&format!("{} {who} {what}", time(*at_ms)));
         wanted.iter().all(|word| word.is_in(&text))
     };
     let shown = timeline.happened.iter().filter(matches).take(HAPPENED_MAX);
     let mut events: Vec<_> = shown.collect();
     match place.order {
-        WHO => events.sort_by(|one, other| one.who.cmp(&other.who)),
-        WHAT => events.sort_by(|one, other| one.what.cmp(&other.what)),
+        WHO => events.sort_by_cached_key(|event| CollationKey::new(&event.who)),
+        WHAT => events.sort_by_cached_key(|event| CollationKey::new(&event.what)),
         _ => {}
     }
     if place.descending {

@@ -10,6 +10,7 @@ use acd::explain::{Exclusions, Rule};
 use acd::ids::QueueId;
 use acd::scope::Scope;
 use acd::time::LogTime;
+use language::{CollationKey, fold};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows};
 use proto::api::v1::{AgentOrder, ContactOrder};
@@ -135,7 +136,7 @@ impl Window {
             }
             Self::Contacts { queue, .. } if !scope.has_queue(queue) => Page::default(),
             Self::Contacts { queue, words, text, order, descending, part } => {
-                let has_text = |c: &&Contact| c.id.as_str().to_lowercase().contains(text);
+                let has_text = |c: &&Contact| fold(c.id.as_str()).contains(text);
                 let has_words = |c: &&Contact| words.is_empty() || has_words(board, c, why, words);
                 let all = || waiting(board, queue);
                 let wanted = all().filter(has_text).filter(has_words);
@@ -215,6 +216,7 @@ enum SortKey<'a> {
     /// All are equal.
     Nothing,
     Text(&'a str),
+    Name(CollationKey),
     Doing(Doing, LogTime),
     Time(LogTime),
     Kind(Channel),
@@ -244,7 +246,7 @@ fn sort_key<'a>(
 ) -> SortKey<'a> {
     match order {
         AgentOrder::Unspecified => SortKey::Text(agent.id().as_str()),
-        AgentOrder::Name => SortKey::Text(agent.name().as_str()),
+        AgentOrder::Name => SortKey::Name(CollationKey::new(agent.name().as_str())),
         AgentOrder::Site => SortKey::Text(board.works_at(agent).as_str()),
         AgentOrder::Presence => {
             let (doing, since) = board.doing(agent);

@@ -12,7 +12,7 @@ use acd::event::NotReadyReason;
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId, SkillId};
 use acd::scope::Scope;
 use acd::time::LogTime;
-use language::Sought;
+use language::{Sought, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::AgentWindow;
@@ -62,7 +62,7 @@ impl Filter {
     pub(in crate::api) fn wants(&self, board: &Board, agent: &Agent) -> bool {
         let Self { queue, site, presence, doing, skill, text, words, moved } = self;
         let has = |id: &SkillId| agent.skills().iter().any(|(skill, _)| skill == id);
-        let name = || agent.name().as_str().to_lowercase();
+        let name = || fold(agent.name().as_str());
         queue.as_ref().is_none_or(|id| agent.queues().iter().any(|a| a.queue == *id))
             && site.as_ref().is_none_or(|id| board.works_at(agent) == id)
             && presence.as_ref().is_none_or(|word| agent.presence.word() == word)

@@ -429,13 +429,13 @@ pub(super) fn page_rows(asked: u32) -> Result<usize, Status> {
     }
 }
 
-/// A search text, for comparison in lower case.
+/// A search text, [folded](language::fold) for comparison.
 pub(super) fn wanted_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
         let words = format!("a text that is looked for has at most {LABEL_BYTES_MAX} bytes");
         return Err(Status::invalid_argument(words));
     }
-    Ok(text.to_lowercase())
+    Ok(language::fold(text))
 }
 
 /// Checks an optional word against a list.

@@ -79,7 +79,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let sight = Sight::new(scope, &state);
                 let mut wanted = wanted;
                 if let Some(customer) = &request.customer {
-                    let names = board.names_of(customer);
+                    let names = language::numbers::recorded_names(board, customer);
                     if names.len() > 1 {
                         wanted.by = By::Customers(names.clone());
                     }

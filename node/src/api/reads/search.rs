@@ -7,7 +7,7 @@ use acd::channel::Channel;
 use acd::codec::{channel_from_stored, outcome_from_stored};
 use acd::ids::{AgentId, QueueId, SiteId};
 use acd::limits::CUSTOMER_BYTES_MAX;
-use acd::naming::plain;
+use acd::naming::canonical;
 use acd::record::{ContactRecord, Outcome};
 use acd::report::{Counter, Number, Sums};
 use acd::time::{LogTime, Millis};
@@ -139,7 +139,7 @@ pub(super) struct Search {
 
 impl Search {
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Self, Status> {
-        let customer = request.customer.as_deref().map(|name| plain(name).into_owned());
+        let customer = request.customer.as_deref().map(|name| canonical(name).into_owned());
         if customer.as_ref().is_some_and(|customer| customer.len() > CUSTOMER_BYTES_MAX) {
             let why = format!("a customer's number or id has at most {CUSTOMER_BYTES_MAX} bytes");
             return Err(Status::invalid_argument(why));

@@ -1,7 +1,7 @@
 //! Words that the rows of a list must have, as people type them into a filter.
 
 use acd::limits::LABEL_BYTES_MAX;
-use language::Sought;
+use language::{Sought, fold};
 use proto::api::v1::follow_request::Word;
 use tonic::Status;
 
@@ -32,7 +32,7 @@ impl Words {
     /// Whether a row has them: in its texts, or by its states and kinds.
     pub(in crate::api) fn are_in(&self, texts: &[&str], kinds: &[&str]) -> bool {
         // Nobody types a line break.
-        let text = texts.join("\n").to_lowercase();
+        let text = fold(&texts.join("\n"));
         let is_kind = |means: &[String]| means.iter().any(|word| kinds.contains(&word.as_str()));
         self.0.iter().all(|(word, means)| is_kind(means) || word.is_in(&text))
     }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acd::board::Board;
 use acd::channel::Channel;
-use acd::naming::plain;
+use acd::naming::{canonical, plain};
 use acd::record::{self, ContactRecord, Record};
 use acd::text::Attributes;
 use acd::time::LogTime;
@@ -109,14 +109,15 @@ impl Names {
         let number = if channel == Channel::Outgoing { "to" } else { "from" };
         // Who was promised a callback twice may have left two numbers.
         let left = attributes.items(|name| name == number || name == "callback");
-        let known: Vec<_> = left.map(|(_, value)| plain(value)).collect();
+        let known: Vec<_> = left.map(|(_, value)| canonical(value)).collect();
         let is_number = |name: &String| known.iter().any(|number| number == name);
         let (numbers, ids): (Vec<String>, _) = names.into_iter().partition(is_number);
         // Some front ends leave out the `+` before the country code, and agents dial with it.
         let abroad = numbers.iter().map(|number| plain(&format!("00{number}")).into_owned());
         let abroad = abroad.filter(|number| number.starts_with('+'));
         // Contacts from before the centre completed numbers have them otherwise.
-        let recorded = numbers.iter().flat_map(|number| board.names_of(number));
+        let recorded =
+            numbers.iter().flat_map(|number| language::numbers::recorded_names(board, number));
         let numbers: BTreeSet<_> = recorded.chain(abroad).collect();
         Self { ids, numbers: numbers.into_iter().collect() }
     }

@@ -8,7 +8,7 @@ use acd::ids::ContactId;
 use acd::naming::without_fillers;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::{Attributes, Notes};
-use language::Sought;
+use language::{Sought, fold};
 use proto::api::v1 as api;
 use tonic::Status;
 
@@ -36,7 +36,7 @@ impl Remembered {
             return Err(Status::invalid_argument(why));
         }
         let mut words: Vec<String> =
-            text.split_whitespace().map(|word| plain(&word.to_lowercase())).collect();
+            text.split_whitespace().map(|word| plain(&fold(word))).collect();
         words.chunk_by_mut(|one, next| is_number(one) && is_number(next)).for_each(drop_prefix);
         let words: Vec<_> = words.iter().map(|word| Sought::new(word)).collect();
         let disposition = request.disposition.clone();
@@ -132,7 +132,7 @@ impl Said {
     fn new(id: &ContactId, attributes: &Attributes, notes: Option<&Notes>) -> Self {
         let attributes = attributes.items(|_| true).map(|(_, value)| value);
         let texts = attributes.chain(notes.map(Notes::as_str)).chain([id.as_str()]);
-        let texts = texts.map(|text| plain(&text.to_lowercase())).collect();
+        let texts = texts.map(|text| plain(&fold(text))).collect();
         Self { texts, disposition: None }
     }
 
@@ -144,7 +144,7 @@ impl Said {
 
     fn add(&mut self, later: &Amended) {
         match later {
-            Amended::Notes(notes) => self.texts.push(notes.as_str().to_lowercase()),
+            Amended::Notes(notes) => self.texts.push(fold(notes.as_str())),
             Amended::Disposition { disposition, .. } => {
                 self.disposition = Some(disposition.to_string());
             }

@@ -69,7 +69,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
                 let customer = customer(of_customer.channel, &of_customer.attributes);
                 let past = match customer.filter(|_| knows_erased) {
                     Some(customer) => {
-                        let names = board.names_of(&customer);
+                        let names = language::numbers::recorded_names(board, &customer);
                         let seen = board.past_seen(board.agent(agent), has.then_some(of_customer));
                         let has = |logged: &LoggedRecord, record: &ContactRecord| {
                             seen.has(&record.queue) && !forgotten.has(logged.index, record)

@@ -4,13 +4,14 @@ use acd::agent::Agent;
 use acd::board::{Board, QueueRow};
 use acd::channel::Media;
 use acd::ids::AgentId;
+use language::{CollationKey, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::targets::{Colleague, Queue};
 use tonic::Status;
 
 use super::SeatService;
-use crate::api::reads::{Viewer, page, wanted_text};
+use crate::api::reads::{Viewer, wanted_text};
 
 /// The most queues, and the most colleagues. Whoever looks for another one types a part of the name.
 const ROWS_MAX: usize = 100;
@@ -34,13 +35,13 @@ impl<RT: AsyncRuntime> SeatService<RT> {
 }
 
 fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
-    let has_text = |id: &str, name: &str| id.contains(text) || name.to_lowercase().contains(text);
+    let has_text = |id: &str, name: &str| id.contains(text) || fold(name).contains(text);
     let mut queues = board.queue_rows(None);
     queues.retain(|row| has_text(row.queue.id().as_str(), row.queue.config.name.as_str()));
-    let queues = page(queues, 0, ROWS_MAX, |a, b| {
-        let (a, b) = (a.queue, b.queue);
-        (&a.config.name, a.id()).cmp(&(&b.config.name, b.id()))
+    queues.sort_by_cached_key(|row| {
+        (CollationKey::new(row.queue.config.name.as_str()), row.queue.id().clone())
     });
+    queues.truncate(ROWS_MAX);
     let ids: Vec<_> = queues.iter().map(|row| row.queue.id().to_string()).collect();
     let names = board.names_of_queues(&ids);
     let own_row = board.agents().find(|agent| agent.id() == own);
@@ -63,10 +64,11 @@ fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
         let is_there = agent.live_session().is_some() && agent.id() != own;
         is_there && has_text(agent.id().as_str(), agent.name().as_str())
     });
-    let colleagues: Vec<_> = colleagues.map(|agent| (!is_ready(agent), agent)).collect();
-    let colleagues = page(colleagues, 0, ROWS_MAX, |(a_busy, a), (b_busy, b)| {
-        (a_busy, a.name(), a.id()).cmp(&(b_busy, b.name(), b.id()))
+    let mut colleagues: Vec<_> = colleagues.map(|agent| (!is_ready(agent), agent)).collect();
+    colleagues.sort_by_cached_key(|(is_busy, agent)| {
+        (*is_busy, CollationKey::new(agent.name().as_str()), agent.id().clone())
     });
+    colleagues.truncate(ROWS_MAX);
     let ids: Vec<_> = colleagues.iter().map(|(_, agent)| agent.id().to_string()).collect();
     let names_of_colleagues = board.names_of_agents(&ids);
     let colleague = |((is_busy, agent), name): ((bool, &Agent), String)| Colleague {

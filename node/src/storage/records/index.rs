@@ -84,7 +84,8 @@ mod kind {
     // 13 was of outcomes, and is in older files.
     pub(super) const SITE: u8 = 14;
     pub(super) const MARK: u8 = 15;
-    pub(super) const CUSTOMER: u8 = 16;
+    // 16 was of customers without Unicode normalisation, and is in older files.
+    pub(super) const CUSTOMER: u8 = 17;
 }
 
 /// All kinds of keys, with one bit each.

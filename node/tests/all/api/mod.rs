@@ -4,6 +4,7 @@
 mod boards;
 mod centre;
 mod commands;
+mod customer_spellings;
 mod grpc;
 mod history;
 mod impact;

@@ -1,0 +1,120 @@
+//! Completion of customers' telephone numbers to E.164.
+//!
+//! The state machine has a frozen rule, [`NumberPlan::in_full`]. From feature level 5 the receiving node overrides its result
+//! with [`CompletedNumber`](crate::command::CompletedNumber)s.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::outside_consultations::CALLED;
+use crate::centre::Centre;
+use crate::channel::{Channel, Medium};
+use crate::command::{AgentCommand, Command, ContactCommand, Submission, WorkCommand};
+use crate::config::{NumberPlan, NumberSource, PhoneNumber};
+use crate::contact::Contact;
+use crate::ids::SiteId;
+use crate::rules;
+use crate::site::Site;
+use crate::table::Slot;
+use crate::text::Attributes;
+
+/// The attribute with the customer's number on a channel.
+fn number_attribute(channel: Channel) -> &'static str {
+    if channel == Channel::Outgoing { CALLED } else { "from" }
+}
+
+impl Centre {
+    /// Returns the texts that applying `submission` would complete, and the numbering plan of their site.
+    ///
+    /// `None` below feature level 5, for commands without numbers, and where no plan is configured.
+    pub fn numbers_to_complete<'a>(
+        &'a self,
+        submission: &'a Submission,
+    ) -> Option<(&'a NumberPlan, Vec<(&'a str, NumberSource)>)> {
+        if !self.goes_by(rules::LEVEL_5) {
+            return None;
+        }
+        let slot = |site: &SiteId| self.sites.find(site.as_str());
+        let own_site = || self.principals.by_key(submission.principal.as_str())?.site.as_ref();
+        let (site, number, contact) = match &submission.command {
+            Command::Contact(ContactCommand::Enqueue(new)) => {
+                let site = new.site.as_ref().or_else(own_site).and_then(slot);
+                (site, None, Some((new.channel, &new.attributes)))
+            }
+            Command::Contact(ContactCommand::OnTheLine { number, .. }) => {
+                (own_site().and_then(slot), Some(number), None)
+            }
+            Command::Agent(AgentCommand::Call { agent, number, attributes, .. }) => {
+                let agent = self.agents.by_key(agent.as_str())?;
+                let works_at = agent.session.map(|session| session.site);
+                let site = agent.rings().map_or(works_at, |phone| slot(&phone.site));
+                (site, Some(number), Some((Channel::Outgoing, attributes)))
+            }
+            Command::Work(WorkCommand::CallBackAt { contact, number, .. }) => {
+                let contact = self.contacts.by_key(contact.as_str())?;
+                (Some(contact.site), number.as_ref(), Some((contact.channel, &contact.attributes)))
+            }
+            _ => return None,
+        };
+        let plan = self.numbers_at(site)?;
+        let dialled = number.map(|number| (number.as_str(), NumberSource::Telephone));
+        let attributes =
+            contact.into_iter().flat_map(|(channel, all)| self.numbers_in(channel, all));
+        Some((plan, dialled.into_iter().chain(attributes).collect()))
+    }
+
+    /// The attribute values that may be a customer's number.
+    fn numbers_in<'a>(
+        &'a self,
+        channel: Channel,
+        attributes: &'a Attributes,
+    ) -> impl Iterator<Item = (&'a str, NumberSource)> {
+        let address = number_attribute(channel);
+        let is_call = channel.medium() == Medium::Voice;
+        let numbers = attributes.items(move |name| name == address || name == "callback");
+        let numbers = numbers.map(move |(name, value)| match is_call || name == "callback" {
+            true => (value, NumberSource::Telephone),
+            false => (value, NumberSource::Text),
+        });
+        let ids =
+            attributes.items(|name| self.customer_attributes.iter().any(|it| it.as_str() == name));
+        numbers.chain(ids.map(|(_, value)| (value, NumberSource::Text)))
+    }
+
+    /// The numbering plan of a site, or else that of the settings.
+    pub(super) fn numbers_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
+        let own = site.and_then(|site| self.sites.get(site).options.numbers.as_ref());
+        own.or(self.settings_options.numbers.as_ref())
+    }
+
+    /// The E.164 form of a text in the current command. `None` if the text stays as it is.
+    pub(super) fn complete_number(&self, plan: &NumberPlan, written: &str) -> Option<String> {
+        match self.entry.numbers.iter().find(|number| number.written.as_str() == written) {
+            Some(completed) => completed.full.as_ref().map(|full| full.as_str().into()),
+            None => plan.in_full(written),
+        }
+    }
+
+    /// Completes a number that is dialled or shown at a site.
+    pub(crate) fn number_in_full(
+        &self,
+        site: Option<Slot<Site>>,
+        number: PhoneNumber,
+    ) -> PhoneNumber {
+        let full =
+            self.numbers_at(site).and_then(|plan| self.complete_number(plan, number.as_str()));
+        full.and_then(|full| PhoneNumber::new(&full).ok()).unwrap_or(number)
+    }
+
+    /// Completes the numbers in a new contact's attributes, so that every spelling names the same customer.
+    pub(super) fn complete_numbers(&self, contact: &mut Contact) {
+        let Some(plan) = self.numbers_at(Some(contact.site)) else { return };
+        let address = number_attribute(contact.channel);
+        let is_number = |name: &str| name == address || name == "callback";
+        let complete = |written: &str| self.complete_number(plan, written);
+        // Attributes that would exceed their size limit stay as they are.
+        if let Ok(all) = contact.attributes.with_changed(is_number, complete) {
+            contact.attributes = all;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! Rewrites serde's type errors, which name Rust types, in the terms of a settings file.
+
+use crate::tr;
+
+/// Returns a TOML parser's message, with a type error such as `invalid type: string "5", expected u32` reworded.
+pub fn parser_message(message: &str) -> String {
+    reword(message.trim_end()).unwrap_or_else(|| message.trim_end().to_owned())
+}
+
+fn reword(message: &str) -> Option<String> {
+    let kinds = ["invalid type: ", "invalid value: "];
+    let rest = kinds.into_iter().find_map(|kind| message.strip_prefix(kind))?;
+    let (found, expected) = rest.rsplit_once(", expected ")?;
+    let up_to = |max: u32| tr!("a whole number from 0 to {max}", max);
+    let expected = match expected {
+        "u8" => up_to(u8::MAX.into()),
+        "u16" => up_to(u16::MAX.into()),
+        "u32" => up_to(u32::MAX),
+        "u64" | "usize" => tr!("a whole number, 0 or more").into(),
+        "i8" | "i16" | "i32" | "i64" => tr!("a whole number").into(),
+        "f32" | "f64" => tr!("a decimal number").into(),
+        "a boolean" => tr!("true or false").into(),
+        "a string" | "path string" => tr!("a string in quotes").into(),
+        "a sequence" => tr!("a list in square brackets").into(),
+        _ if expected.starts_with("a tuple") => tr!("a list in square brackets").into(),
+        _ if expected == "a map" || expected.starts_with("struct ") => tr!("a TOML table").into(),
+        _ => return None,
+    };
+    let found = match found {
+        "sequence" => "[…]",
+        "map" => "{…}",
+        // integer `5`, string "5"
+        _ => found[found.find(['`', '"'])?..].trim_matches('`'),
+    };
+    Some(tr!("expected {expected}, found {found}", expected, found))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn type_errors_name_no_rust_types() {
+        for (message, reworded) in [
+            (
+                "invalid value: integer `300`, expected u8",
+                "expected a whole number from 0 to 255, found 300",
+            ),
+            (
+                "invalid type: string \"5\", expected u64\n",
+                "expected a whole number, 0 or more, found \"5\"",
+            ),
+            ("invalid type: sequence, expected struct Written", "expected a TOML table, found […]"),
+            ("unknown field `a`, expected `b`", "unknown field `a`, expected `b`"),
+        ] {
+            assert_eq!(parser_message(message), reworded);
+        }
+    }
+}
