@@ -1,44 +1,41 @@
-//! Agents, made from the names in a log.
+//! Agents and call types, made from the names in a log.
 //!
-//! Names that differ only in letter case or spaces are one agent; any other difference makes
-//! another.
+//! Names that [look the same](language::fold) or differ only in spaces are one.
 
 use std::collections::HashMap;
 
-use acd::ids::AgentId;
+use acd::rejection::Rejection;
 use acd::text::Label;
 use admin_tui::names;
 
-use super::SkipReason;
-
-/// An agent before all names are known: its place in [`Agents`].
+/// A name before all names are known: its place in a [`NameTable`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct AgentKey(pub(super) usize);
+pub(super) struct NameKey(pub(super) usize);
 
-/// All agents who answered a call.
+/// The distinct names in one column.
 #[derive(Debug, Default)]
-pub(super) struct Agents {
-    keys: HashMap<String, AgentKey>,
-    /// By key: the name in lower case, and as people should see it.
+pub(super) struct NameTable {
+    keys: HashMap<String, NameKey>,
+    /// By key: the folded name, and as people should see it.
     names: Vec<(String, Label)>,
 }
 
-impl Agents {
-    /// The key of the agent with this name.
-    pub(super) fn key(&mut self, name: &str) -> Result<AgentKey, SkipReason> {
+impl NameTable {
+    /// The key of a name. `None` if it is no valid name, or would be more than `max` names.
+    pub(super) fn key(&mut self, name: &str, max: usize) -> Option<NameKey> {
         let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
-        let folded = name.to_lowercase();
+        let folded = language::fold(&name);
         if let Some(key) = self.keys.get(&folded) {
-            return Ok(*key);
+            return Some(*key);
         }
-        if !name.chars().any(char::is_alphanumeric) {
-            return Err(SkipReason::BadServer);
+        if self.names.len() >= max || !name.chars().any(char::is_alphanumeric) {
+            return None;
         }
-        let label = Label::new(&display_name(&name)).map_err(|_| SkipReason::BadServer)?;
-        let key = AgentKey(self.names.len());
+        let label = Label::new(&display_name(&name)).ok()?;
+        let key = NameKey(self.names.len());
         self.names.push((folded.clone(), label));
         self.keys.insert(folded, key);
-        Ok(key)
+        Some(key)
     }
 
     /// Whether a name has letters beyond ASCII.
@@ -47,9 +44,9 @@ impl Agents {
     }
 
     /// An id for each key. Depends only on the names, not on their order in the log.
-    pub(super) fn ids(&self) -> Vec<AgentId> {
-        let ids = names::ids("agent", self.names.iter().map(|(name, _)| name.as_str()));
-        ids.iter().filter_map(|id| AgentId::new(id).ok()).collect()
+    pub(super) fn ids<T>(&self, kind: &str, parse: fn(&str) -> Result<T, Rejection>) -> Vec<T> {
+        let ids = names::ids(kind, self.names.iter().map(|(name, _)| name.as_str()));
+        ids.iter().filter_map(|id| parse(id).ok()).collect()
     }
 
     /// The names, by key.
@@ -73,14 +70,16 @@ fn display_name(name: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use acd::ids::AgentId;
+
     use super::*;
 
     fn people(names: &[&str]) -> Vec<(String, String)> {
-        let mut agents = Agents::default();
+        let mut agents = NameTable::default();
         for name in names {
-            agents.key(name).expect("a name");
+            agents.key(name, 100).expect("a name");
         }
-        let ids = agents.ids();
+        let ids = agents.ids("agent", AgentId::new);
         ids.iter()
             .map(ToString::to_string)
             .zip(agents.into_names().map(|l| l.to_string()))
@@ -98,6 +97,12 @@ mod tests {
         assert_eq!(ids(&["Олена", "ОЛЕНА", "Олена  Щербань"]), ["olena", "olena-shcherban"]);
         assert_eq!(ids(&["O'BRIEN", "O BRIEN", "O-BRIEN"]), ["o-brien-3", "o-brien-2", "o-brien"]);
         assert_eq!(ids(&["أحمد", "李娜", "#12"]).len(), 3);
+    }
+
+    #[test]
+    fn spellings_that_look_the_same_are_one_agent() {
+        let names = ["Мар'яна", "Мар’яна", "Марʼяна", "Андрій", "Андріи\u{306}"];
+        assert_eq!(ids(&names).len(), 2);
     }
 
     #[test]
@@ -120,7 +125,10 @@ mod tests {
         let ids = ids(&[&long, &longer]);
         assert_eq!((ids[0].len(), ids[1].len()), (63, 63));
         assert_ne!(ids[0], ids[1]);
-        assert!(Agents::default().key(&"ы".repeat(101)).is_err(), "longer than a name can be");
+        assert!(
+            NameTable::default().key(&"ы".repeat(101), 1).is_none(),
+            "longer than a name can be"
+        );
     }
 
     #[test]

@@ -54,7 +54,7 @@ pub const BYTES_MAX: u64 = 4 << 30;
 /// midnight, one such call would keep its agent logged in through the whole next day.
 pub const DAY_BEGINS: Millis = Millis::hours(4);
 
-/// The caller's purpose; each type has its queue.
+/// The bank's call types, whose queues get readable names. Any other type names its queue itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallType {
     /// `PS`: regular business.

@@ -1,14 +1,15 @@
 //! Reads a log from its first to its last line.
 
 use std::borrow::Cow;
-use std::collections::{HashSet, VecDeque};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::io::{BufRead, Read};
 
-use acd::ids::{ContactId, QueueId};
+use acd::ids::{AgentId, ContactId, QueueId};
+use acd::limits::QUEUES_MAX;
 use acd::text::Label;
 use encoding_rs::Encoding;
 
-use super::agents::{AgentKey, Agents};
+use super::agents::{NameKey, NameTable};
 use super::bounded_lines::Lines;
 use super::columns::Columns;
 use super::dates::DateOrder;
@@ -102,7 +103,11 @@ impl Table {
                 found.unreadable_name.get_or_insert_with(|| (number, line.to_owned()));
                 Err(SkipReason::NotUtf8)
             }
-            Ok((call, name)) => found.add(call, name),
+            Ok(_) if !is_utf8 && row.kind.contains(char::REPLACEMENT_CHARACTER) => {
+                found.unreadable_name.get_or_insert_with(|| (number, line.to_owned()));
+                Err(SkipReason::NotUtf8)
+            }
+            Ok((call, name)) => found.add(call, row.kind, name),
             Err(reason) if reason.is_said_by_log() => Err(reason),
             // Then the first field was not a row name, but a field too many.
             Err(_) if row.has_row_name => Err(damage(SkipReason::WrongColumnCount)),
@@ -149,19 +154,25 @@ impl Table {
 struct Found {
     log: CallLog,
     ids: HashSet<ContactId>,
-    agents: Agents,
+    agents: NameTable,
+    kinds: NameTable,
+    /// The type of each call in the log.
+    call_kinds: Vec<NameKey>,
     /// The agent of each call in the log.
-    servers: Vec<Option<AgentKey>>,
+    servers: Vec<Option<NameKey>>,
     /// The first line that is a call, but whose name is not UTF-8.
     unreadable_name: Option<(u64, Vec<u8>)>,
 }
 
 impl Found {
-    fn add(&mut self, call: Call, server: Option<&str>) -> Result<(), SkipReason> {
+    fn add(&mut self, call: Call, kind: &str, server: Option<&str>) -> Result<(), SkipReason> {
         if self.ids.contains(&call.id) {
             return Err(SkipReason::DuplicateId);
         }
-        self.servers.push(server.map(|name| self.agents.key(name)).transpose()?);
+        let kind = self.kinds.key(kind, QUEUES_MAX).ok_or(SkipReason::UnknownType)?;
+        let agent = |name| self.agents.key(name, usize::MAX).ok_or(SkipReason::BadServer);
+        self.servers.push(server.map(agent).transpose()?);
+        self.call_kinds.push(kind);
         self.ids.insert(call.id.clone());
         self.log.calls.push(call);
         Ok(())
@@ -175,22 +186,27 @@ impl Found {
 
     /// The log, once all names are known.
     fn finish(self, table: &mut Table) -> Result<CallLog, CallLogError> {
-        let Self { mut log, agents, servers, unreadable_name, .. } = self;
+        let Self { mut log, agents, kinds, call_kinds, servers, unreadable_name, .. } = self;
         // If other names are UTF-8, this one is damaged.
         if let Some((line, bytes)) = unreadable_name
             && !agents.has_other_letters()
+            && !kinds.has_other_letters()
         {
             let readings = table.possible_names(&bytes);
             return Err(CallLogError::UnknownEncoding { line, readings });
         }
-        let ids = agents.ids();
+        let queue_ids = kinds.ids("queue", QueueId::new);
+        for (call, key) in log.calls.iter_mut().zip(call_kinds) {
+            call.queue = queue_ids[key.0].clone();
+        }
+        let ids = agents.ids("agent", AgentId::new);
         for (call, key) in log.calls.iter_mut().zip(servers) {
             if let Ending::Answered { server, .. } = &mut call.ending {
                 *server = key.and_then(|key| ids.get(key.0).cloned());
             }
         }
         log.agents = ids.into_iter().zip(agents.into_names()).collect();
-        log.queues = queues(&log.calls);
+        log.queues = queues(&log.calls, queue_ids.into_iter().zip(kinds.into_names()).collect());
         log.day_begins = DAY_BEGINS;
         log.has_priorities = true;
         // The sort is stable: calls with the same arrival keep the order of their lines.
@@ -204,9 +220,11 @@ impl Found {
     }
 }
 
-/// The queues of all types that occur, in the order of types.
-fn queues(calls: &[Call]) -> Vec<(QueueId, Label)> {
-    let queues: HashSet<_> = calls.iter().map(|call| &call.queue).collect();
+/// The queues of all types that occur: the bank's in their order, then the others by id.
+fn queues(calls: &[Call], mut all: BTreeMap<QueueId, Label>) -> Vec<(QueueId, Label)> {
+    let used: HashSet<_> = calls.iter().map(|call| &call.queue).collect();
     let named = |kind: CallType| Some((kind.queue().ok()?, Label::new(kind.name()).ok()?));
-    CallType::ALL.into_iter().filter_map(named).filter(|(id, _)| queues.contains(id)).collect()
+    let bank: Vec<_> = CallType::ALL.into_iter().filter_map(named).collect();
+    all.retain(|id, _| bank.iter().all(|(known, _)| known != id));
+    bank.into_iter().chain(all).filter(|(id, _)| used.contains(id)).collect()
 }

@@ -31,17 +31,13 @@ use super::{Call, CallType, Ending, SkipReason, Span};
 /// surround it: `NO_SERVERAMA`.
 const NO_SERVER: &str = "NO_SERVER";
 
-/// Parses a call. Its server is not set yet; the second value is the server's name, if one
-/// answered.
+/// Parses a call. Its queue and server are set once all names are known; the second value is the
+/// server's name, if one answered.
 pub(super) fn parse<'a>(
     fields: &Row<'a>,
     dates: &DateOrder,
 ) -> Result<(Call, Option<&'a str>), SkipReason> {
     let outcome = parse_outcome(fields.outcome)?;
-    let kind = CallType::ALL
-        .into_iter()
-        .find(|kind| kind.code() == fields.kind)
-        .ok_or(SkipReason::UnknownType)?;
     let date = dates.date(fields.date)?;
     let id = parse_id(fields, date)?;
     check_customer(fields.customer_id)?;
@@ -67,12 +63,12 @@ pub(super) fn parse<'a>(
     let call = Call {
         id,
         priority,
-        queue: kind.queue().map_err(|_| SkipReason::UnknownType)?,
+        queue: CallType::Regular.queue().map_err(|_| SkipReason::UnknownType)?,
         asked: vru_exit,
         queued,
         ending,
     };
-    Ok((call, server.filter(|name| !name.contains(NO_SERVER))))
+    Ok((call, server.filter(|name| !name.to_ascii_uppercase().contains(NO_SERVER))))
 }
 
 /// Outcomes of lines that are calls.
@@ -82,7 +78,7 @@ enum Outcome {
 }
 
 fn parse_outcome(text: &str) -> Result<Outcome, SkipReason> {
-    match text {
+    match text.to_ascii_uppercase().as_str() {
         "AGENT" => Ok(Outcome::Answered),
         "HANG" => Ok(Outcome::HungUp),
         "PHANTOM" => Err(SkipReason::Phantom),

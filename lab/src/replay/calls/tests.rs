@@ -71,6 +71,19 @@ fn a_caller_who_hung_up_had_the_patience_of_the_queue_time() {
 }
 
 #[test]
+fn any_type_is_a_queue_and_letter_case_is_ignored() {
+    let log = read(&[
+        &QUEUED.replace("PS", "Sales").replace("AGENT", "Agent"),
+        &AT_ONCE.replace("NW", "nw"),
+        &HANG.replace("IN", "SALES").replace("HANG", "hang"),
+    ]);
+    let of_calls: Vec<_> = log.calls.iter().map(|call| call.queue.as_str()).collect();
+    assert_eq!(of_calls, ["nw", "sales", "sales"]);
+    let names: Vec<_> = log.queues.iter().map(|(_, name)| name.as_str()).collect();
+    assert_eq!(names, ["New customers", "Sales"]);
+}
+
+#[test]
 fn calls_come_in_order_of_arrival() {
     let log = read(&[QUEUED, AT_ONCE, HANG]);
     let ids: Vec<_> = log.calls.iter().map(|call| call.id.as_str()).collect();
@@ -107,7 +120,7 @@ fn a_field_that_cannot_be_read_has_its_own_reason() {
         ("customer_id", "x.E+11", R::BadNumber),
         ("priority", "10", R::BadPriority),
         ("priority", "high", R::BadNumber),
-        ("type", "XX", R::UnknownType),
+        ("type", "-", R::UnknownType),
         ("type", "", R::UnknownType),
         ("date", "990230", R::BadDate),
         ("vru_entry", "25:61:00", R::BadTime),
@@ -119,7 +132,7 @@ fn a_field_that_cannot_be_read_has_its_own_reason() {
         ("q_time", "99999999999999999999", R::BadNumber),
         ("q_time", "18446744073709551615", R::ImpossibleTimes),
         ("outcome", "", R::UnknownOutcome),
-        ("outcome", "agent", R::UnknownOutcome),
+        ("outcome", "busy", R::UnknownOutcome),
         ("ser_exit", "13:45:00", R::ImpossibleTimes),
         ("ser_time", "+60", R::BadNumber),
         ("server", "", R::BadServer),

@@ -32,9 +32,10 @@ pub(super) fn log(
     queue_names: &[Box<str>],
     agent_names: &[Box<str>],
 ) -> CallLog {
-    let queues = named(queue_names, "queue", |name| name, |id| QueueId::new(id).ok());
+    let queues = named(queue_names, "queue", str::to_owned, |id| QueueId::new(id).ok());
     // Names with one telephone number are one agent, as in a `centre.toml` from the same Asterisk.
-    let agents = named(agent_names, "agent", names::number, |id| AgentId::new(id).ok());
+    let agent_key = |name: &str| language::fold(names::number(name));
+    let agents = named(agent_names, "agent", agent_key, |id| AgentId::new(id).ok());
     let typical = typical_talk(visits, queues.len());
     let end_of = |visit: &Visit, talked: Option<u32>| {
         let answered = visit.left();
@@ -119,15 +120,15 @@ fn at_second(seconds: i64) -> LogTime {
 fn named<T>(
     names: &[Box<str>],
     kind: &str,
-    key: impl Fn(&str) -> &str,
+    key: impl Fn(&str) -> String,
     id: impl Fn(&str) -> Option<T>,
 ) -> Vec<(T, Label)> {
     let keys: Vec<_> = names.iter().map(|name| key(name)).collect();
-    let different: BTreeSet<_> = keys.iter().copied().collect();
+    let different: BTreeSet<_> = keys.iter().map(String::as_str).collect();
     let ids = names::ids(kind, different.iter().copied());
     let ids: HashMap<_, _> = different.into_iter().zip(ids).collect();
     let named = keys.iter().zip(names).filter_map(|(key, name)| {
-        let slug = &ids[key];
+        let slug = &ids[key.as_str()];
         let label = Label::new(name).or_else(|_| Label::new(slug)).ok()?;
         Some((id(slug)?, label))
     });
