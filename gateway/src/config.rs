@@ -1,18 +1,20 @@
 //! `gateway.toml`: the configuration of a city's gateway.
 
 use std::collections::BTreeMap;
+use std::io;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use std::{fs, io};
 
-use acd::ids::SiteId;
+use acd::ids::{QueueId, SiteId};
+use acd::text::Label;
 use serde::Deserialize;
 
 use crate::ari::Login;
 use crate::http::{self, HttpConfig};
-use crate::numbers::NumberPlan;
+use crate::numbers::{NumberPlan, is_number};
 use crate::outbound::Secret;
+use crate::references::References;
 
 /// The largest file that is read, in bytes.
 const FILE_BYTES_MAX: u64 = 1 << 20;
@@ -55,6 +57,8 @@ pub struct Served {
     pub connector: Option<Config>,
     /// The HTTP API. None: it is off.
     pub http: Option<HttpConfig>,
+    /// The sites and queues to check against the cluster.
+    pub references: References,
 }
 
 /// The routes to phones.
@@ -178,7 +182,7 @@ fn application() -> String {
     "quorumcall".to_owned()
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Default, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
 struct WrittenPhones {
     #[serde(default)]
@@ -191,7 +195,7 @@ struct WrittenPhones {
     tell_when_overheard: bool,
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Default, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
 struct WrittenWaiting {
     #[serde(default)]
@@ -202,7 +206,7 @@ struct WrittenWaiting {
     patience: Option<Span>,
 }
 
-#[derive(Deserialize)]
+#[derive(Deserialize, PartialEq)]
 #[serde(deny_unknown_fields, default)]
 struct WrittenRecordings {
     folder: PathBuf,
@@ -240,7 +244,7 @@ fn is_key(key: char) -> bool {
 }
 
 /// A duration as in `centre.toml`: `45s`, `2m`.
-#[derive(Clone, Copy, Deserialize)]
+#[derive(Clone, Copy, Deserialize, PartialEq)]
 #[serde(try_from = "String")]
 struct Span(Duration);
 
@@ -248,14 +252,15 @@ impl TryFrom<String> for Span {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        let unit = |unit: &str, seconds: u64| {
-            let number: u64 = text.strip_suffix(unit)?.trim_end().parse().ok()?;
-            number.checked_mul(seconds).map(Duration::from_secs)
-        };
-        let span = unit("s", 1).or_else(|| unit("m", 60)).or_else(|| unit("h", 3600));
-        // A duration over a day is a typing error.
-        let span = span.filter(|span| *span <= Duration::from_secs(86_400));
-        span.map(Span).ok_or_else(|| format!("{text:?} is no time such as 45s or 2m"))
+        // Earlier releases accepted a space before the unit.
+        let span = language::durations::parse(&text.replace(' ', ""));
+        let span = span.ok_or_else(|| format!("{text:?} is no time such as 45s or 2m"))?;
+        let span = Duration::from_millis(span.0);
+        // Asterisk counts in seconds, and a duration over a day is a typing error.
+        if span.subsec_millis() > 0 || span > Duration::from_secs(86_400) {
+            return Err(format!("{text:?} must be whole seconds, and at most 1d"));
+        }
+        Ok(Self(span))
     }
 }
 
@@ -269,11 +274,8 @@ impl Served {
         let folder = path.parent().unwrap_or(Path::new(""));
         let site = SiteId::new(&written.site);
         let site = site.map_err(|error| wrong(format!("`site`: {error}")))?;
-        for (site, there) in &written.numbers.sites {
-            if there.country.is_none() {
-                return Err(wrong(format!("`numbers.sites.{site}` needs `country`")));
-            }
-        }
+        written.numbers.check().map_err(wrong)?;
+        let references = written.references().map_err(wrong)?;
         let pages = written.pages.take();
         if pages.is_some() && written.http.is_none() {
             return Err(wrong(
@@ -314,7 +316,7 @@ impl Served {
                 Some(Config { lookup_secret, has_transfer_fix, ..connector })
             }
         };
-        Ok(Self { identity, source, site, connector, http })
+        Ok(Self { identity, source, site, connector, http, references })
     }
 }
 
@@ -328,12 +330,8 @@ impl Config {
 }
 
 fn read(path: &Path) -> Result<String, ConfigError> {
-    let failed = |error| ConfigError::File { path: path.to_owned(), error };
-    if fs::metadata(path).map_err(failed)?.len() > FILE_BYTES_MAX {
-        let what = format!("it has more than {FILE_BYTES_MAX} bytes");
-        return Err(ConfigError::Content { path: path.to_owned(), what });
-    }
-    fs::read_to_string(path).map_err(failed)
+    proto::text_file::read(path, FILE_BYTES_MAX)
+        .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
 /// The mistake with its line number, but without the line itself, which may hold a password or a secret.
@@ -342,7 +340,8 @@ fn words(text: &str, error: &toml::de::Error) -> String {
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
     let is_secret = |line: &str| line.contains("password") || line.contains("secret");
     let is_secret = text.lines().nth(line).is_some_and(is_secret);
-    let what = if is_secret { "this is no text in quotes" } else { error.message() };
+    let message = language::parser_message(error.message());
+    let what = if is_secret { "this is no text in quotes" } else { &message };
     format!("line {}: {what}", line + 1)
 }
 
@@ -351,6 +350,41 @@ fn first_line(text: &str) -> &str {
 }
 
 impl Written {
+    /// Checks the form of the ids and keys in the file, and collects what only the cluster can check.
+    fn references(&self) -> Result<References, String> {
+        let numbers = self.numbers.sites.keys().map(|site| ("numbers", site));
+        let sites = numbers.chain(self.phones.sites.keys().map(|site| ("phones", site)));
+        for (table, site) in sites.clone() {
+            SiteId::new(site).map_err(|error| format!("`{table}.sites`: {error}"))?;
+        }
+        for (number, queue) in &self.queues {
+            if !is_number(number) {
+                return Err(format!("`queues`: {number:?} cannot be dialled on a phone"));
+            }
+            QueueId::new(queue).map_err(|error| format!("`queues.{number}`: {error}"))?;
+        }
+        for (keys, reason) in &self.breaks {
+            if !is_number(keys) {
+                return Err(format!("`breaks`: {keys:?} cannot be dialled on a phone"));
+            }
+            Label::new(reason).map_err(|error| format!("`breaks.{keys}`: {error}"))?;
+        }
+        let connector_tables = [
+            ("[phones]", self.phones != WrittenPhones::default()),
+            ("[waiting]", self.waiting != WrittenWaiting::default()),
+            ("[recordings]", self.recordings != WrittenRecordings::default()),
+            ("[queues]", !self.queues.is_empty()),
+            ("[breaks]", !self.breaks.is_empty()),
+        ];
+        let unused =
+            connector_tables.into_iter().filter(|(_, is_set)| *is_set && self.asterisk.is_none());
+        Ok(References {
+            sites: sites.map(|(_, site)| site.clone()).collect(),
+            queues: self.queues.values().cloned().collect(),
+            unused_tables: unused.map(|(table, _)| table).collect(),
+        })
+    }
+
     /// Checks the connector's part.
     fn check(self, folder: &Path, site: SiteId, asterisk: Login) -> Result<Config, String> {
         let WrittenPhones { sites, outside, caller_id, ring_for, ring_customers_for, .. } =

@@ -41,6 +41,14 @@ pub enum GatewayError {
         /// The reason.
         why: String,
     },
+    /// The cluster has no site with the id in `gateway.toml`.
+    #[error("there is no site {site}")]
+    UnknownSite {
+        /// The configured id.
+        site: String,
+        /// The cluster's sites.
+        known: Vec<String>,
+    },
     /// Another connector serves this Asterisk now.
     #[error("another connector has taken over the application of this Asterisk")]
     Replaced,

@@ -42,9 +42,11 @@ mod numbers;
 mod outbound;
 mod phone_agents;
 mod recordings;
+mod references;
 mod serve;
 
 pub use config::{Config, ConfigError, Served};
 pub use connector::Connector;
 pub use error::GatewayError;
+pub use references::References;
 pub use serve::serve;

@@ -1,8 +1,11 @@
 //! Telephone numbers in E.164 (`+380441234567`), from all the forms in which lines show them.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use acd::naming::{Dialling, is_withheld, without_fillers};
+use acd::config::{self as centre, NumberSource};
+use acd::naming::{is_withheld, without_fillers};
+use language::numbers::{check_plan, complete_dialled, preload};
 use serde::Deserialize;
 
 /// The fewest digits of a number that gets a callback. Shorter ones are extensions, emergency
@@ -28,7 +31,7 @@ pub struct NumberPlan {
     pub national: String,
     /// Digits of a number without its area code. 0: there are no such numbers.
     #[serde(default)]
-    pub local_digits: usize,
+    pub local_digits: u8,
     /// The rules of other cities, by site. A city without an entry is in the same country.
     #[serde(default)]
     pub sites: BTreeMap<String, NumberPlan>,
@@ -43,14 +46,63 @@ fn national() -> String {
 }
 
 impl NumberPlan {
+    /// Validates `[numbers]` by the rules of `centre.toml`. The error names the table.
+    pub(crate) fn check(&self) -> Result<(), String> {
+        let check = |table: &str, plan: &Self| match plan.as_in_centre() {
+            Some(plan) => {
+                let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
+                preload(&plan);
+                Ok(())
+            }
+            None => Err(format!("`{table}` needs `country`")),
+        };
+        let is_set = |prefix: &str, default: String| !prefix.is_empty() && prefix != default;
+        if self.country.is_some()
+            || !self.area.is_empty()
+            || self.local_digits > 0
+            || is_set(&self.international, international())
+            || is_set(&self.national, national())
+        {
+            check("numbers", self)?;
+        }
+        for (site, there) in &self.sites {
+            let table = format!("numbers.sites.{site}");
+            if !there.sites.is_empty() {
+                return Err(format!("`{table}` has no sites of its own"));
+            }
+            check(&table, there)?;
+        }
+        Ok(())
+    }
+
+    fn as_in_centre(&self) -> Option<centre::NumberPlan> {
+        Some(centre::NumberPlan {
+            country: self.country.clone()?,
+            area: self.area.clone(),
+            international: self.international.clone(),
+            national: self.national.clone(),
+            local_digits: self.local_digits,
+        })
+    }
+
     /// The number in E.164. Extensions, and texts that are no number, stay as they are.
     pub fn complete(&self, shown: &str) -> String {
-        let Self { country, area, international, national, local_digits, sites: _ } = self;
-        let local_digits = *local_digits;
-        let whole = country.as_deref().and_then(|country| {
-            Dialling { country, area, international, national, local_digits }.complete(shown)
-        });
-        whole.unwrap_or_else(|| shown.to_owned())
+        self.in_full(shown, NumberSource::Telephone).unwrap_or_else(|| shown.to_owned())
+    }
+
+    fn in_full(&self, written: &str, source: NumberSource) -> Option<String> {
+        complete_dialled(&self.as_in_centre()?, written, source)
+    }
+
+    /// The rules at another site. One without an entry is in the same country, with an unknown area code.
+    fn at(&self, site: &str) -> Cow<'_, Self> {
+        self.sites.get(site).map_or_else(
+            || {
+                let local_digits = if self.area.is_empty() { self.local_digits } else { 0 };
+                Cow::Owned(Self { local_digits, ..self.clone() })
+            },
+            Cow::Borrowed,
+        )
     }
 
     /// Completes a customer's number, as people and programs write it. In full, it is the same in
@@ -62,20 +114,17 @@ impl NumberPlan {
     /// The same for an agent who works in this city or `elsewhere`, and writes numbers as people do there. One whose codes
     /// are not known here stays as it is.
     pub fn written_in(&self, written: &str, elsewhere: Option<&str>) -> String {
-        match elsewhere.map(|city| self.sites.get(city)) {
+        match elsewhere {
             None => self.written(written),
-            Some(Some(there)) => there.written(written),
-            Some(None) => {
-                let local_digits = if self.area.is_empty() { self.local_digits } else { 0 };
-                Self { local_digits, ..self.clone() }.written(written)
-            }
+            Some(site) => self.at(site).written(written),
         }
     }
 
     /// The same for the number of a customer in a contact for `site`, which may be unknown here. None: it lacks a code that
     /// nobody knows, or is something else, such as an address.
     pub fn of_customer(&self, written: &str, site: &str) -> Option<String> {
-        let number = self.written_in(written, Some(site));
+        let number = self.at(site).in_full(written, NumberSource::Text);
+        let number = number.unwrap_or_else(|| without_fillers(written));
         let is_whole = number.starts_with('+') && is_customers(&number);
         (is_whole && !is_withheld(written)).then_some(number)
     }
@@ -159,6 +208,7 @@ mod tests {
         ] {
             assert_eq!(NumberPlan::kyiv().complete(shown), whole, "{shown}");
         }
+        assert_eq!(NumberPlan::kyiv().written_in("089 2180-0", Some("berlin")), "+498921800");
         assert_eq!(NumberPlan::default().complete("0441234567"), "0441234567");
     }
 

@@ -33,7 +33,7 @@ pub async fn serve(
     explain: Explain,
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
-    let Served { identity: identity_file, source, site, connector, http } = served;
+    let Served { identity: identity_file, source, site, connector, http, references } = served;
     let serves = async {
         let hangup =
             signal(SignalKind::hangup()).map_err(|error| GatewayError::Signal { error })?;
@@ -63,15 +63,21 @@ pub async fn serve(
         looks.spawn(upkeep.run(hangup));
         let connect = |config| connect(config, &identity, &sides);
         let answer = |http| answer(http, &identity, site, &sides, explain);
-        match (connector, http) {
-            (Some(connector), Some(http)) => {
-                let telephone = keep_up("the telephone", || connect(connector.clone()));
-                let programs = keep_up("HTTP", || answer(http.clone()));
-                tokio::try_join!(telephone, programs).map(|_| ())
+        let services = async {
+            match (connector, http) {
+                (Some(connector), Some(http)) => {
+                    let telephone = keep_up("the telephone", || connect(connector.clone()));
+                    let programs = keep_up("HTTP", || answer(http.clone()));
+                    tokio::try_join!(telephone, programs).map(|_| ())
+                }
+                (Some(connector), None) => connect(connector).await,
+                (None, Some(http)) => answer(http).await,
+                (None, None) => pending().await,
             }
-            (Some(connector), None) => connect(connector).await,
-            (None, Some(http)) => answer(http).await,
-            (None, None) => pending().await,
+        };
+        tokio::select! {
+            ended = services => ended,
+            error = references.verify(&identity, site) => Err(error),
         }
     };
     tokio::select! {

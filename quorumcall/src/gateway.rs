@@ -105,6 +105,18 @@ fn explain(error: GatewayError, identity: &Path, asterisk: &str) -> Failure {
             tr!("see whether another program has the address of [http], and whether its \
                  certificate and key go together"),
         ),
+        GatewayError::UnknownSite { known, .. } => {
+            let remedy = tr!(
+                "set `site` in gateway.toml to one of {sites}, or add the site to centre.toml",
+                sites = known.join(", ")
+            );
+            return Failure::new(
+                ErrorCode::GatewayConfig,
+                tr!("the gateway cannot start"),
+                why,
+                remedy,
+            );
+        }
         GatewayError::Replaced => (
             ErrorCode::GatewayReplaced,
             tr!("another connector serves this Asterisk").to_owned(),

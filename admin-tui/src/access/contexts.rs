@@ -80,21 +80,14 @@ impl Store {
                 ),
             )
         };
-        let mut text = String::new();
-        let read = File::open(&self.file)
-            .and_then(|file| file.take(FILE_BYTES_MAX + 1).read_to_string(&mut text));
-        match read {
+        let text = match proto::text_file::read(&self.file, FILE_BYTES_MAX) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Contexts::default()),
-            Err(error) => return Err(unusable(error.to_string())),
-            Ok(bytes) if bytes as u64 > FILE_BYTES_MAX => {
-                return Err(unusable(tr!(
-                    "it has more than {bytes} bytes",
-                    bytes = FILE_BYTES_MAX
-                )));
+            Err(error) => {
+                return Err(unusable(language::received(&error.to_string()).into_owned()));
             }
-            Ok(_) => {}
-        }
-        toml::from_str(&text).map_err(|error| unusable(error.message().to_owned()))
+            Ok(text) => text,
+        };
+        toml::from_str(&text).map_err(|error| unusable(language::parser_message(error.message())))
     }
 
     /// Changes the contexts. If that fails, the file stays as it is.

@@ -4,13 +4,9 @@ use std::fmt;
 use std::str::FromStr;
 
 use acd::time::Millis;
-use language::tr;
+use language::{durations, tr};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Serialize, Serializer};
-
-/// Units, longest first, with their milliseconds.
-const UNITS: [(&str, u64); 5] =
-    [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
 /// A duration that is written with its unit.
 ///
@@ -43,36 +39,13 @@ impl FromStr for Duration {
 
     fn from_str(text: &str) -> Result<Self, InvalidDuration> {
         let invalid = || InvalidDuration { text: text.chars().take(64).collect() };
-        let mut rest = text;
-        let mut units = UNITS.iter();
-        let mut sum = 0_u64;
-        loop {
-            let digits = rest.len() - rest.trim_start_matches(|c: char| c.is_ascii_digit()).len();
-            let (number, after) = rest.split_at(digits);
-            let letters = after.len() - after.trim_start_matches(char::is_alphabetic).len();
-            let (unit, after) = after.split_at(letters);
-            let number: u64 = number.parse().map_err(|_| invalid())?;
-            // The iterator continues where it stopped, so units only get shorter.
-            let (_, ms) = units.find(|(name, _)| *name == unit).ok_or_else(invalid)?;
-            let part = number.checked_mul(*ms).ok_or_else(invalid)?;
-            sum = sum.checked_add(part).ok_or_else(invalid)?;
-            if after.is_empty() {
-                return Ok(Self(Millis(sum)));
-            }
-            rest = after;
-        }
+        durations::parse(text).map(Self).ok_or_else(invalid)
     }
 }
 
 impl fmt::Display for Duration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ms = self.0.0;
-        if ms == 0 {
-            return f.write_str("0s");
-        }
-        let fits = UNITS.iter().find(|(_, unit)| ms.is_multiple_of(*unit));
-        let (name, unit) = fits.unwrap_or(&("ms", 1));
-        write!(f, "{}{name}", ms / unit)
+        f.write_str(&durations::format(self.0))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Errors in a centre file.
 
 use acd::rejection::Rejection;
-use language::{quoted, rejection, tr};
+use language::{parser_message, quoted, rejection, tr};
 
 /// An error in a centre file, with its place.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -17,6 +17,12 @@ pub enum CentreFileError {
         column: usize,
         /// The message for that place.
         message: String,
+    },
+    /// The text has more values than any valid centre.
+    #[error("{}", tr!("line {line}: the file has more values than any contact centre", line))]
+    TooLarge {
+        /// The line at which the limit is exceeded, from 1.
+        line: usize,
     },
     /// The content of an entry is refused.
     #[error("{entry}: {}", rejection(.why))]
@@ -51,7 +57,7 @@ impl CentreFileError {
         Self::Toml {
             line: before.matches('\n').count() + 1,
             column: before[line_start..].chars().count() + 1,
-            message: error.message().trim_end().replace('\n', "; "),
+            message: parser_message(error.message()).replace('\n', "; "),
         }
     }
 
@@ -59,6 +65,7 @@ impl CentreFileError {
     pub fn remedy(&self) -> String {
         match self {
             Self::Toml { line, .. } => tr!("correct line {line}", line),
+            Self::TooLarge { .. } => tr!("give the file of a contact centre").into(),
             Self::Refused { entry, .. } => tr!("correct the entry of {entry}", entry),
             Self::Twice { entry } => tr!("keep one entry of {entry}", entry),
             Self::UnknownReference { kind, id, .. } => {

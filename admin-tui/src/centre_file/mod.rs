@@ -24,12 +24,14 @@ mod plan;
 mod queue;
 mod roster;
 mod sign_in;
+mod size;
 mod text;
 mod written;
 
 use acd::command::Command;
 use acd::config::Object;
 use acd::limits;
+use acd::rejection::Rejection;
 use acd::time::LogTime;
 use serde::{Deserialize, Serialize};
 
@@ -89,8 +91,13 @@ impl CentreFile {
     /// Reads a file, and checks its form, limits and references, so that it can become commands.
     /// Only the number of intervals in local hours is unknown until they are compiled.
     pub fn parse(text: &str) -> Result<Self, CentreFileError> {
+        size::check(text)?;
         let file: Self =
             toml::from_str(text).map_err(|error| CentreFileError::from_toml(&error, text))?;
+        if file.agents.len() > limits::AGENTS_MAX {
+            let why = Rejection::LimitReached { what: "agents", max: limits::AGENTS_MAX as u64 };
+            return Err(CentreFileError::Refused { entry: "[[agent]]".to_owned(), why });
+        }
         plan::check_file(&file)?;
         Ok(file)
     }

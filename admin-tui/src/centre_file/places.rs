@@ -76,14 +76,13 @@ impl NumbersEntry {
     fn to_config(&self) -> Result<NumberPlan, Rejection> {
         let Self { country, area, local_digits, international, national } = self.clone();
         let defaults = NumberPlan::new(&country);
-        NumberPlan {
+        language::numbers::check_plan(NumberPlan {
             country,
             area: area.unwrap_or(defaults.area),
             international: international.unwrap_or(defaults.international),
             national: national.unwrap_or(defaults.national),
             local_digits: local_digits.unwrap_or(defaults.local_digits),
-        }
-        .normalise()
+        })
     }
 }
 

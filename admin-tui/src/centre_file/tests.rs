@@ -359,6 +359,7 @@ fn a_country_has_a_code_that_can_be_dialled() {
     for (numbers, words) in [
         ("{ country = \"+380\" }", "a country code has 1 to 3 digits, the first of them not 0"),
         ("{ country = \"380\", national = \"*\" }", "have at most 5 digits"),
+        ("{ country = \"380\", area = \"044\" }", "44, not 044"),
         ("{ country = \"48\", local_digits = 16 }", "local_digits is 16, must be 0 to 15"),
     ] {
         let told = error(&format!("[settings]\nnumbers = {numbers}\n")).to_string();

@@ -1,6 +1,7 @@
 //! `gateway.toml` as people write it.
 
 use std::collections::BTreeSet;
+use std::fs;
 
 use super::*;
 
@@ -92,6 +93,47 @@ fn what_is_wrong_is_named() {
         let error = load(&format!("{head}{text}")).err().expect("it is refused");
         assert!(error.contains(words), "{error}");
     }
+}
+
+#[test]
+fn values_are_checked_as_in_centre_toml() {
+    let head = "identity = \"me\"\nsite = \"lviv\"\n[asterisk]\npassword = \"x\"\n";
+    for (text, words) in [
+        ("[numbers]\ncountry = \"00380\"", "country code"),
+        ("[numbers]\ncountry = \"+380\"", "country code"),
+        ("[numbers]\ncountry = \"UA\"", "country code"),
+        ("[numbers]\ncountry = \"380\"\narea = \"044\"", "not 044"),
+        ("[numbers]\ncountry = \"380\"\nlocal_digits = 16", "local_digits"),
+        ("[numbers]\ncountry = \"380\"\nlocal_digits = \"7\"", "a whole number"),
+        ("[numbers]\narea = \"44\"", "needs `country`"),
+        ("[numbers.sites.berlin]\ncountry = \"0049\"", "numbers.sites.berlin"),
+        ("[numbers.sites.a]\ncountry = \"49\"\nsites = { b = {} }", "no sites of its own"),
+        ("[numbers.sites.Berlin]\ncountry = \"49\"", "not a site id"),
+        ("[phones.sites]\n\"київ\" = \"PJSIP/{phone}\"", "\"київ\" is not a site id"),
+        ("[queues]\n600 = \"Support\"", "not a queue id"),
+        ("[queues]\nsupport = \"600\"", "cannot be dialled"),
+        ("[breaks]\nlunch = \"1\"", "cannot be dialled"),
+        ("[phones]\nring_for = \"500ms\"", "whole seconds"),
+    ] {
+        let error = load(&format!("{head}{text}")).err().expect(text);
+        assert!(error.contains(words), "{error}");
+    }
+    let times = format!("{head}[waiting]\npatience = \"1m30s\"\nannounce_every = \"45 s\"");
+    let waiting = load(&times).expect("a configuration").waiting;
+    assert_eq!(waiting.patience.as_secs(), 90);
+    assert_eq!(waiting.announce_every, Some(Duration::from_secs(45)));
+}
+
+#[test]
+fn files_saved_on_windows_are_read() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("gateway.toml");
+    let text =
+        "\u{feff}identity = \"me\"\r\nsite = \"lviv\"\r\n[asterisk]\r\npassword_file = \"p\"\r\n";
+    let bytes: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    fs::write(&path, bytes).expect("a file");
+    fs::write(folder.path().join("p"), "\u{feff}secret\r\n").expect("a file");
+    assert_eq!(Config::load(&path).expect("a configuration").asterisk.password, "secret");
 }
 
 #[test]

@@ -245,6 +245,32 @@ fn check_names(world: &World, gateway: &Gateway, key: &str) {
 }
 
 #[test]
+fn a_gateway_rejects_a_site_that_the_cluster_does_not_have() {
+    let _turn = Turn::quiet();
+    let world = found("unknown-site", "");
+    // Windows PowerShell writes UTF-16 with a byte-order mark.
+    let save = |path: &Path, text: &str| {
+        let units =
+            format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
+        fs::write(path, units).expect("writable");
+    };
+    let (identity, config) = (world.data("gateway.identity"), world.data("gateway.toml"));
+    world.must(&["identity", "issue", "web-kyiv", "--out", &identity.display().to_string()]);
+    save(&identity, &fs::read_to_string(&identity).expect("an identity"));
+    let listen = address();
+    save(
+        &config,
+        &format!("identity = \"gateway.identity\"\nsite = \"kiev\"\n[http]\nlisten = \"{listen}\""),
+    );
+    let mut gateway = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let ended =
+        gateway.args(["gateway", "run", "--config"]).arg(config).output().expect("it starts");
+    let said = String::from_utf8_lossy(&ended.stderr);
+    assert_eq!(ended.status.code(), Some(2), "{said}");
+    assert!(said.contains("there is no site kiev") && said.contains("kyiv"), "{said}");
+}
+
+#[test]
 fn a_program_puts_a_contact_in_follows_it_and_is_out_when_its_key_is_revoked() {
     let _turn = Turn::quiet();
     let anna = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\nqueues = { support = 1 }\n";

@@ -1,0 +1,88 @@
+//! Checks the sites and queues that `gateway.toml` names against the cluster.
+
+use std::collections::BTreeSet;
+use std::future::pending;
+use std::time::Duration;
+
+use client::{Client, ClientError, Identity};
+use proto::api::v1 as api;
+use tokio::time::sleep;
+
+use crate::GatewayError;
+use crate::nodes::CALL;
+
+/// The pause between attempts while the cluster is unreachable or has no quorum.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
+
+/// The parts of `gateway.toml` that are reported once the gateway runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct References {
+    /// The keys of `[numbers.sites]` and `[phones.sites]`.
+    pub sites: BTreeSet<String>,
+    /// The values of `[queues]`.
+    pub queues: BTreeSet<String>,
+    /// Tables that have settings, but no effect without `[asterisk]`.
+    pub unused_tables: Vec<&'static str>,
+}
+
+impl References {
+    /// Warns of settings that have no effect, and returns only if the gateway's own site does not exist.
+    ///
+    /// The check runs beside the services, because a gateway must also start in a partitioned site. Other unknown names are
+    /// only warnings: deleting a remote site must not take this one's telephones down at the next restart.
+    pub(crate) async fn verify(&self, identity: &Identity, site: &str) -> GatewayError {
+        for table in &self.unused_tables {
+            tracing::warn!(table, "gateway.toml: this table has no effect without [asterisk]");
+        }
+        loop {
+            match self.compare(identity, site).await {
+                Ok(Some(error)) => return error,
+                Ok(None) => break,
+                Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }) => {
+                    sleep(RETRY_AFTER).await;
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "gateway.toml: checking sites and queues failed");
+                    break;
+                }
+            }
+        }
+        pending().await
+    }
+
+    async fn compare(
+        &self,
+        identity: &Identity,
+        site: &str,
+    ) -> Result<Option<GatewayError>, ClientError> {
+        // A lagging node may not know a new site yet.
+        let linearizable = true;
+        let client = Client::new(identity, &[], CALL)?;
+        let cluster = client.ask(api::GetClusterRequest { linearizable }).await?.cluster;
+        let api::ClusterStatus { sites, nodes, .. } = cluster.unwrap_or_default();
+        let sites = sites.into_iter().map(|site| site.id);
+        let known: BTreeSet<_> = sites.chain(nodes.into_iter().map(|node| node.site)).collect();
+        if !known.contains(site) {
+            let (site, known) = (site.to_owned(), known.into_iter().collect());
+            return Ok(Some(GatewayError::UnknownSite { site, known }));
+        }
+        for site in self.sites.difference(&known) {
+            tracing::warn!(
+                site,
+                "gateway.toml: the cluster has no such site; its settings have no effect"
+            );
+        }
+        if !self.queues.is_empty() {
+            let queues =
+                client.ask(api::ListQueuesRequest { linearizable, queue: None }).await?.queues;
+            let known = queues.into_iter().filter_map(|queue| Some(queue.config?.id)).collect();
+            for queue in self.queues.difference(&known) {
+                tracing::warn!(
+                    queue,
+                    "gateway.toml: the cluster has no such queue; transfers to it will fail"
+                );
+            }
+        }
+        Ok(None)
+    }
+}
