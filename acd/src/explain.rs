@@ -205,7 +205,7 @@ impl Centre {
             (Presence::Ready, _) if agent.pending.is_some() => return Some(Rule::NotReady),
             (Presence::Ready, Some(session)) => session,
         };
-        let takes_offers = self.sites.get(session.site).state.takes_offers();
+        let takes_offers = self.sites.get(session.site).takes_offers(self.version);
         (!takes_offers).then_some(Rule::SiteOutOfService)
     }
 
@@ -217,6 +217,7 @@ impl Centre {
     fn unfit(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
         Some(match demand.misfit(supply)? {
             Misfit::Unreachable(site) => Rule::SiteUnreachable(self.sites.get(site).id().clone()),
+            Misfit::LocalOnly => Rule::SiteOutOfService,
             Misfit::Site => Rule::SiteNotAllowed,
             Misfit::Queue => Rule::QueueNotServed,
             Misfit::Skill(skill) => Rule::SkillMissing(self.skills.get(skill).id.clone()),
@@ -261,9 +262,9 @@ struct Wish {
 }
 
 impl Wish {
-    fn of(contact: &Contact, queue: &Queue, own: &Site) -> Self {
+    fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
         let only = contact.preferred.as_ref().map(|preferred| preferred.agent.clone());
-        Self { demand: DemandKey::of(contact, queue, own), only }
+        Self { demand: DemandKey::of(contact, queue, own, level), only }
     }
 }
 
@@ -303,7 +304,12 @@ impl Exclusions {
     ) -> Vec<ContactId> {
         let mut wishes = Vec::new();
         let is_new = |contact: &&Contact| {
-            let wish = Wish::of(contact, board.queue(contact.queue), board.site(contact.site));
+            let wish = Wish::of(
+                contact,
+                board.queue(contact.queue),
+                board.site(contact.site),
+                board.rules,
+            );
             let is_new =
                 !wishes.contains(&wish) && self.found.iter().all(|(known, _)| *known != wish);
             wishes.extend(is_new.then_some(wish));
@@ -330,7 +336,8 @@ impl Exclusions {
         if contact.stage != Stage::Queued {
             return None;
         }
-        let wish = Wish::of(contact, board.queue(contact.queue), board.site(contact.site));
+        let wish =
+            Wish::of(contact, board.queue(contact.queue), board.site(contact.site), board.rules);
         let (_, found) = self.found.iter().find(|(known, _)| *known == wish)?;
         let mut excluded = found.excluded.clone();
         for agent in &found.free {
@@ -352,7 +359,7 @@ impl Centre {
             }
             if contact.stage == Stage::Queued {
                 let (queue, own) = (self.queues.get(contact.queue), self.sites.get(contact.site));
-                let wish = Wish::of(contact, queue, own);
+                let wish = Wish::of(contact, queue, own, self.version);
                 if found.iter().all(|(known, _)| *known != wish) {
                     found.push((wish, Found::default()));
                 }

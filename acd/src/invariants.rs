@@ -94,7 +94,7 @@ impl Centre {
             }
             let takes = agent
                 .live_session()
-                .is_some_and(|session| self.sites.get(session.site).state.takes_offers());
+                .is_some_and(|session| self.sites.get(session.site).takes_offers(self.version));
             let open = if takes { agent.open_media() } else { crate::channel::Media::NONE };
             if self.matcher.standing_of(slot).media != open {
                 return Err(format!("{}: the matcher has another standing", agent.id()));
@@ -211,7 +211,7 @@ impl Centre {
             let agent = self.agents.get(slot);
             let (class, stands) = match agent.live_session() {
                 Some(session) => {
-                    let takes_offers = self.sites.get(session.site).state.takes_offers();
+                    let takes_offers = self.sites.get(session.site).takes_offers(self.version);
                     let standing = standing(agent, takes_offers, self.goes_by(3));
                     (Some(self.supply_key(slot)), standing)
                 }

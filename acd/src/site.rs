@@ -126,6 +126,21 @@ impl Site {
         self.island_until.is_some_and(|until| is_held || now < until)
     }
 
+    /// Whether the site's agents are restricted to the site's own contacts at this feature level.
+    pub(crate) fn is_local_only(&self, level: u32) -> bool {
+        matches!(self.state, SiteState::Returning { .. }) && level >= crate::rules::LEVEL_5
+    }
+
+    /// Whether the site's agents can get offers at this feature level, if only of the site's own contacts.
+    pub(crate) fn takes_offers(&self, level: u32) -> bool {
+        self.state.takes_offers() || (self.is_local_only(level) && !self.silent)
+    }
+
+    /// Whether the site's agents count as on duty at this feature level. A suspect site's agents do.
+    pub(crate) fn is_staffed(&self, level: u32) -> bool {
+        !self.state.is_out() || self.is_local_only(level)
+    }
+
     /// Whether its agents may work without the cluster, or have done so: also if an operator has given up its calls.
     pub(crate) fn may_have_served(&self, now: LogTime) -> bool {
         let is_lost = self.state == SiteState::Lost && self.options.island.is_some();

@@ -18,11 +18,12 @@ use proto::api::v1 as api;
 use proto::api::v1::desktop_client::DesktopClient;
 use proto::api::v1::desktop_event::{Answered, Ended, Event, Gone, Item, Opened, Standing, Why};
 use proto::api::v1::desktop_request::{Open, Request};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 use tonic::{Status, Streaming};
 
-use super::endpoint::{self, Endpoint, Tried};
+use super::endpoint::{self, Endpoint, PlacementFeed, STALLED, Tried};
+use super::islands::{NodeAdvice, Placement};
 use super::outbox::{Outbox, StreamId, has_room};
 use super::{ClientError, Committed, SessionSecret, answer_bytes_max, words};
 
@@ -32,6 +33,8 @@ const IN_FLIGHT_MAX: usize = 64;
 const PENDING_MAX: usize = 1_024;
 /// Time limit for a log-in: in a rush, nodes admit log-ins at a bounded rate, all within 30 s.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(40);
+/// Minimum age of a session before it moves by advice. Until then, the advice may predate the failure that opened it.
+const MOVE_AFTER: Duration = Duration::from_secs(3);
 
 /// Events of a desktop.
 #[derive(Debug)]
@@ -95,6 +98,7 @@ pub enum DesktopNews {
 struct Session {
     id: StreamId,
     endpoint: usize,
+    opened_at: Instant,
     requests: mpsc::Sender<api::DesktopRequest>,
     events: Streaming<api::DesktopEvent>,
 }
@@ -110,6 +114,8 @@ struct Begun {
 struct Opening {
     endpoint: usize,
     since: Instant,
+    /// The session moves by placement advice, so a failure leaves the present session in place.
+    is_advised: bool,
     begun: BoxFuture<'static, Result<Begun, String>>,
 }
 
@@ -119,6 +125,7 @@ pub struct Desktop {
     /// The agent's own session, if the endpoints are those of a gateway.
     secret: Option<SessionSecret>,
     endpoints: Vec<Tried>,
+    placement: PlacementFeed,
     session: Option<Session>,
     sessions_had: u64,
     opening: Option<Opening>,
@@ -136,6 +143,7 @@ impl Desktop {
             agent: agent.to_owned(),
             secret: None,
             endpoints: endpoints.into_iter().map(Tried::new).collect(),
+            placement: PlacementFeed::default(),
             session: None,
             sessions_had: 0,
             opening: None,
@@ -149,6 +157,11 @@ impl Desktop {
     /// agent's roles, and not the gateway's.
     pub fn signed_in(self, secret: SessionSecret) -> Self {
         Self { secret: Some(secret), ..self }
+    }
+
+    /// Makes this desktop follow a [`Placement`]. Without one, an idle session stays at a node that is cut off from the leader.
+    pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
+        Self { placement: PlacementFeed::new(placement), ..self }
     }
 
     /// Queues a request. Returns its tag, by which [`next`](Self::next) names the answer, or none
@@ -182,7 +195,7 @@ impl Desktop {
     /// session is being opened.
     pub fn move_to(&mut self, endpoint: usize) {
         if self.opening.is_none() && endpoint < self.endpoints.len() {
-            self.open(endpoint);
+            self.open(endpoint, false);
         }
     }
 
@@ -194,6 +207,7 @@ impl Desktop {
             self.outbox.lost(session.id, "the desktop went over to other nodes");
         }
         self.endpoints = endpoints.into_iter().map(Tried::new).collect();
+        self.placement.invalidate();
     }
 
     /// Allows a new session after one has ended.
@@ -205,6 +219,9 @@ impl Desktop {
     /// runs. Cancel safe.
     pub async fn next(&mut self) -> DesktopNews {
         loop {
+            if self.placement.apply(&mut self.endpoints) {
+                self.leave_stalled_nodes();
+            }
             if let Some(news) = self.news.pop_front() {
                 return news;
             }
@@ -216,7 +233,7 @@ impl Desktop {
                 self.lose("the node does not answer".to_owned());
                 continue;
             }
-            let may_open = self.open_session(now);
+            let may_open = self.open_session(now).or_else(|| self.move_by_advice(now));
             self.send(now);
             let silent_at = self.silent_at();
             let wake = self.outbox.next_due().into_iter().chain(may_open).chain(silent_at).min();
@@ -226,6 +243,7 @@ impl Desktop {
             tokio::select! {
                 message = next_message(session) => self.handle_message(message),
                 begun = next_begun(opening) => self.begun(begun),
+                () = self.placement.changed() => {}
                 () = has_room(requests), if is_full => {}
                 () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
             }
@@ -248,14 +266,44 @@ impl Desktop {
         }
         match endpoint::next(&self.endpoints, now) {
             Some(endpoint) => {
-                self.open(endpoint);
+                self.open(endpoint, false);
                 None
             }
-            None => self.endpoints.iter().map(|tried| tried.not_before).min(),
+            None => {
+                let usable = self.endpoints.iter().filter(|tried| !tried.is_stalled());
+                usable.map(|tried| tried.not_before).min()
+            }
         }
     }
 
-    fn open(&mut self, endpoint: usize) {
+    /// Drops the session, and any attempt to open one, at a stalled node.
+    fn leave_stalled_nodes(&mut self) {
+        self.opening.take_if(|opening| self.endpoints[opening.endpoint].is_stalled());
+        if self.endpoint().is_some_and(|endpoint| self.endpoints[endpoint].is_stalled()) {
+            self.lose(STALLED.to_owned());
+        }
+    }
+
+    /// Starts moving the session from a node to vacate to a preferred node. Returns when to try again, if it is too early.
+    fn move_by_advice(&mut self, now: Instant) -> Option<Instant> {
+        let session = self.session.as_ref()?;
+        // The takeover would fence requests in flight.
+        let is_idle = self.opening.is_none() && self.outbox.len() == 0;
+        if !is_idle || self.endpoints[session.endpoint].advice != NodeAdvice::Vacate {
+            return None;
+        }
+        let endpoints = self.endpoints.iter().enumerate();
+        let preferred = endpoints.filter(|(_, tried)| tried.advice == NodeAdvice::Preferred);
+        let (endpoint, tried) = preferred.min_by_key(|(_, tried)| tried.not_before)?;
+        let due = tried.not_before.max(session.opened_at + MOVE_AFTER);
+        if now < due {
+            return Some(due);
+        }
+        self.open(endpoint, true);
+        None
+    }
+
+    fn open(&mut self, endpoint: usize, is_advised: bool) {
         let channel = self.endpoints[endpoint].node.channel.clone();
         let open = Request::Open(Open { agent: self.agent.clone() });
         let secret = self.secret.clone();
@@ -289,17 +337,18 @@ impl Desktop {
         };
         let begun = timeout(OPEN_TIMEOUT, begun)
             .map(|begun| begun.unwrap_or_else(|_| Err("it took too long".to_owned())));
-        self.opening = Some(Opening { endpoint, since: Instant::now(), begun: begun.boxed() });
+        self.opening =
+            Some(Opening { endpoint, since: Instant::now(), is_advised, begun: begun.boxed() });
     }
 
     fn begun(&mut self, begun: Result<Begun, String>) {
-        let Some(Opening { endpoint, since, .. }) = self.opening.take() else { return };
+        let Some(Opening { endpoint, since, is_advised, .. }) = self.opening.take() else { return };
         match begun {
             Ok(Begun { requests, events, index, all }) => {
                 endpoint::found(&mut self.endpoints);
                 self.sessions_had += 1;
                 let id = StreamId(self.sessions_had);
-                let session = Session { id, endpoint, requests, events };
+                let session = Session { id, endpoint, opened_at: Instant::now(), requests, events };
                 if let Some(before) = self.session.replace(session) {
                     self.outbox.lost(before.id, "another session took over");
                 }
@@ -308,6 +357,9 @@ impl Desktop {
             }
             Err(why) => {
                 self.endpoints[endpoint].not_opened(since.elapsed());
+                if is_advised && self.session.is_some() {
+                    return;
+                }
                 let address = self.endpoints[endpoint].node.address.clone();
                 self.news.push_back(DesktopNews::Broken { endpoint: address, why });
             }

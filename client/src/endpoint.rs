@@ -5,9 +5,14 @@
 
 use std::time::Duration;
 
+use tokio::sync::watch;
 use tokio::time::Instant;
 use tonic::transport::Channel;
 
+use crate::islands::{NodeAdvice, Placement};
+
+/// The reason given for leaving a stalled node.
+pub(super) const STALLED: &str = "the node is unreachable or has no quorum";
 /// The first pause after a failure, and the longest.
 const REST: Duration = Duration::from_millis(100);
 const REST_MAX: Duration = Duration::from_secs(2);
@@ -39,11 +44,23 @@ pub(super) struct Tried {
     pub not_before: Instant,
     /// When it was silent, since a stream was open last.
     silent_at: Option<Instant>,
+    /// The latest placement advice for the node.
+    pub advice: NodeAdvice,
 }
 
 impl Tried {
     pub fn new(node: Endpoint) -> Self {
-        Self { node, failures: 0, not_before: Instant::now(), silent_at: None }
+        Self {
+            node,
+            failures: 0,
+            not_before: Instant::now(),
+            silent_at: None,
+            advice: NodeAdvice::Neutral,
+        }
+    }
+
+    pub fn is_stalled(&self) -> bool {
+        self.advice == NodeAdvice::Stalled
     }
 
     pub fn is_rested(&self, now: Instant) -> bool {
@@ -70,16 +87,59 @@ impl Tried {
     }
 }
 
-/// The endpoint to try next, of those that have rested: the first one in a city that was not silent, then the one whose
-/// city has been silent for the longest time.
+/// A subscription to a [`Placement`]. The default has no source and gives no advice.
+#[derive(Default)]
+pub(super) struct PlacementFeed(Option<watch::Receiver<Placement>>);
+
+impl PlacementFeed {
+    pub fn new(mut placement: watch::Receiver<Placement>) -> Self {
+        placement.mark_changed();
+        Self(Some(placement))
+    }
+
+    /// Makes the next [`apply`](Self::apply) copy the advice even if it has not changed.
+    pub fn invalidate(&mut self) {
+        if let Some(placement) = &mut self.0 {
+            placement.mark_changed();
+        }
+    }
+
+    /// Copies changed advice to the endpoints, and returns whether there was a change. Advice that prefers none of the
+    /// endpoints is ignored, so at least one endpoint always remains usable.
+    pub fn apply(&mut self, endpoints: &mut [Tried]) -> bool {
+        let changed = self.0.as_mut().filter(|feed| feed.has_changed().unwrap_or(false));
+        let Some(feed) = changed else { return false };
+        let placement = feed.borrow_and_update();
+        let advice = |tried: &Tried| placement.advice(&tried.node.address);
+        let applies = endpoints.iter().any(|tried| advice(tried) == NodeAdvice::Preferred);
+        for tried in endpoints {
+            tried.advice = if applies { advice(tried) } else { NodeAdvice::Neutral };
+        }
+        true
+    }
+
+    /// Waits until there is new advice to [`apply`](Self::apply). Cancel safe.
+    pub async fn changed(&mut self) {
+        if let Some(placement) = &mut self.0
+            && placement.changed().await.is_ok()
+        {
+            return placement.mark_changed();
+        }
+        std::future::pending().await
+    }
+}
+
+/// The endpoint to try next, of those that have rested and are not stalled: a preferred one, then the first one in a city that
+/// was not silent, then the one whose city has been silent for the longest time.
 pub(super) fn next(endpoints: &[Tried], now: Instant) -> Option<usize> {
     let city_silent_at = |site: &str| {
         endpoints.iter().filter(|tried| tried.node.site == site).filter_map(|t| t.silent_at).max()
     };
     let rested = (0..endpoints.len()).filter(|at| endpoints[*at].is_rested(now));
-    rested.min_by_key(|at| {
+    rested.filter(|at| !endpoints[*at].is_stalled()).min_by_key(|at| {
         let tried = &endpoints[*at];
-        (city_silent_at(&tried.node.site), tried.silent_at, *at)
+        let is_fallback = tried.advice != NodeAdvice::Preferred;
+        (is_fallback, city_silent_at(&tried.node.site), tried.silent_at, *at)
     })
 }
 

@@ -29,11 +29,13 @@ use proto::api::v1::ingress_request::{Attach, Request};
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, Reattach};
 use proto::stored::v1::contact_event::Event as Happened;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use tonic::Status;
 
 use self::streams::{First, Opened, Opening, Position, Stream, next_message, next_opened, open};
-use super::endpoint::{Endpoint, Tried};
+use super::endpoint::{Endpoint, PlacementFeed, STALLED, Tried};
+use super::islands::Placement;
 use super::outbox::{Done, Outbox, StreamId, has_room};
 use super::{ClientError, Committed, words};
 
@@ -115,6 +117,7 @@ struct Held {
 pub struct Ingress {
     name: String,
     endpoints: Vec<Tried>,
+    placement: PlacementFeed,
     sites_wanted: usize,
     /// In order of preference: that of their endpoints.
     streams: Vec<Stream>,
@@ -140,6 +143,7 @@ impl Ingress {
         Self {
             name: name.to_owned(),
             endpoints: endpoints.into_iter().map(Tried::new).collect(),
+            placement: PlacementFeed::default(),
             sites_wanted: sites,
             streams: Vec::new(),
             streams_had: 0,
@@ -152,6 +156,11 @@ impl Ingress {
             told: Position::default(),
             news: VecDeque::new(),
         }
+    }
+
+    /// Makes this front end avoid the nodes that a [`Placement`] reports as stalled.
+    pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
+        Self { placement: PlacementFeed::new(placement), ..self }
     }
 
     /// Queues a command. Returns its tag, by which [`next`](Self::next) names the answer, or none
@@ -202,6 +211,7 @@ impl Ingress {
             self.outbox.lost(stream.id, "the front end went over to other nodes");
         }
         self.opening.clear();
+        self.placement.invalidate();
         self.endpoints = endpoints.into_iter().map(Tried::new).collect();
     }
 
@@ -225,6 +235,9 @@ impl Ingress {
     /// Cancel safe.
     pub async fn next(&mut self) -> IngressNews {
         loop {
+            if self.placement.apply(&mut self.endpoints) {
+                self.leave_stalled_nodes();
+            }
             if let Some(news) = self.news.pop_front() {
                 return news;
             }
@@ -247,6 +260,7 @@ impl Ingress {
             tokio::select! {
                 (at, message) = next_message(&mut self.streams) => self.handle_message(at, message),
                 (at, opened) = next_opened(&mut self.opening) => self.opened(at, opened),
+                () = self.placement.changed() => {}
                 () = has_room(first), if is_full => {}
                 () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
             }
@@ -260,6 +274,16 @@ impl Ingress {
     fn first_is_silent_at(&self) -> Option<Instant> {
         let first = self.streams.first().filter(|_| self.streams.len() > 1)?;
         self.outbox.silent_at(first.id)
+    }
+
+    /// Closes the streams to stalled nodes, and abandons attempts to open any.
+    fn leave_stalled_nodes(&mut self) {
+        self.opening.retain(|opening| !self.endpoints[opening.endpoint].is_stalled());
+        for at in (0..self.streams.len()).rev() {
+            if self.endpoints[self.streams[at].endpoint].is_stalled() {
+                self.close(at, STALLED.to_owned());
+            }
+        }
     }
 
     /// Opens missing streams. Returns when to try again, if an endpoint rests.
@@ -289,7 +313,7 @@ impl Ingress {
                 continue;
             }
             let best = (0..self.endpoints.len())
-                .filter(|endpoint| there(*endpoint))
+                .filter(|endpoint| there(*endpoint) && !self.endpoints[*endpoint].is_stalled())
                 .min_by_key(|endpoint| self.endpoints[*endpoint].not_before);
             let Some(endpoint) = best else { continue };
             if self.endpoints[endpoint].is_rested(now) {

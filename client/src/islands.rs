@@ -7,6 +7,7 @@
 
 mod decision;
 mod looks;
+mod placement;
 
 use std::time::Duration;
 
@@ -20,6 +21,7 @@ use tonic::{Response, Status};
 
 pub use decision::{Decision, Seen, SeenNode, Side, decide};
 pub use looks::Looks;
+pub use placement::{NodeAdvice, Placement, PlacementTracker};
 
 use super::{Client, ClientError, NO_ANSWER, failed, is_elsewhere, may_be_begun, too_late, words};
 

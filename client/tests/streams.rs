@@ -5,6 +5,7 @@ mod fake_node;
 use std::time::Duration;
 
 use acd::reply::Verdict;
+use client::islands::{NodeAdvice, Placement};
 use client::{Desktop, DesktopNews, Endpoint, Ingress, IngressNews};
 use fake_node::FakeNode;
 use fake_node::frozen::FreezingNode;
@@ -13,6 +14,7 @@ use proto::api::v1::desktop_request::{Ready, Request};
 use proto::stored::v1::contact_command::{Bridged, Command, HangUp};
 use proto::stored::v1::contact_event::{Enqueued, Event};
 use proto::stored::v1::{ContactEvent, Enqueue};
+use tokio::sync::watch;
 use tokio::time::Instant;
 
 /// Longer than any step here takes on a busy machine.
@@ -517,4 +519,44 @@ async fn a_desktop_takes_its_open_questions_to_an_island() {
     });
     assert_eq!(answer.await, (tag, true));
     assert_eq!(island.requests(), 1);
+}
+
+/// One endpoint per node, each at its own site.
+fn three_sites(nodes: &[FakeNode; 3]) -> Vec<Endpoint> {
+    nodes.iter().zip(["kyiv", "lviv", "dnipro"]).map(|(node, site)| endpoint(node, site)).collect()
+}
+
+fn placement(nodes: &[FakeNode; 3], advice: [NodeAdvice; 3]) -> Placement {
+    nodes.iter().map(FakeNode::endpoint).zip(advice).collect()
+}
+
+#[tokio::test]
+async fn idle_session_leaves_a_stalled_node_and_moves_back_without_a_break() {
+    use NodeAdvice::{Neutral, Preferred, Stalled, Vacate};
+    let nodes = [1, 2, 3].map(FakeNode::start);
+    let (advice, feed) = watch::channel(Placement::default());
+    let mut desktop = Desktop::new("anna", three_sites(&nodes), PATIENCE).with_placement(feed);
+    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+
+    advice.send_replace(placement(&nodes, [Stalled, Neutral, Preferred]));
+    assert_eq!(desktop_news(&mut desktop, opened).await, 2);
+
+    advice.send_replace(placement(&nodes, [Preferred, Vacate, Vacate]));
+    assert_eq!(opened(desktop_news(&mut desktop, Some).await), Some(0));
+}
+
+#[tokio::test]
+async fn idle_ingress_replaces_its_streams_to_stalled_nodes() {
+    use NodeAdvice::{Preferred, Stalled};
+    let nodes = [1, 2, 3].map(FakeNode::start);
+    let (advice, feed) = watch::channel(Placement::default());
+    let mut ingress = Ingress::new("edge", three_sites(&nodes), 2, PATIENCE).with_placement(feed);
+    let attached = |news| match news {
+        IngressNews::Attached { endpoint, streams } => Some((endpoint, streams)),
+        _ => None,
+    };
+    ingress_news(&mut ingress, |news| attached(news).filter(|(_, streams)| *streams == 2)).await;
+
+    advice.send_replace(placement(&nodes, [Stalled, Stalled, Preferred]));
+    assert_eq!(ingress_news(&mut ingress, attached).await, (nodes[2].endpoint(), 1));
 }

@@ -140,7 +140,7 @@ impl Connector {
         let mut timeline = Timeline::default();
         timeline.note(Instant::now(), Due::CardRules);
         Ok(Self {
-            streams: Streams::new(cluster.open_streams(config.waiting.patience)),
+            streams: Streams::new(cluster.open_streams(config.waiting.patience, &sides)),
             asterisk: Asterisk::new(&config),
             reconciliation: Reconciliation::default(),
             new_callers: NewCallers::new(&config),
@@ -148,7 +148,7 @@ impl Connector {
             owners: Owners::default(),
             questions: HashMap::new(),
             unowned: Unowned::default(),
-            phones: Phones::new(cluster.endpoints.clone()),
+            phones: Phones::new(cluster.endpoints.clone(), &sides),
             open_lines: OpenLines::default(),
             transfers: Transfers::default(),
             archive: recording::archive(&config, errands.does.clone()),

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use client::islands::{Decision, Looks, Side, decide};
+use client::islands::{Decision, Looks, Placement, PlacementTracker, Side, decide};
 use client::{Client, ClientError, Identity};
 use proto::api::v1::island_status::State;
 use tokio::sync::watch;
@@ -24,6 +24,8 @@ const LOOK_AGAIN: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub(crate) struct Sides {
     pub now: watch::Receiver<Side>,
+    /// The nodes that should carry sessions and streams. It gives no advice in island mode.
+    pub placement: watch::Receiver<Placement>,
     /// When the cluster last carried out a command of theirs.
     carried_out: Arc<Mutex<Option<Instant>>>,
     is_between: Arc<AtomicBool>,
@@ -59,6 +61,8 @@ pub(crate) struct Lookout {
     looks: Looks,
     since: Instant,
     side: watch::Sender<Side>,
+    tracker: PlacementTracker,
+    placement: watch::Sender<Placement>,
     sides: Sides,
 }
 
@@ -73,12 +77,24 @@ impl Lookout {
         let client = Client::new(&identity, &[], CALL);
         let client = client.map_err(|error| GatewayError::Cluster { error })?;
         let (side, now) = watch::channel(Side::default());
-        let sides = Sides { now, carried_out: Arc::default(), is_between: Arc::default() };
+        let (placement, tracker) = (watch::Sender::default(), PlacementTracker::default());
+        let (carried_out, is_between) = (Arc::default(), Arc::default());
+        let sides = Sides { now, placement: placement.subscribe(), carried_out, is_between };
         let looks = Looks::new(identity.principal.as_str(), site, has_callers);
         let since = Instant::now();
         let (site, knows_city, known) = (site.to_owned(), false, sides.clone());
-        let mut lookout =
-            Self { identity, client, site, knows_city, looks, since, side, sides: known };
+        let mut lookout = Self {
+            identity,
+            client,
+            site,
+            knows_city,
+            looks,
+            since,
+            side,
+            tracker,
+            placement,
+            sides: known,
+        };
         lookout.look().await;
         // Looks that fail never become complete.
         while !lookout.looks.are_complete(lookout.client.nodes().count())
@@ -146,6 +162,12 @@ impl Lookout {
         let now_ms = self.since.elapsed().as_millis() as u64;
         let seen = self.looks.take(now_ms, answers, self.sides.carried_out_ms());
         let side = self.side.borrow().clone();
+        let placement = self.tracker.update(now_ms, &seen);
+        let placement = if side == Side::Cluster { placement } else { Placement::default() };
+        if *self.placement.borrow() != placement {
+            tracing::debug!(?placement, "session placement changed");
+            self.placement.send_replace(placement);
+        }
         let decision = decide(&seen, &side);
         // An island that ends takes nothing more, and the cluster does not have all of it yet.
         let is_between = seen.awaits_island() || matches!(decision, Decision::End(..));

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use client::islands::Placement;
 use client::{ClientError, Committed, Desktop, DesktopNews, Endpoint};
 use proto::api::v1 as api;
 use proto::api::v1::desktop_event::{Stage, Standing};
@@ -95,6 +96,7 @@ pub struct PhoneAgents {
     endpoints: watch::Sender<Vec<Endpoint>>,
     /// Changes when sessions are to go to other nodes at once.
     goes_over: watch::Sender<()>,
+    placement: watch::Receiver<Placement>,
     sessions: BTreeMap<String, Seat>,
     news: mpsc::UnboundedSender<PhoneAgentNews>,
     /// By phone: whether its agent gets calls. Only phones at which agents log in have a lamp.
@@ -105,7 +107,14 @@ impl PhoneAgents {
     /// Starts without sessions. Their news goes to `news`.
     pub fn new(endpoints: Vec<Endpoint>, news: mpsc::UnboundedSender<PhoneAgentNews>) -> Self {
         let (endpoints, goes_over) = (watch::Sender::new(endpoints), watch::Sender::new(()));
-        Self { endpoints, goes_over, sessions: BTreeMap::new(), news, lamps: BTreeMap::new() }
+        let placement = watch::Sender::default().subscribe();
+        let (sessions, lamps) = (BTreeMap::new(), BTreeMap::new());
+        Self { endpoints, goes_over, placement, sessions, news, lamps }
+    }
+
+    /// Makes all sessions follow this placement.
+    pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
+        Self { placement, ..self }
     }
 
     /// Notes the cluster's current nodes. An open session stays where it is.
@@ -152,7 +161,8 @@ impl PhoneAgents {
         // The session that starts here receives it.
         let _ = wishes.send(asked);
         let seat = Seat { phone: phone.name.clone(), wishes };
-        let session = Session::new(agent, phone, self.endpoints.subscribe(), self.news.clone());
+        let (endpoints, placement) = (self.endpoints.subscribe(), self.placement.clone());
+        let session = Session::new(agent, phone, endpoints, placement, self.news.clone());
         tokio::spawn(session.run(wished, self.goes_over.subscribe()));
         self.sessions.insert(agent.to_owned(), seat);
         true
@@ -203,6 +213,7 @@ struct Session {
     agent: String,
     phone: stored::Phone,
     endpoints: watch::Receiver<Vec<Endpoint>>,
+    placement: watch::Receiver<Placement>,
     desk: Desktop,
     /// The agent's wrap-ups: contacts with their offers, and their queues.
     wrap_ups: BTreeMap<(String, u64), String>,
@@ -222,13 +233,16 @@ impl Session {
         agent: &str,
         phone: stored::Phone,
         mut endpoints: watch::Receiver<Vec<Endpoint>>,
+        placement: watch::Receiver<Placement>,
         news: mpsc::UnboundedSender<PhoneAgentNews>,
     ) -> Self {
-        let desk = Desktop::new(agent, endpoints.borrow_and_update().clone(), PATIENCE);
+        let desk = Desktop::new(agent, endpoints.borrow_and_update().clone(), PATIENCE)
+            .with_placement(placement.clone());
         Self {
             agent: agent.to_owned(),
             phone,
             endpoints,
+            placement,
             desk,
             wrap_ups: BTreeMap::new(),
             rings: None,
@@ -245,7 +259,8 @@ impl Session {
         // An error means that the connector ends.
         if self.desk.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
             let endpoints = self.endpoints.borrow_and_update().clone();
-            self.desk = Desktop::new(&self.agent, endpoints, PATIENCE);
+            self.desk = Desktop::new(&self.agent, endpoints, PATIENCE)
+                .with_placement(self.placement.clone());
         }
     }
 

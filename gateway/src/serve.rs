@@ -120,8 +120,10 @@ async fn answer(
     sides: &Sides,
     explain: Explain,
 ) -> Result<(), GatewayError> {
-    let side = sides.now.clone();
-    HttpServer::start(config, identity.clone(), site, side, explain).await?.run(pending()).await;
+    let (side, placement) = (sides.now.clone(), sides.placement.clone());
+    let server =
+        HttpServer::start(config, identity.clone(), site, side, placement, explain).await?;
+    server.run(pending()).await;
     Ok(())
 }
 

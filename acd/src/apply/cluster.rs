@@ -127,6 +127,7 @@ impl Centre {
             // From here on there are records of it.
             self.note_state(agent, &AgentEvent::Ready);
         }
+        self.reclassify_returning_sites();
         if to > limits::CLUSTER_VERSION_MAX {
             self.events.push(Event::VersionUnknown { to });
         }

@@ -188,6 +188,7 @@ impl Centre {
             requirements: new.requirements.clone(),
             scope: scope.in_queue(self.queues.get(new.queue)),
             cut_off: self.sites.get(new.site).cut_off_sites(),
+            returning: self.sites.get(new.site).is_local_only(self.version).then_some(new.site),
         };
         if self.matcher.is_full_for(&key) {
             let max = limits::DEMAND_CLASSES_MAX as u64;

@@ -242,10 +242,14 @@ impl Centre {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {
             let site = self.sites.get_mut(slot);
+            let was_local_only = site.is_local_only(self.version);
             site.state = if slot == city { SiteState::Active } else { SiteState::Lost };
             (site.silent, site.drain, site.calls_over, site.island_until) =
                 (false, None, None, None);
             site.cut_off.clear();
+            if was_local_only {
+                self.reclassify_site(slot);
+            }
         }
         let here = self.sites.get(city).id().clone();
         let ingresses = core::mem::take(&mut self.ingresses).into_iter();

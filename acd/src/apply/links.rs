@@ -40,8 +40,13 @@ impl Centre {
         true
     }
 
-    /// Whether a contact can be connected with the phone of an agent who is logged in.
+    /// Whether a contact can be connected with the phone of an agent who is logged in. Agents at a returning site are
+    /// reachable only from that site.
     pub(crate) fn can_reach(&self, contact: &Contact, agent: &Agent) -> bool {
+        let remote = agent.session.map(|session| session.site).filter(|site| *site != contact.site);
+        if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.version)) {
+            return false;
+        }
         let known = &self.sites.get(contact.site).cut_off;
         let site = agent.session.map(|session| self.sites.get(session.site).id());
         known.is_empty() || !known.iter().any(|cut_off| Some(&cut_off.site) == site)

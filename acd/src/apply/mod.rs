@@ -63,6 +63,7 @@ mod passwords;
 mod phones;
 mod promises;
 mod recovery;
+mod returning;
 mod roster;
 mod scopes;
 pub(crate) mod settle;

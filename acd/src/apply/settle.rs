@@ -124,7 +124,7 @@ impl Centre {
     pub(crate) fn stand(&mut self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
-        let takes_offers = self.sites.get(session.site).state.takes_offers();
+        let takes_offers = self.sites.get(session.site).takes_offers(self.version);
         let standing = standing(agent, takes_offers, self.goes_by(3));
         self.matcher.stand(slot, standing)
     }
@@ -136,7 +136,8 @@ impl Centre {
             Some(session) => session.site,
             None => unreachable!("only agents with a session have a class"),
         };
-        SupplyKey::of(agent, site, &self.queues, &self.skills)
+        let local_only = self.sites.get(site).is_local_only(self.version);
+        SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)
     }
 
     /// Contacts that waited for this agent only are reviewed, but for those of these media:

@@ -193,6 +193,8 @@ impl Centre {
         self.sites.get_mut(slot).silent = silent;
         if self.sites.get(slot).state == from {
             self.enter_site_state(slot, to);
+        } else if self.sites.get(slot).is_local_only(self.version) {
+            self.reclassify_site(slot);
         }
         Ok(Reply::Done)
     }
@@ -200,10 +202,13 @@ impl Centre {
     /// Sets a site's state; its agents get offers, or none any longer.
     pub(crate) fn enter_site_state(&mut self, slot: Slot<Site>, state: SiteState) {
         let site = self.sites.get(slot);
-        let before = site.state;
+        let (before, was_local_only) = (site.state, site.is_local_only(self.version));
         let silent = site.silent && state == SiteState::Active;
         let state = if silent { SiteState::Suspect } else { state };
         self.set_site_state(slot, state);
+        if was_local_only != self.sites.get(slot).is_local_only(self.version) {
+            self.reclassify_site(slot);
+        }
         if matches!(state, SiteState::Active | SiteState::Draining) {
             // Its front ends come to the cluster as soon as that has all of its island.
             let soon = self.clocks.now.plus(limits::ISLAND_BACK_WITHIN);

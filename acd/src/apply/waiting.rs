@@ -101,7 +101,8 @@ impl Centre {
 
     /// The demand of a contact as it stands.
     pub(crate) fn demand_key(&self, contact: &Contact) -> DemandKey {
-        DemandKey::of(contact, self.queues.get(contact.queue), self.sites.get(contact.site))
+        let (queue, site) = (self.queues.get(contact.queue), self.sites.get(contact.site));
+        DemandKey::of(contact, queue, site, self.version)
     }
 
     /// The latest step whose time has come. Steps are measured from entry into the queue, so time
@@ -177,7 +178,7 @@ impl Centre {
     pub(crate) fn is_free_for(&self, agent: Slot<crate::agent::Agent>, medium: Medium) -> bool {
         let agent = self.agents.get(agent);
         let session = agent.live_session();
-        session.is_some_and(|s| self.sites.get(s.site).state.takes_offers())
+        session.is_some_and(|s| self.sites.get(s.site).takes_offers(self.version))
             && agent.open_media().contains(medium)
     }
 
@@ -185,7 +186,8 @@ impl Centre {
     /// and will take them again.
     pub(crate) fn media_waited_for(&self, agent: Slot<crate::agent::Agent>) -> Media {
         let agent = self.agents.get(agent);
-        let there = agent.live_session().is_some_and(|s| !self.sites.get(s.site).state.is_out());
+        let there =
+            agent.live_session().is_some_and(|s| self.sites.get(s.site).is_staffed(self.version));
         if there { agent.media_on_duty() } else { Media::NONE }
     }
 

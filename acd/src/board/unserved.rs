@@ -125,7 +125,7 @@ impl<'a> Duty<'a> {
         for slot in board.agents.slots() {
             let agent = board.agent(slot);
             let session = agent.live_session();
-            let Some(at) = session.filter(|at| !board.site(at.site).state.is_out()) else {
+            let Some(at) = session.filter(|at| board.site(at.site).is_staffed(board.rules)) else {
                 continue;
             };
             let media = match with == Some(agent.id()) {
@@ -139,7 +139,9 @@ impl<'a> Duty<'a> {
                 continue;
             }
             let mut add = || {
-                classes.push((SupplyKey::of(agent, at.site, &queues, &skills), Vec::new()));
+                let local_only = board.site(at.site).is_local_only(board.rules);
+                let supply = SupplyKey::of(agent, at.site, local_only, &queues, &skills);
+                classes.push((supply, Vec::new()));
                 classes.len() - 1
             };
             let number = match agent.moved {
@@ -164,7 +166,8 @@ impl<'a> Duty<'a> {
     /// What a customer demands after such a wait in the queue.
     fn demand_after(&self, contact: &Contact, waited: Millis) -> DemandKey {
         let queue = self.board.queue(contact.queue);
-        let mut demand = DemandKey::of(contact, queue, self.board.site(contact.site));
+        let site = self.board.site(contact.site);
+        let mut demand = DemandKey::of(contact, queue, site, self.board.rules);
         let reached = queue.config.steps.iter().rposition(|step| step.after <= waited);
         demand.step = demand.step.max(reached.unwrap_or(0) as u8);
         if let (Some(scope), SitePolicy::LocalFirst { spill_after }) =

@@ -20,6 +20,8 @@ use crate::table::{Find, Slot};
 pub(crate) struct SupplyKey {
     /// The site they work at.
     pub(crate) site: Slot<Site>,
+    /// The site is returning, so the agents take only its own contacts.
+    pub(crate) local_only: bool,
     /// Queues served, by slot.
     pub(crate) queues: Vec<(Slot<Queue>, Grade)>,
     /// Skills, by slot.
@@ -32,6 +34,7 @@ impl SupplyKey {
     pub(crate) fn of(
         agent: &Agent,
         site: Slot<Site>,
+        local_only: bool,
         queues: &impl Find<Queue>,
         skills: &impl Find<Skill>,
     ) -> Self {
@@ -42,7 +45,7 @@ impl SupplyKey {
         let (mut queues, mut skills): (Vec<_>, Vec<_>) = (served.collect(), has.collect());
         queues.sort_unstable();
         skills.sort_unstable();
-        Self { site, queues, skills, capacity: *agent.capacity() }
+        Self { site, local_only, queues, skills, capacity: *agent.capacity() }
     }
 }
 
@@ -75,16 +78,19 @@ pub(crate) struct DemandKey {
     pub(crate) scope: Option<Scope>,
     /// Sites whose phones cannot be reached from the contacts' own.
     pub(crate) cut_off: Vec<SiteId>,
+    /// The contacts' own site, if its agents are restricted to local contacts.
+    pub(crate) returning: Option<Slot<Site>>,
 }
 
 impl DemandKey {
     /// The demand of a contact as it stands, in its queue, with its media at a site.
-    pub(crate) fn of(contact: &Contact, queue: &Queue, own: &Site) -> Self {
+    pub(crate) fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
         let Contact { queue: slot, channel, step, site, spilled, .. } = *contact;
         let scope = Scope { own: site, spilled }.in_queue(queue);
         let requirements = contact.requirements.clone();
         let cut_off = own.cut_off_sites();
-        Self { queue: slot, channel, step, requirements, scope, cut_off }
+        let returning = own.is_local_only(level).then_some(site);
+        Self { queue: slot, channel, step, requirements, scope, cut_off, returning }
     }
 }
 
@@ -107,6 +113,7 @@ pub(crate) struct Demand {
     own_skills: Vec<(Slot<Skill>, SkillLevel)>,
     scope: Option<Scope>,
     cut_off: Vec<Slot<Site>>,
+    returning: Option<Slot<Site>>,
     pub(crate) strategy: Strategy,
     /// Whether sites are chosen at the moment of the offer (shares, free capacity).
     pub(crate) chooses_site: bool,
@@ -131,6 +138,8 @@ pub(crate) const SKILL_SUM_MAX: u16 = 160;
 /// The rule that an agent breaks; the first one in the order of the variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Misfit {
+    /// Works at a returning site, and the contact is at another site.
+    LocalOnly,
     /// Works at this site, whose phones cannot be reached from the contact's.
     Unreachable(Slot<Site>),
     /// Works at a site whose agents may not take it (yet).
@@ -176,6 +185,7 @@ impl Demand {
             own_skills,
             scope: key.scope,
             cut_off: key.cut_off.iter().filter_map(|id| sites.slot_of(id.as_str())).collect(),
+            returning: key.returning,
             strategy: config.strategy,
             chooses_site: matches!(
                 config.site_policy,
@@ -204,6 +214,9 @@ impl Demand {
         if self.fit(supply).is_some() {
             return None;
         }
+        if self.is_foreign_to(supply) {
+            return Some(Misfit::LocalOnly);
+        }
         if self.cut_off.contains(&supply.site) {
             return Some(Misfit::Unreachable(supply.site));
         }
@@ -220,9 +233,14 @@ impl Demand {
         }
     }
 
+    /// Whether the agents are restricted to the contacts of their site, and these contacts are at another site.
+    fn is_foreign_to(&self, supply: &SupplyKey) -> bool {
+        supply.local_only && self.returning != Some(supply.site)
+    }
+
     /// 1 if the agents work elsewhere than the contact would like; none: too far for now.
     fn remote(&self, supply: &SupplyKey) -> Option<u8> {
-        if self.cut_off.contains(&supply.site) {
+        if self.is_foreign_to(supply) || self.cut_off.contains(&supply.site) {
             return None;
         }
         match self.scope {

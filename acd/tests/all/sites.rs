@@ -2,9 +2,10 @@
 //! `drains.rs`.
 
 use acd::agent::Presence;
-use acd::command::{ContactCommand, Enqueue, SiteCommand};
+use acd::command::{ClusterCommand, ContactCommand, Enqueue, SiteCommand};
 use acd::config::{QueueConfig, ReturnMode, SiteConfig, SitePolicy};
 use acd::event::OfferEnd;
+use acd::explain::Rule;
 use acd::ids::{NodeId, Revision};
 use acd::rejection::Rejection;
 use acd::reply::{Reply, Verdict};
@@ -160,6 +161,78 @@ fn a_site_that_is_back_is_held_for_a_while_before_it_gets_offers() {
     assert_eq!((s.site_state("lviv"), s.state("c1")), ("returning", "queued"));
     s.pass(Millis(1));
     assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("active", Some("anna")));
+}
+
+/// Lviv is returning until an operator acts, and anna is logged in there again.
+fn lviv_returning(level: u32) -> Scene {
+    let mut s = Scene::of_rules(level);
+    s.put_queue(queue_config("billing"));
+    s.staff("anna", "lviv", &[("billing", 1)]);
+    return_mode(&mut s, "lviv", ReturnMode::ByHand);
+    s.lose("lviv");
+    s.caught_up("lviv");
+    s.log_in("anna", "lviv");
+    s
+}
+
+#[test]
+fn returning_site_serves_only_its_own_callers() {
+    let mut s = lviv_returning(5);
+    s.call("remote", "billing", "kyiv");
+    s.call("local", "billing", "lviv");
+    assert_eq!((s.state("remote"), s.with("local").as_deref()), ("queued", Some("anna")));
+    s.connect("local");
+    s.complete("local");
+    let explained = s.centre.explain(&contact("remote")).unwrap();
+    assert_eq!(explained.agents, [(agent("anna"), Rule::SiteOutOfService)]);
+
+    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    assert_eq!(s.with("remote").as_deref(), Some("anna"));
+}
+
+#[test]
+fn callers_queued_during_an_outage_are_offered_when_the_site_returns() {
+    let mut s = anna_in_lviv();
+    s.lose("lviv");
+    s.call("c1", "billing", "lviv");
+    s.log_in("anna", "lviv");
+    assert_eq!(s.state("c1"), "queued");
+    s.caught_up("lviv");
+    assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("returning", Some("anna")));
+}
+
+#[test]
+fn returning_site_gets_no_offers_while_silent_or_draining() {
+    let mut s = lviv_returning(5);
+    s.suspect("lviv");
+    s.call("c1", "billing", "lviv");
+    assert_eq!(s.state("c1"), "queued");
+    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.connect("c1");
+    s.complete("c1");
+    s.drain("lviv");
+    s.call("c2", "billing", "lviv");
+    assert_eq!(s.state("c2"), "queued");
+}
+
+#[test]
+fn returning_site_transfers_its_callers_between_its_agents() {
+    let mut s = lviv_returning(5);
+    s.call("c1", "billing", "lviv");
+    s.connect("c1");
+    s.staff("bohdan", "lviv", &[]);
+    s.transfer("c1", to_agent("bohdan"));
+    assert_eq!(s.with("c1").as_deref(), Some("bohdan"));
+}
+
+#[test]
+fn returning_site_starts_serving_when_the_feature_level_is_raised() {
+    let mut s = lviv_returning(4);
+    s.call("remote", "billing", "kyiv");
+    s.call("local", "billing", "lviv");
+    assert_eq!(s.state("local"), "queued");
+    s.must("node-1", ClusterCommand::RaiseVersion { to: 5 });
+    assert_eq!((s.state("remote"), s.with("local").as_deref()), ("queued", Some("anna")));
 }
 
 #[test]

@@ -20,7 +20,7 @@ use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
 /// Whoever heard of a leader with a majority so lately may still do so. Nobody waits for less than that.
-const HEARD_MS: u64 = 3_000;
+pub(super) const HEARD_MS: u64 = 3_000;
 /// A node that was started so lately may not have opened its island yet.
 const OPENED_MS: u64 = 3_000;
 /// An island that has not begun so long after its time will not begin soon: nobody waits for it any longer.
@@ -111,7 +111,7 @@ impl SeenNode {
     }
 
     /// How long ago it heard of a leader with a majority, as far as it has said. A line that loses one answer is not cut.
-    fn heard_ms(&self) -> Option<u64> {
+    pub(super) fn heard_ms(&self) -> Option<u64> {
         Some(self.says.heard_ms?.saturating_add(self.silent_ms))
     }
 

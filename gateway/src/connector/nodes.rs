@@ -17,7 +17,7 @@ use super::errands::Done;
 use crate::call::Call;
 use crate::directory::Directory;
 use crate::error::GatewayError;
-use crate::island::way_to;
+use crate::island::{Sides, way_to};
 use crate::nodes::{Node, ask, connect, find};
 
 /// The number of cities with a stream to the connector: the loss of one interrupts nothing.
@@ -93,8 +93,9 @@ impl Access {
     }
 
     /// Opens streams to the known nodes.
-    pub fn open_streams(&self, patience: Duration) -> Ingress {
+    pub fn open_streams(&self, patience: Duration, sides: &Sides) -> Ingress {
         Ingress::new(&self.name, self.endpoints.clone(), SITES, patience)
+            .with_placement(sides.placement.clone())
     }
 }
 
@@ -136,7 +137,8 @@ impl Connector {
 
     /// Opens streams to the known nodes. They name all calls when they open.
     pub(super) fn new_streams(&self) -> Ingress {
-        let mut streams = self.cluster.open_streams(self.shared.config.waiting.patience);
+        let mut streams =
+            self.cluster.open_streams(self.shared.config.waiting.patience, &self.sides);
         self.name_calls(&mut streams);
         streams
     }

@@ -23,6 +23,7 @@ use super::{Connector, Due};
 use crate::ari::{Channel, Request, is_listeners};
 use crate::call::{Asker, Call};
 use crate::elsewhere::Elsewhere;
+use crate::island::Sides;
 use crate::phone_agents::{PhoneAgentNews, PhoneAgents};
 
 /// A shorter call keeps nobody from work: a duty key, a wrong number.
@@ -41,14 +42,14 @@ pub(super) struct Phones {
 
 impl Phones {
     /// Agents at phones work with these nodes.
-    pub fn new(endpoints: Vec<Endpoint>) -> Self {
+    pub fn new(endpoints: Vec<Endpoint>, sides: &Sides) -> Self {
         let (tells, agent_news) = mpsc::unbounded_channel();
         Self {
             elsewhere: Elsewhere::default(),
             far: FarCalls::default(),
             in_use: HashSet::new(),
             offline: Offline::default(),
-            agents: PhoneAgents::new(endpoints, tells),
+            agents: PhoneAgents::new(endpoints, tells).with_placement(sides.placement.clone()),
             agent_news,
         }
     }

@@ -53,7 +53,7 @@ use std::time::Duration;
 
 use acd::ssh_key::PublicKey;
 use client::Identity;
-use client::islands::Side;
+use client::islands::{Placement, Side};
 use hyper::Request;
 use hyper::body::Incoming;
 use hyper::server::conn::http1::Builder;
@@ -151,6 +151,7 @@ impl HttpServer {
         identity: Arc<Identity>,
         site: &str,
         side: watch::Receiver<Side>,
+        placement: watch::Receiver<Placement>,
         explain: Explain,
     ) -> Result<Self, GatewayError> {
         let HttpConfig { listen, tls, pages, lookup_secret, numbers } = config;
@@ -160,7 +161,7 @@ impl HttpServer {
         let listener = listener.map_err(|error| GatewayError::Http {
             why: format!("cannot listen on {listen}: {error}"),
         })?;
-        let nodes = Arc::new(Nodes::find(identity, site, side).await?);
+        let nodes = Arc::new(Nodes::find(identity, site, side, placement).await?);
         tracing::info!(%listen, pages = pages.is_some(), "programs are answered");
         if let Some(domain) = pages.as_ref().and_then(Pages::domain) {
             let why = "browsers send people's sessions to every server in this domain: it should serve nothing but gateways";

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, Weak};
 use std::time::Duration;
 
-use client::islands::Side;
+use client::islands::{Placement, Side};
 use client::{Client, ClientError, Endpoint, Identity};
 use hyper::StatusCode;
 use tokio::sync::watch;
@@ -33,6 +33,7 @@ pub(super) struct Nodes {
     identity: Arc<Identity>,
     site: String,
     side: watch::Receiver<Side>,
+    placement: watch::Receiver<Placement>,
     /// The CloudEvents source, which names the cluster.
     source: String,
     connections: RwLock<Connections>,
@@ -78,6 +79,7 @@ impl Connections {
 /// Connections for the sessions of some agents.
 pub(super) struct Lane {
     pub endpoints: Vec<Endpoint>,
+    pub placement: watch::Receiver<Placement>,
     side: Side,
 }
 
@@ -97,6 +99,7 @@ impl Nodes {
         identity: Arc<Identity>,
         site: &str,
         side: watch::Receiver<Side>,
+        placement: watch::Receiver<Placement>,
     ) -> Result<Self, GatewayError> {
         let (reads, endpoints, version) = find(&identity, site).await?;
         let nodes = endpoints.into_iter().map(|node| (node.site, node.address)).collect();
@@ -106,7 +109,18 @@ impl Nodes {
         let (connections, version) = (RwLock::new(connections), AtomicU32::new(version));
         let (site, outages) = (site.to_owned(), watch::Sender::default());
         let (island, lanes) = (Mutex::default(), Mutex::default());
-        Ok(Self { identity, site, side, source, connections, island, lanes, version, outages })
+        Ok(Self {
+            identity,
+            site,
+            side,
+            placement,
+            source,
+            connections,
+            island,
+            lanes,
+            version,
+            outages,
+        })
     }
 
     /// Uses the nodes of the identity without asking them, with this version of the rules.
@@ -121,7 +135,19 @@ impl Nodes {
         let (island, lanes, outages) =
             (Mutex::default(), Mutex::default(), watch::Sender::default());
         let (identity, side) = (Arc::new(identity), watch::channel(Side::default()).1);
-        Self { identity, site, side, source, connections, island, lanes, version, outages }
+        let placement = watch::Sender::default().subscribe();
+        Self {
+            identity,
+            site,
+            side,
+            placement,
+            source,
+            connections,
+            island,
+            lanes,
+            version,
+            outages,
+        }
     }
 
     /// The same for a city that may be cut off.
@@ -193,7 +219,7 @@ impl Nodes {
         let nodes = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let (identity, nodes) = way_to(&side, &self.identity, &nodes);
         let (_, endpoints) = connect(&identity, &self.site, nodes)?;
-        let lane = Arc::new(Lane { endpoints, side });
+        let lane = Arc::new(Lane { endpoints, placement: self.placement.clone(), side });
         lanes.push(Arc::downgrade(&lane));
         Ok(lane)
     }

@@ -9,7 +9,8 @@ fn at(phone: &str) -> stored::Phone {
 /// A session at the phone 201 that no node has answered, and its news.
 fn session() -> (Session, mpsc::UnboundedReceiver<PhoneAgentNews>) {
     let (news, heard) = mpsc::unbounded_channel();
-    let mut session = Session::new("anna", at("201"), watch::channel(Vec::new()).1, news);
+    let (endpoints, placement) = (watch::channel(Vec::new()).1, watch::Sender::default());
+    let mut session = Session::new("anna", at("201"), endpoints, placement.subscribe(), news);
     session.use_phone();
     (session, heard)
 }

@@ -7,6 +7,7 @@ use acd::command::Submission;
 use acd::ids::{NodeId, SiteId};
 use acd::island::GivenBack;
 use acd::roles::{Role, Roles};
+use acd::site::NodeRole;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
@@ -137,7 +138,12 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let view = node.state().view();
         let centre = view.centre();
         let own = SiteId::new(site).ok().and_then(|site| centre.site(&site));
+        let member = centre.node(NodeId(node.number()));
+        let accepts_sessions =
+            member.is_some_and(|member| member.role != NodeRole::Witness && !member.leaving);
         Ok(Response::new(api::GetIslandResponse {
+            accepts_sessions: Some(accepts_sessions),
+            site_active: Some(own.is_some_and(|site| site.state.takes_offers())),
             node: node.number(),
             site: site.clone(),
             heard_ms: heard.map(|heard| heard.as_millis() as u64),

@@ -10303,6 +10303,13 @@ pub struct GetIslandResponse {
     /// What the last 50 islands that handed anything back have handed back, as the node knows, by epoch.
     #[prost(message, repeated, tag = "8")]
     pub given_back: ::prost::alloc::vec::Vec<super::super::stored::v1::GivenBack>,
+    /// Whether the node accepts agent sessions. Witnesses and retiring nodes do not. Absent: the node's release does not report it.
+    #[prost(bool, optional, tag = "9")]
+    pub accepts_sessions: ::core::option::Option<bool>,
+    /// Whether the node's site is active, so that agents with a session there are offered contacts of any site. Absent: the node's
+    /// release does not report it.
+    #[prost(bool, optional, tag = "10")]
+    pub site_active: ::core::option::Option<bool>,
 }
 /// Begins an island.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

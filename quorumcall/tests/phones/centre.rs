@@ -124,10 +124,16 @@ impl Centre {
 
     /// Cuts the lines between Kyiv, with all who are here, and the nodes of the other cities.
     pub fn cut_off(&self) {
+        self.cut_off_from(&OTHERS);
+    }
+
+    /// Cuts only the links between Kyiv and these nodes.
+    pub fn cut_off_from(&self, nodes: &[u64]) {
         let listens = |node| -> SocketAddr {
             self.cluster.endpoint(node).and_then(|at| at.parse().ok()).expect("an address")
         };
-        network::cut_off(listens(1), &OTHERS.map(|node| (listens(node), comes_from(node))));
+        let others: Vec<_> = nodes.iter().map(|node| (listens(*node), comes_from(*node))).collect();
+        network::cut_off(listens(1), &others);
     }
 
     /// Waits until the cities from which Kyiv is [cut off](Self::cut_off) have closed a contact; how it ended there.

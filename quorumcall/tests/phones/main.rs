@@ -2,6 +2,7 @@
 //!
 //! Each test runs in a network of its own. Where there is no Asterisk, it says so.
 
+mod availability;
 mod between_cities;
 mod callback;
 mod centre;

@@ -43,6 +43,9 @@ impl Model {
 
     pub fn can_reach(&self, contact: &Contact, agent: &AgentId) -> bool {
         let site = self.agents[agent].session.as_ref().map(|session| &session.site);
+        if site.is_some_and(|site| self.is_local_only(site) && *site != contact.site) {
+            return false;
+        }
         !self.sites[&contact.site].cut_off.iter().any(|cut_off| Some(&cut_off.site) == site)
     }
 }

@@ -97,8 +97,9 @@ impl Model {
         let mut freed = Vec::new();
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];
-            let sees =
-                agent.works_at().map(|site| (eligibility(agent, site), self.free_media(agent)));
+            let sees = agent.works_at().map(|site| {
+                (eligibility(agent, site, self.is_local_only(site)), self.free_media(agent))
+            });
             let before = match (&agent.seen, &sees) {
                 (Some((was, media)), Some((is, _))) if was == is => *media,
                 _ => Media::NONE,
@@ -112,11 +113,17 @@ impl Model {
         freed.into_iter().map(|(_, id)| id).collect()
     }
 
+    /// Whether the agents of a site take only the site's own contacts.
+    pub fn is_local_only(&self, site: &SiteId) -> bool {
+        self.version >= 5 && matches!(self.sites[site].state, SiteState::Returning { .. })
+    }
+
     /// Media of which an agent can be offered one more now.
     pub fn free_media(&self, agent: &Agent) -> Media {
         let Some(site) = agent.works_at() else { return Media::NONE };
         let ready = agent.presence == super::things::Presence::Ready && agent.pending.is_none();
-        if !ready || !self.sites[site].state.takes_offers() {
+        let serves_locally = self.is_local_only(site) && !self.sites[site].silent;
+        if !ready || !(self.sites[site].state.takes_offers() || serves_locally) {
             return Media::NONE;
         }
         let (load, capacity) = (self.load_of(&agent.config.id), &agent.config.capacity);
@@ -139,6 +146,9 @@ impl Model {
         let config = &self.queues[&contact.queue].config;
         let local_first = matches!(config.site_policy, SitePolicy::LocalFirst { .. });
         if self.sites[&contact.site].cut_off.iter().any(|cut_off| cut_off.site == *site) {
+            return None;
+        }
+        if self.is_local_only(site) && contact.site != *site {
             return None;
         }
         let remote = local_first && contact.site != *site;
@@ -336,10 +346,10 @@ impl Model {
     }
 }
 
-fn eligibility(agent: &Agent, site: &SiteId) -> Eligibility {
+fn eligibility(agent: &Agent, site: &SiteId, local_only: bool) -> Eligibility {
     let mut queues: Vec<_> = agent.queues().iter().map(|a| (a.queue.clone(), a.grade)).collect();
     let mut skills = agent.config.skills.clone();
     queues.sort();
     skills.sort();
-    Eligibility { site: site.clone(), queues, skills, capacity: agent.config.capacity }
+    Eligibility { site: site.clone(), local_only, queues, skills, capacity: agent.config.capacity }
 }

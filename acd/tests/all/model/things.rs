@@ -222,6 +222,7 @@ pub struct Moved {
 #[derive(Clone, PartialEq)]
 pub struct Eligibility {
     pub site: SiteId,
+    pub local_only: bool,
     pub queues: Vec<(QueueId, Grade)>,
     pub skills: Vec<(SkillId, SkillLevel)>,
     pub capacity: Capacity,

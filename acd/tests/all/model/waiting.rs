@@ -84,7 +84,8 @@ impl Model {
     pub fn is_there_for(&self, agent: &AgentId, contact: &ContactId) -> bool {
         let contact = self.c(contact);
         self.agents.get(agent).is_some_and(|a| {
-            a.works_at().is_some_and(|site| !is_out(self.sites[site].state))
+            a.works_at()
+                .is_some_and(|site| !is_out(self.sites[site].state) || self.is_local_only(site))
                 && a.can_be_waited_for(contact.channel.medium())
                 && !contact.excludes(agent, self.now)
                 && self.can_reach(contact, agent)

@@ -218,7 +218,9 @@ struct Desk {
 }
 
 fn desktop(agent: &str, secret: &SessionSecret, lane: &Lane) -> Desktop {
-    Desktop::new(agent, lane.endpoints.clone(), PATIENCE).signed_in(secret.clone())
+    Desktop::new(agent, lane.endpoints.clone(), PATIENCE)
+        .signed_in(secret.clone())
+        .with_placement(lane.placement.clone())
 }
 
 impl Desk {

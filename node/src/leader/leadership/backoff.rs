@@ -16,7 +16,7 @@ pub const PAUSE: Duration = Duration::from_secs(60);
 pub const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 /// A node that led for this long did not lose the leadership quickly.
 pub const STEADY: Duration = Duration::from_secs(300);
-/// The pause between two attempts to leave a site that is being drained.
+/// The pause between two attempts to leave a site that is being drained, or to route around a partial partition.
 const LEAVE_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// The leaders that this node has seen. Times are durations since a fixed moment before all of
@@ -62,6 +62,11 @@ impl Backoff {
         let before = self.past.get(&node).map_or(0, |past| past.soon);
         let soon = if soon { before.saturating_add(1) } else { 0 };
         self.past.insert(node, Past { ended: now, soon });
+    }
+
+    /// Whether a leader may hand over now to reach a lost site. Only a recent attempt delays that, because callers are waiting.
+    pub fn allows_urgent(&self, now: Duration) -> bool {
+        self.tried.is_none_or(|tried| now.saturating_sub(tried) >= LEAVE_AGAIN_AFTER)
     }
 
     /// Whether a leader may hand over to a node now. With `leaves`, its site is being drained, and

@@ -4,6 +4,7 @@
 mod backoff;
 mod hand_over;
 mod policy;
+mod reach;
 mod stall;
 mod task;
 mod transfer;

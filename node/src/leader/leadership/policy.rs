@@ -10,6 +10,9 @@
 //! is silent, and the membership is settled. [`Backoff`] limits how often. The leader of a drained
 //! site does not wait for its turn.
 //!
+//! Reachability comes before priority. If the leader has lost a site that another voter still reaches, that voter takes over,
+//! even as a witness or at a site that is out of service. Leadership never moves automatically to a voter that would lose a site.
+//!
 //! An operator may choose another leader. Priorities are permanent wishes, so the leadership
 //! returns to them later. To move it permanently, change the priority or drain the site.
 //!
@@ -29,6 +32,7 @@ use acd::site::{NodeRole, Site};
 use acd::text::Label;
 
 use super::backoff::Backoff;
+use super::reach::Links;
 use crate::leader::failure_detector::CAUGHT_UP_WITHIN;
 use crate::raft::NodeId;
 
@@ -48,6 +52,7 @@ pub struct PolicyInput<'a> {
     /// The state, with everything that was committed before this term.
     pub centre: &'a Centre,
     pub voters: BTreeMap<NodeId, VoterHealth>,
+    pub links: Links,
     /// The membership is committed, and no change is in progress.
     pub is_settled: bool,
 }
@@ -134,6 +139,8 @@ pub enum Why {
     Drained,
     /// A site with a higher priority is eligible.
     Priority,
+    /// Another voter reaches a site that the leader has lost.
+    Reachability,
 }
 
 impl PolicyInput<'_> {
@@ -177,10 +184,31 @@ impl PolicyInput<'_> {
         let better = self.voters.keys().copied().filter(|node| {
             self.priority(*node) > own
                 && self.obstacle(*node).is_none()
+                && self.links.sites_lost_by(*node, self.centre) == 0
                 && backoff.allows(now, self.own, *node, leaves)
         });
         let to = better.max_by_key(|node| self.rank(*node))?;
         Some(Move { to, why: if leaves { Why::Drained } else { Why::Priority } })
+    }
+
+    /// Whether an undrained site is lost because the leader's links to it are down.
+    pub fn has_unreachable_site(&self) -> bool {
+        let is_lost = |id| self.centre.site(id).is_some_and(|site| site.state == SiteState::Lost);
+        self.links.unreachable(self.centre).into_iter().any(is_lost)
+    }
+
+    /// The best voter that reaches a lost site as well as all sites that the leader reaches.
+    pub fn better_connected(&self) -> Option<NodeId> {
+        if !self.is_settled || !self.has_unreachable_site() {
+            return None;
+        }
+        let gained = |node: NodeId| self.links.sites_gained_by(node, self.centre);
+        let candidates = self.voters.keys().copied().filter(|node| {
+            matches!(self.obstacle(*node), None | Some(Obstacle::Site(..)))
+                && gained(*node) > 0
+                && self.links.sites_lost_by(*node, self.centre) == 0
+        });
+        candidates.max_by_key(|node| (gained(*node), self.rank(*node)))
     }
 
     /// Whether the leader's site is being drained, or was.
@@ -228,11 +256,12 @@ impl PolicyInput<'_> {
         (state != SiteState::Active).then(|| Obstacle::Site(site.id().clone(), state.word()))
     }
 
-    /// The rank of an eligible node: by priority, then by the length of its log, then by the lowest
-    /// number.
-    fn rank(&self, node: NodeId) -> (Option<u8>, Reverse<u64>, Reverse<NodeId>) {
+    /// The rank of an eligible node: by the fewest sites that it would lose, then by priority, then by
+    /// the length of its log, then by the lowest number.
+    fn rank(&self, node: NodeId) -> (Reverse<usize>, Option<u8>, Reverse<u64>, Reverse<NodeId>) {
         let behind = self.voters.get(&node).map_or(0, |voter| voter.behind);
-        (self.priority(node), Reverse(behind), Reverse(node))
+        let lost = self.links.sites_lost_by(node, self.centre);
+        (Reverse(lost), self.priority(node), Reverse(behind), Reverse(node))
     }
 
     /// The priority of a node: 0 for a witness, which leads only if no other node can. None: its

@@ -7,7 +7,8 @@ use std::time::Duration;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
 use super::backoff::Backoff;
-use super::policy::Why;
+use super::policy::{Move, Why};
+use super::reach::Debounce;
 use super::stall::DiskWatch;
 use crate::leader::duties::Duties;
 
@@ -19,6 +20,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let since_start = || RT::Instant::now().saturating_duration_since(started);
         let mut backoff = Backoff::default();
         let mut disk = DiskWatch::default();
+        let mut debounce = Debounce::default();
         let mut was_stuck = false;
         loop {
             self.pulse.beat().await;
@@ -26,9 +28,16 @@ impl<RT: AsyncRuntime> Duties<RT> {
             if disk.look(&self.lead, since_start()).await {
                 continue;
             }
-            let Some((due, stuck)) =
-                self.lead.look(|sight| (sight.next(&backoff, since_start()), sight.stuck()))
-            else {
+            let seen = self.lead.look(|sight| {
+                if sight.has_unreachable_site() {
+                    self.lead.neighbours.watch_lines();
+                }
+                (sight.better_connected(), sight.next(&backoff, since_start()), sight.stuck())
+            });
+            let better = seen.as_ref().and_then(|(better, ..)| *better);
+            let is_urgent = debounce.observe(since_start(), better.is_some())
+                && backoff.allows_urgent(since_start());
+            let Some((_, due, stuck)) = seen else {
                 was_stuck = false;
                 continue;
             };
@@ -39,13 +48,18 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 );
             }
             was_stuck = stuck.is_some();
-            let Some(due) = due else { continue };
+            let urgent = better.filter(|_| is_urgent).map(|to| Move { to, why: Why::Reachability });
+            let Some(due) = urgent.or(due) else { continue };
             // An operator's transfer in progress takes precedence.
             let Ok(_moving) = self.lead.moving.try_lock() else { continue };
             match due.why {
                 Why::Drained => {
                     tracing::info!(to = due.to, "the lead leaves a site that is drained")
                 }
+                Why::Reachability => tracing::warn!(
+                    to = due.to,
+                    "partial partition: transferring leadership to a voter that reaches more sites"
+                ),
                 Why::Priority => {
                     tracing::info!(to = due.to, "the lead goes to a site with a higher priority");
                 }

@@ -25,6 +25,7 @@ use tokio::sync::Mutex;
 
 use super::hand_over::hand_over;
 use super::policy::{PolicyInput, Stays, VoterHealth};
+use super::reach::Links;
 use crate::leader::quorum::answers;
 use crate::peers::{Directory, Neighbours, Peers};
 use crate::raft::NodeId;
@@ -122,12 +123,19 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             let is_committed = metrics.committed_membership_config == metrics.membership_config;
             (voters, is_committed && !is_joint)
         };
+        let links = Links { own: self.neighbours.lines(), peers: self.neighbours.lines_of_peers() };
         let view = self.state.view();
         // An earlier leader's entries are applied once an entry of this term is.
         if *view.applied()?.committed_leader_id() != answers.leader {
             return None;
         }
-        Some(look(&PolicyInput { own: self.node, centre: view.centre(), voters, is_settled }))
+        Some(look(&PolicyInput {
+            own: self.node,
+            centre: view.centre(),
+            voters,
+            links,
+            is_settled,
+        }))
     }
 
     /// The present leader, as far as this node knows.

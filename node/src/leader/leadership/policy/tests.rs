@@ -4,6 +4,7 @@ use acd::ids::PrincipalId;
 use acd::time::{LogTime, Millis};
 
 use super::*;
+use crate::peers::{Line, LinesFrom};
 
 const ADMIN: &str = "olena";
 /// The leader has led for longer than any pause.
@@ -21,6 +22,7 @@ fn node(number: NodeId) -> LeaderChoice {
 struct Scene {
     centre: Centre,
     voters: BTreeMap<NodeId, VoterHealth>,
+    links: Links,
     is_settled: bool,
     backoff: Backoff,
     index: u64,
@@ -33,7 +35,14 @@ impl Scene {
         let voters = (2..).zip(&nodes[1..]).map(|(node, _)| (node, well)).collect();
         let mut backoff = Backoff::default();
         backoff.note(Duration::ZERO, Some(1));
-        let mut scene = Self { centre: Centre::new(), voters, is_settled: true, backoff, index: 0 };
+        let mut scene = Self {
+            centre: Centre::new(),
+            voters,
+            links: Links::default(),
+            is_settled: true,
+            backoff,
+            index: 0,
+        };
         let (cluster, admin) = (Label::new("test").unwrap(), PrincipalId::new(ADMIN).unwrap());
         scene.must(ClusterCommand::Init {
             cluster,
@@ -84,7 +93,25 @@ impl Scene {
 
     fn sight(&self) -> PolicyInput<'_> {
         let (centre, voters, is_settled) = (&self.centre, self.voters.clone(), self.is_settled);
-        PolicyInput { own: 1, centre, voters, is_settled }
+        PolicyInput { own: 1, centre, voters, links: self.links.clone(), is_settled }
+    }
+
+    /// Sets all links to working, except those between these pairs of nodes.
+    fn cut(&mut self, pairs: &[[NodeId; 2]]) {
+        let nodes = 1..=self.voters.len() as NodeId + 1;
+        let links_of = |from: NodeId| -> LinesFrom {
+            let link = |to| match pairs.contains(&[from, to]) || pairs.contains(&[to, from]) {
+                true => (to, Line::Broken),
+                false => (to, Line::Works(Duration::ZERO)),
+            };
+            nodes.clone().filter(|to| *to != from).map(link).collect()
+        };
+        let reachable = self.voters.keys().filter(|node| !pairs.contains(&[1, **node]));
+        let peers = reachable.map(|node| (*node, (links_of(*node), Duration::ZERO))).collect();
+        self.links = Links { own: links_of(1), peers };
+        for (node, voter) in &mut self.voters {
+            voter.answers = self.links.peers.contains_key(node);
+        }
     }
 
     fn next(&self) -> Option<Move> {
@@ -302,4 +329,48 @@ fn a_leader_that_must_go_takes_whoever_there_is() {
     let sight = PolicyInput { centre: &centre, ..away().sight() };
     assert_eq!(sight.successor(), Some(2));
     assert_eq!(sight.next(&away().backoff, NOW), None);
+}
+
+/// Node 1 in Lviv leads, and has lost Kyiv because of the link between the two.
+fn partially_partitioned() -> Scene {
+    let mut scene = Scene::of(&[("lviv", 90), ("kyiv", 50), ("dnipro", 0)]);
+    scene.cut(&[[1, 2]]);
+    scene.must(SiteCommand::Lost { site: site("kyiv") });
+    scene
+}
+
+#[test]
+fn voter_that_reaches_a_lost_site_takes_over_whatever_its_priority_or_site_state() {
+    let mut scene = partially_partitioned();
+    assert_eq!(scene.sight().better_connected(), Some(3));
+    scene.drain("dnipro");
+    assert_eq!(scene.sight().better_connected(), Some(3));
+    scene.voter(3).clock_is_right = false;
+    assert_eq!(scene.sight().better_connected(), None);
+}
+
+#[test]
+fn leader_stays_without_fresh_evidence_of_a_better_link() {
+    let mut scene = partially_partitioned();
+    scene.links.peers.get_mut(&3).unwrap().1 = Duration::from_secs(4);
+    assert_eq!(scene.sight().better_connected(), None);
+    scene.cut(&[[1, 2], [2, 3]]);
+    assert_eq!(scene.sight().better_connected(), None, "no node reaches Kyiv");
+}
+
+#[test]
+fn leader_does_not_trade_one_lost_site_for_another() {
+    let mut scene = Scene::of(&[("lviv", 50), ("kyiv", 50), ("dnipro", 50), ("odesa", 50)]);
+    scene.cut(&[[1, 2], [3, 4]]);
+    scene.must(SiteCommand::Lost { site: site("kyiv") });
+    assert_eq!(scene.sight().better_connected(), None);
+}
+
+#[test]
+fn priority_does_not_move_leadership_to_a_voter_that_would_lose_a_site() {
+    let mut scene = away();
+    scene.cut(&[[2, 3]]);
+    assert_eq!(scene.goes_to(), None);
+    scene.cut(&[]);
+    assert_eq!(scene.goes_to(), Some(2));
 }

@@ -1,0 +1,190 @@
+//! Session placement: which nodes should carry a gateway's agent sessions and ingress streams.
+//!
+//! A node that is cut off from the leader keeps its streams open but delivers no offers. If the gateway still reaches a node
+//! with a quorum, no island starts, so the sessions must move to that node. They move back when their own site is active again.
+
+use std::collections::BTreeMap;
+
+use super::decision::{HEARD_MS, Seen, SeenNode};
+
+/// How long a node must lack a quorum that another node has before it counts as stalled. After an election, nodes confirm
+/// the quorum a few seconds apart, and closing a session withdraws its offers.
+const STALLED_AFTER_MS: u64 = 3_000;
+
+/// How sessions and streams should treat one node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum NodeAdvice {
+    /// Open new sessions at this node first.
+    Preferred,
+    /// Keep open sessions and streams.
+    #[default]
+    Neutral,
+    /// The node works, but its sessions should move to a preferred node.
+    Vacate,
+    /// The node is unreachable or has no quorum: close its sessions and streams, and open none.
+    Stalled,
+}
+
+/// Advice for each node, by endpoint. The default gives none.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Placement(BTreeMap<String, NodeAdvice>);
+
+impl Placement {
+    /// Returns the advice for the node at this endpoint.
+    pub fn advice(&self, address: &str) -> NodeAdvice {
+        self.0.get(address).copied().unwrap_or_default()
+    }
+}
+
+impl FromIterator<(String, NodeAdvice)> for Placement {
+    fn from_iter<I: IntoIterator<Item = (String, NodeAdvice)>>(advice: I) -> Self {
+        Self(advice.into_iter().collect())
+    }
+}
+
+/// Derives a [`Placement`] from successive polls of the nodes.
+#[derive(Debug, Default)]
+pub struct PlacementTracker {
+    /// Since when each node has lacked a quorum that another node has.
+    lagging_since_ms: BTreeMap<String, u64>,
+}
+
+impl PlacementTracker {
+    /// Records a poll at `now_ms`, by a monotonic clock, and returns the placement. The placement is empty unless some node
+    /// can take over the sessions.
+    pub fn update(&mut self, now_ms: u64, seen: &Seen) -> Placement {
+        let quorum_exists = seen.nodes.iter().any(has_quorum);
+        let lagging = seen.nodes.iter().filter(|node| quorum_exists && !has_quorum(node));
+        let since = |node: &SeenNode| {
+            let since_ms = self.lagging_since_ms.get(&node.address).copied();
+            (node.address.clone(), since_ms.unwrap_or(now_ms))
+        };
+        self.lagging_since_ms = lagging.map(since).collect();
+
+        let is_stalled = |node: &SeenNode| {
+            let since_ms = self.lagging_since_ms.get(&node.address);
+            since_ms.is_some_and(|since_ms| now_ms.saturating_sub(*since_ms) >= STALLED_AFTER_MS)
+        };
+        let is_local = |node: &SeenNode| node.says.site == seen.site;
+        // Sessions never leave a working local node, as that would bypass a drain or the hold of a returning site.
+        let has_local_node = seen
+            .nodes
+            .iter()
+            .any(|node| is_local(node) && accepts_sessions(node) && !is_stalled(node));
+        let is_preferred = |node: &SeenNode| {
+            let is_suitable = if has_local_node { is_local(node) } else { is_site_active(node) };
+            is_suitable && node.silent_ms == 0 && has_quorum(node) && accepts_sessions(node)
+        };
+        let Some(target) = seen.nodes.iter().find(|node| is_preferred(node)) else {
+            return Placement::default();
+        };
+        let should_vacate = |node: &SeenNode| {
+            !is_local(node) && (!is_site_active(node) || has_local_node && is_site_active(target))
+        };
+        let advice = |node: &SeenNode| match node {
+            _ if is_preferred(node) => NodeAdvice::Preferred,
+            _ if is_stalled(node) => NodeAdvice::Stalled,
+            _ if should_vacate(node) => NodeAdvice::Vacate,
+            _ => NodeAdvice::Neutral,
+        };
+        seen.nodes.iter().map(|node| (node.address.clone(), advice(node))).collect()
+    }
+}
+
+fn has_quorum(node: &SeenNode) -> bool {
+    node.heard_ms().is_some_and(|age_ms| age_ms <= HEARD_MS)
+}
+
+fn accepts_sessions(node: &SeenNode) -> bool {
+    node.says.accepts_sessions.unwrap_or(true)
+}
+
+fn is_site_active(node: &SeenNode) -> bool {
+    node.says.site_active.unwrap_or(node.says.in_service)
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::api::v1 as api;
+
+    use super::NodeAdvice::{Neutral, Preferred, Stalled, Vacate};
+    use super::*;
+
+    const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+
+    /// A healthy cluster with one node per site, as Kyiv's gateway sees it.
+    fn healthy() -> Seen {
+        let node = |site: &str| SeenNode {
+            address: site.to_owned(),
+            says: api::GetIslandResponse {
+                site: site.to_owned(),
+                heard_ms: Some(0),
+                accepts_sessions: Some(true),
+                site_active: Some(true),
+                ..Default::default()
+            },
+            ..SeenNode::default()
+        };
+        Seen { site: "kyiv".to_owned(), nodes: SITES.map(node).into(), ..Seen::default() }
+    }
+
+    /// The link between Kyiv and the leader in Lviv is down.
+    fn partitioned() -> Seen {
+        let mut seen = healthy();
+        seen.nodes[0].says.heard_ms = Some(4_000);
+        seen.nodes[1].silent_ms = 4_000;
+        seen
+    }
+
+    fn advice_after(duration_ms: u64, seen: &Seen) -> [NodeAdvice; 3] {
+        let mut tracker = PlacementTracker::default();
+        tracker.update(0, seen);
+        let placement = tracker.update(duration_ms, seen);
+        SITES.map(|site| placement.advice(site))
+    }
+
+    #[test]
+    fn sessions_leave_a_stalled_node_after_the_delay() {
+        assert_eq!(advice_after(2_999, &partitioned()), [Neutral; 3]);
+        assert_eq!(advice_after(3_000, &partitioned()), [Stalled, Stalled, Preferred]);
+    }
+
+    #[test]
+    fn sessions_stay_if_no_other_node_can_serve_them() {
+        let changes: [fn(&mut api::GetIslandResponse); 3] = [
+            |node| node.heard_ms = Some(4_000),
+            |node| node.accepts_sessions = Some(false),
+            |node| node.site_active = Some(false),
+        ];
+        for change in changes {
+            let mut seen = partitioned();
+            change(&mut seen.nodes[2].says);
+            assert_eq!(advice_after(60_000, &seen), [Neutral; 3]);
+        }
+    }
+
+    #[test]
+    fn second_local_node_is_preferred_to_other_sites() {
+        let mut seen = partitioned();
+        seen.nodes[1] = SeenNode { address: "lviv".to_owned(), ..healthy().nodes.remove(0) };
+        assert_eq!(advice_after(3_000, &seen), [Stalled, Preferred, Vacate]);
+    }
+
+    #[test]
+    fn sessions_move_back_once_their_site_is_active() {
+        let mut seen = healthy();
+        assert_eq!(advice_after(0, &seen), [Preferred, Vacate, Vacate]);
+        seen.nodes[0].says.site_active = Some(false);
+        assert_eq!(advice_after(0, &seen), [Preferred, Neutral, Neutral]);
+        seen.nodes[2].says.site_active = Some(false);
+        assert_eq!(advice_after(0, &seen), [Preferred, Neutral, Vacate]);
+    }
+
+    #[test]
+    fn cluster_wide_outage_does_not_count_towards_the_delay() {
+        let (mut tracker, mut outage) = (PlacementTracker::default(), partitioned());
+        outage.nodes[2].says.heard_ms = Some(4_000);
+        tracker.update(0, &outage);
+        assert_eq!(tracker.update(60_000, &partitioned()), Placement::default());
+    }
+}
