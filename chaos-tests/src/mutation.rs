@@ -47,6 +47,10 @@ pub enum Mutation {
     AdoptRepeats,
     /// A gateway works with the cluster again while its island still has the calls.
     TwoSides,
+    /// A gateway keeps its sessions at a local node that is cut off from the leader.
+    PlacementIgnored,
+    /// A returning site gets no offers, as at feature level 4.
+    ReturningSiteIdle,
 }
 
 /// The required effect of a bug. Any other failure may have another cause.
@@ -73,7 +77,7 @@ impl Catch {
 impl Mutation {
     /// The effects that count as a catch; any one is enough.
     pub fn caught_by(self) -> &'static [Catch] {
-        use Invariant::{I4, I5, I6, I8, I9, I11, I12, J2, J3, J4};
+        use Invariant::{I4, I5, I6, I8, I9, I11, I12, J2, J3, J4, J7};
         match self {
             Self::RecordsNotWritten | Self::ReplyBeforeFsync | Self::LaterCommitTaken => {
                 &[Catch::Fails(I5)]
@@ -97,6 +101,7 @@ impl Mutation {
             Self::VoteTooEarly | Self::FewerVoters => &[Catch::Fails(I12)],
             Self::IslandNumbers | Self::TwoSides => &[Catch::Fails(J3)],
             Self::IslandTally | Self::AdoptRepeats => &[Catch::Fails(J2)],
+            Self::PlacementIgnored | Self::ReturningSiteIdle => &[Catch::Fails(J7)],
             // A call of theirs is closed twice, or is not what it was.
             Self::OtherCalls => &[Catch::Fails(J2), Catch::Fails(J4)],
         }
@@ -167,7 +172,9 @@ impl Mutation {
             | Self::LaterCommitTaken
             | Self::VoteTooEarly
             | Self::FewerVoters
-            | Self::TwoSides => None,
+            | Self::TwoSides
+            | Self::PlacementIgnored
+            | Self::ReturningSiteIdle => None,
             Self::FenceNotChecked => Some(acd::Mutation::FenceNotChecked),
             Self::ArrivalResetOnRequeue => Some(acd::Mutation::ArrivalResetOnRequeue),
             Self::MemoryNotInSnapshot => Some(acd::Mutation::MemoryNotInSnapshot),

@@ -41,6 +41,7 @@ mod going_on;
 mod healing;
 mod islands;
 mod ledger;
+mod liveness;
 mod members;
 mod offers;
 mod order;
@@ -51,6 +52,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 pub use self::islands::Sides;
+pub use self::liveness::Liveness;
 use crate::history::{History, Log};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,6 +91,8 @@ pub enum Invariant {
     J4,
     /// The log of each island keeps I2, I3, I6, I8 and I11.
     J6,
+    /// Once the network stops changing, every site connects a waiting caller to an eligible local agent within a bound.
+    J7,
 }
 
 impl Invariant {
@@ -108,7 +112,7 @@ impl Invariant {
     ];
 
     /// Those by which cities are judged that were cut off, and served their own callers.
-    pub const OF_ISLANDS: [Self; 4] = [Self::J2, Self::J3, Self::J4, Self::J6];
+    pub const OF_ISLANDS: [Self; 5] = [Self::J2, Self::J3, Self::J4, Self::J6, Self::J7];
 }
 
 impl fmt::Display for Invariant {
@@ -224,7 +228,7 @@ fn verdict(invariant: Invariant, history: &History, log: &Log, bounds: Bounds) -
             let nobody = || Verdict::Unknown { why: "nobody was to come or go".into() };
             members::come_and_go(history, log).unwrap_or_else(nobody)
         }
-        Invariant::J2 | Invariant::J3 | Invariant::J4 | Invariant::J6 => {
+        Invariant::J2 | Invariant::J3 | Invariant::J4 | Invariant::J6 | Invariant::J7 => {
             Verdict::Unknown { why: "it takes both sides of a cut".into() }
         }
     }

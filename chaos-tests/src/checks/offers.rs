@@ -132,7 +132,11 @@ fn offered(
     if agent.session.as_ref().is_none_or(|session| session.site != *site) {
         return refuse("the agent's session is not at that site");
     }
-    if ledger.sites.get(site) != Some(&SiteState::Active) {
+    let takes_offer = match ledger.sites.get(site) {
+        Some(SiteState::Returning { .. }) => contact.site == *site,
+        state => state == Some(&SiteState::Active),
+    };
+    if !takes_offer {
         return refuse(&format!("site {site} is {:?}", ledger.sites.get(site)));
     }
     if agent.closed_media.contains(contact.channel.medium()) {

@@ -3,7 +3,7 @@
 
 use acd::command::{Command, WorkCommand};
 use acd::config::{QueueConfig, SitePolicy};
-use acd::event::{ContactEvent, Event};
+use acd::event::{ContactEvent, Event, SiteState};
 use acd::ids::{AgentId, ContactId};
 use acd::time::Millis;
 
@@ -46,6 +46,7 @@ fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), Stri
             && other.stage == Stage::Queued
             && other.place() < contact.place()
             && same_demand(config, contact, other)
+            && (contact.site == other.site || !is_at_returning_site(ledger, contact))
             && !other.excludes(agent, ledger.previous)
             && !is_shunned_by_somebody_free(ledger, other)
             && !ledger.wishes.contains_key(other_id)
@@ -57,6 +58,11 @@ fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), Stri
         }
     }
     Ok(())
+}
+
+/// Whether the contact's site is returning. Its agents then take this contact, but not those of other sites.
+fn is_at_returning_site(ledger: &Ledger, contact: &Contact) -> bool {
+    matches!(ledger.sites.get(&contact.site), Some(SiteState::Returning { .. }))
 }
 
 /// Whether an agent with room for one more such contact is in a cool-down from this one.

@@ -17,7 +17,7 @@ use chaos_tests::layer1::islands::{run, run_whole};
 use crate::story::{MORNING, contact, principal};
 
 /// What must have happened under these seeds: nodes that fall in each step, parts that are lost and late.
-const FAULTS: [&str; 11] = [
+const FAULTS: [&str; 13] = [
     "island",
     "node_falls_before_it_has_an_island",
     "node_falls_before_it_names_its_island",
@@ -29,6 +29,8 @@ const FAULTS: [&str; 11] = [
     "part_late",
     "part_lost",
     "cut_off",
+    "partial_partition",
+    "short_outage",
 ];
 
 /// Seeds with what few have: a node misses that another one of its city has handed back an island; a leader is gone again before

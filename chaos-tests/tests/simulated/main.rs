@@ -11,6 +11,7 @@ mod load;
 mod membership;
 mod mutation_gate;
 mod one_centre;
+mod partial_partition;
 mod sim_raft;
 mod slow_line;
 mod story;

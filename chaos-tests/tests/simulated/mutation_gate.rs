@@ -94,4 +94,6 @@ gate! {
     an_island_that_serves_other_cities_is_caught: OtherCalls in Islands, 4;
     an_island_that_is_taken_back_twice_is_caught: AdoptRepeats in Islands, 0;
     a_gateway_on_two_sides_is_caught: TwoSides in Islands, 0;
+    sessions_left_at_a_stalled_node_are_caught: PlacementIgnored in Islands, 5;
+    an_idle_returning_site_is_caught: ReturningSiteIdle in Islands, 6;
 }

@@ -16,10 +16,12 @@ use acd::contact::{Contact, Engagement, Stage};
 use acd::ids::{AgentId, ContactId, NodeId, OfferToken, PrincipalId, SiteId};
 use acd::reply::{Reply, Verdict};
 use acd::text::{Attributes, Label, Notes};
-use client::islands::{Decision, Looks, Side, decide};
+use client::islands::{Decision, Looks, NodeAdvice, PlacementTracker, Seen, Side, decide};
 use proto::api::v1 as api;
 
+use super::probe::{self, Prober, is_probe};
 use super::setup;
+use crate::checks::Liveness;
 use crate::history::Outcome;
 use crate::workload::Dice;
 
@@ -57,6 +59,10 @@ pub(super) struct City {
     pub(super) side: Side,
     /// What it has seen of the nodes.
     looks: Looks,
+    placement: PlacementTracker,
+    /// The node at another site that carries its sessions. None: a local node does.
+    pub(super) remote: Option<String>,
+    prober: Prober,
     /// When the cluster carried out a command of it last, in virtual time.
     pub(super) carried_out: Option<u64>,
     connector: PrincipalId,
@@ -77,6 +83,9 @@ impl City {
         Self {
             side: Side::Cluster,
             looks: Looks::new(setup::connector(&site).as_str(), site.as_str(), true),
+            placement: PlacementTracker::default(),
+            remote: None,
+            prober: Prober::default(),
             carried_out: None,
             connector: setup::connector(&site),
             agents: setup::agents(&site),
@@ -98,7 +107,41 @@ impl City {
     ) -> Decision {
         let carried_out = self.carried_out.map(|then| now - then);
         let seen = self.looks.take(now, answers, carried_out);
+        self.place_sessions(now, &seen);
         decide(&seen, &self.side)
+    }
+
+    /// Follows the placement advice, as the gateway's desktops and streams do.
+    fn place_sessions(&mut self, now: u64, seen: &Seen) {
+        let placement = self.placement.update(now, seen);
+        let stays = |remote: &String| {
+            matches!(placement.advice(remote), NodeAdvice::Preferred | NodeAdvice::Neutral)
+        };
+        if self.side != Side::Cluster || self.remote.as_ref().is_some_and(stays) {
+            return;
+        }
+        let mut others = seen.nodes.iter().filter(|node| node.says.site != seen.site);
+        let preferred =
+            others.find(|node| placement.advice(&node.address) == NodeAdvice::Preferred);
+        self.remote = preferred.map(|node| node.address.clone());
+    }
+
+    /// Times the present probe call, or places the next one.
+    pub(super) fn probe(&mut self, now: u64, is_busy: bool) {
+        if let Some((_, call)) = self.calls.iter().find(|(id, _)| is_probe(id.as_str())) {
+            if call.talk.is_some() {
+                self.prober.on_connected(now);
+            }
+        } else if let Some(contact) = self.prober.dial(&self.site, now, is_busy) {
+            self.calls.insert(contact.clone(), Call::default());
+            let enqueue = self.enqueue(contact);
+            self.open.push(enqueue);
+        }
+    }
+
+    /// Adds the waits of its probe calls up to `now` to the liveness check.
+    pub(super) fn report_waits(&self, now: u64, liveness: &mut Liveness) {
+        self.prober.waits(now).for_each(|wait| liveness.record_wait(&self.site, wait));
     }
 
     /// Its own island at this node.
@@ -154,7 +197,7 @@ impl City {
         calls.retain(|id, call| {
             // So are the lines to other cities.
             call.talk = call.talk.take().filter(|talk| talk.site == *site);
-            let is_over = dice.percent(1);
+            let is_over = !is_probe(id.as_str()) && dice.percent(1);
             if is_over {
                 let contact = id.clone();
                 let command: Command = match &call.talk {
@@ -185,6 +228,9 @@ impl City {
 
     /// A repeat is the same in everything.
     fn enqueue(&self, contact: ContactId) -> Submission {
+        if is_probe(contact.as_str()) {
+            return self.say(ContactCommand::Enqueue(probe::enqueue(&self.site, contact)));
+        }
         let known = Attributes::default().behind("known", &"x".repeat(KNOWN_BYTES));
         let named = known.and_then(|known| known.behind("customer", contact.as_str()));
         let attributes = named.expect("there is room for both");
@@ -220,6 +266,9 @@ impl City {
                 // The line is free.
                 Stage::WrapUp { .. } => return false,
                 _ => {}
+            }
+            if is_probe(id.as_str()) {
+                return true;
             }
             match dice.below(400) {
                 0..4 => {
@@ -266,18 +315,26 @@ impl City {
         reaches: impl Fn(&SiteId) -> bool,
         asked: &mut Vec<Submission>,
     ) {
+        let host = there.node(node).map(|node| node.site);
         for id in self.agents.clone() {
+            let is_probe = is_probe(id.as_str());
             let Some(agent) = there.agent(&id) else { continue };
-            let Some(session) = agent.live_session() else {
+            let Some(session) = agent.live_session().filter(|at| Some(at.site) == host) else {
                 asked.push(self.say(AgentCommand::LogIn { agent: id, node }));
                 continue;
             };
-            if matches!(agent.presence, Presence::NotReady(_)) && self.dice.percent(30) {
+            if matches!(agent.presence, Presence::NotReady(_))
+                && (is_probe || self.dice.percent(30))
+            {
                 asked.push(self.say(AgentCommand::Ready { agent: id, epoch: session.epoch }));
             }
             for contact in there.tables().work_of(agent) {
                 let has_line = reaches(there.tables().site(contact.site).id());
-                let Some(command) = work_on(contact, has_line, &mut self.dice) else { continue };
+                let command = match is_probe {
+                    true => probe::work_on(contact),
+                    false => work_on(contact, has_line, &mut self.dice),
+                };
+                let Some(command) = command else { continue };
                 // They hang up, whatever comes of it.
                 if ends_talk(&command)
                     && let Some(call) = self.calls.get_mut(&contact.id)
@@ -359,7 +416,7 @@ impl City {
             // Whoever waits is entered as somebody new. Others talk on, and nobody counts it.
             (Verdict::Closed | Verdict::NotYours | Verdict::Unknown, talks) => {
                 self.calls.remove(contact);
-                if talks.is_none() {
+                if talks.is_none() && !is_probe(contact.as_str()) {
                     let anew = self.arrive();
                     self.open.push(anew);
                 }

@@ -8,6 +8,7 @@ use client::islands::{Decision, Side};
 use proto::api::v1 as api;
 
 use super::node::{Island, Node};
+use super::probe;
 use super::setup::{self, CITIES, ISLAND_AFTER};
 use super::{LOST_AFTER, World};
 use crate::history::Outcome;
@@ -49,6 +50,8 @@ impl World {
             refuses,
             island: node.islands.last().map(Island::status),
             given_back: given_back.collect(),
+            accepts_sessions: Some(true),
+            site_active: Some(self.is_in_service(node)),
         }
     }
 
@@ -57,7 +60,15 @@ impl World {
         let is_reached = |node: &&Node| node.runs() && self.plan.has_line(at, node.city, self.now);
         let reached = self.nodes.iter().filter(is_reached);
         let answers = reached.map(|node| (node.address(), self.says(node))).collect();
-        match self.cities[at].decide(self.now, answers) {
+        let before = self.cities[at].remote.clone();
+        let decision = self.cities[at].decide(self.now, answers);
+        if self.mutation == Some(Mutation::PlacementIgnored) {
+            self.cities[at].remote = None;
+        }
+        if let Some(left) = before.filter(|left| self.cities[at].remote.as_ref() != Some(left)) {
+            self.report_lost_streams(at, |node| node.address() == left);
+        }
+        match decision {
             Decision::Stay => {}
             Decision::Begin(address) => {
                 if let Some(epoch) = self.begin(&address) {
@@ -78,38 +89,49 @@ impl World {
     }
 
     fn go_over(&mut self, at: usize, side: Side) {
-        let city = &mut self.cities[at];
-        if city.side == side {
+        if self.cities[at].side == side {
             return;
         }
-        if city.side == Side::Cluster {
-            // The streams and sessions that its nodes had for the cluster are gone, which they report as soon as they can.
-            for node in self.nodes.iter_mut().filter(|node| node.city == at) {
-                let ingress = setup::connector(&city.site);
-                let detach = node.say(ContactCommand::Detach { ingress, node: node.id });
-                node.reports.push(detach);
-                for agent in setup::agents(&city.site) {
-                    let known = self.cluster.centre.agent(&agent);
-                    let session = known.and_then(|agent| agent.session);
-                    if let Some(session) = session.filter(|session| session.node == node.id) {
-                        let lost = AgentCommand::SessionLost { agent, epoch: session.epoch };
-                        node.reports.push(node.say(lost));
-                    }
+        if self.cities[at].side == Side::Cluster {
+            let remote = self.cities[at].remote.take();
+            self.report_lost_streams(at, |node| node.city == at || Some(node.address()) == remote);
+        }
+        self.cities[at].go_over(side);
+    }
+
+    /// Ends a gateway's streams and sessions at the matching nodes, which report that to the cluster as soon as they can.
+    fn report_lost_streams(&mut self, at: usize, is_left: impl Fn(&Node) -> bool) {
+        let site = &self.cities[at].site;
+        for node in self.nodes.iter_mut().filter(|node| is_left(node)) {
+            let ingress = setup::connector(site);
+            let detach = node.say(ContactCommand::Detach { ingress, node: node.id });
+            node.reports.push(detach);
+            for agent in setup::agents(site) {
+                let known = self.cluster.centre.agent(&agent);
+                let session = known.and_then(|agent| agent.session);
+                if let Some(session) = session.filter(|session| session.node == node.id) {
+                    let lost = AgentCommand::SessionLost { agent, epoch: session.epoch };
+                    node.reports.push(node.say(lost));
                 }
             }
         }
-        city.go_over(side);
     }
 
     /// People of a city act, and their side answers.
     pub(super) fn serve(&mut self, at: usize) {
         let (now, is_busy) = (self.now, self.now < self.plan.busy_until);
         let city = &mut self.cities[at];
+        city.probe(now, is_busy);
         let mut running = self.nodes.iter().filter(|node| node.runs());
         let there = match &city.side {
             Side::Cluster => {
-                let node = running.find(|node| node.city == at);
-                let node = node.filter(|_| self.plan.has_majority(at, now));
+                let node = running.find(|node| match &city.remote {
+                    Some(remote) => node.address() == *remote,
+                    None => node.city == at,
+                });
+                let node = node.filter(|node| {
+                    self.plan.has_line(at, node.city, now) && self.plan.has_majority(node.city, now)
+                });
                 node.map(|node| (&self.cluster.centre, node.id))
             }
             Side::Island { epoch, address, .. } => {
@@ -153,6 +175,7 @@ impl World {
             }
         };
         self.acknowledged += usize::from(answer.is_ok());
-        (!self.dice.percent(2)).then(|| Outcome::of(0, &answer))
+        let is_lost = !probe::is_probe_command(&submission.command) && self.dice.percent(2);
+        (!is_lost).then(|| Outcome::of(0, &answer))
     }
 }

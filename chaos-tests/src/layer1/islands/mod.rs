@@ -5,6 +5,7 @@
 //! gateways   each second: client::islands::decide
 //! nodes      begin islands, end them and hand them back; fall in each step, and start again
 //! plan       when the lines of cities are cut
+//! probe      calls by which liveness is judged
 //! whole      the same with whole nodes
 //! ```
 //! There is a state machine for the cluster and one for each island, with the rules by which gateways and nodes act, and no Raft,
@@ -17,6 +18,7 @@ mod gateways;
 mod node;
 mod nodes;
 mod plan;
+mod probe;
 mod setup;
 mod whole;
 
@@ -28,16 +30,17 @@ use acd::Centre;
 use acd::command::{ClusterCommand, Command, SiteCommand, Submission};
 use acd::event::SiteState;
 use acd::ids::NodeId;
+use acd::limits::CLUSTER_VERSION_MAX;
 use acd::time::{LogTime, Millis};
 use client::islands::Side;
 
 use self::city::City;
 use self::node::{Applied, Node};
-use self::plan::Plan;
+use self::plan::{Plan, Scenario};
 use self::setup::{CITIES, NODES};
 pub use self::whole::run_whole;
 use super::{Outcome, words};
-use crate::checks::{Invariant, Sides};
+use crate::checks::{Invariant, Liveness, Sides};
 use crate::history::{Answer, History};
 use crate::mutation::Mutation;
 use crate::report::Report;
@@ -58,14 +61,17 @@ const FINISH: u64 = 120_000;
 /// Runs a seed, perhaps on a program with a bug.
 pub fn run(seed: u64, mutation: Option<Mutation>) -> Outcome {
     let mut world = World::new(seed, mutation);
-    let stopped = catch_unwind(AssertUnwindSafe(|| world.play())).err();
-    let World { cluster, sides, faults, acknowledged, .. } = world;
-    Ran { sides, end: cluster.centre, faults, acknowledged, stopped }.judge(seed)
+    let stopped = catch_unwind(AssertUnwindSafe(|| world.play(Scenario::of(seed)))).err();
+    let World { cluster, sides, mut liveness, plan, cities, now, faults, acknowledged, .. } = world;
+    plan.changes().for_each(|at| liveness.record_change(at));
+    cities.iter().for_each(|city| city.report_waits(now, &mut liveness));
+    Ran { sides, liveness, end: cluster.centre, faults, acknowledged, stopped }.judge(seed)
 }
 
 /// What came of a seed.
 struct Ran {
     sides: Sides,
+    liveness: Liveness,
     /// The state of the cluster in the end.
     end: Centre,
     faults: BTreeMap<String, u64>,
@@ -76,9 +82,10 @@ struct Ran {
 
 impl Ran {
     fn judge(self, seed: u64) -> Outcome {
-        let Self { sides, end, faults, acknowledged, stopped } = self;
+        let Self { sides, liveness, end, faults, acknowledged, stopped } = self;
         // Safe after a panic: the state is only read. What cannot be judged is missing in the report.
-        let verdicts = catch_unwind(AssertUnwindSafe(|| sides.judge(&end))).unwrap_or_default();
+        let mut verdicts = catch_unwind(AssertUnwindSafe(|| sides.judge(&end))).unwrap_or_default();
+        verdicts.insert(Invariant::J7, liveness.judge());
         let history = History::default();
         let mut report = Report::new(seed, 1, faults, &history, &verdicts);
         report.stopped = stopped.map(|payload| words(payload.as_ref()));
@@ -99,6 +106,7 @@ struct World {
     began: LogTime,
     cluster: Applied,
     sides: Sides,
+    liveness: Liveness,
     cities: Vec<City>,
     nodes: Vec<Node>,
     /// Since when there has been no leader. None: there is one.
@@ -124,13 +132,14 @@ impl World {
             cities: CITIES.map(|city| City::new(seed, setup::site(city))).into(),
             // Somewhere in a quarter of an hour.
             began: LogTime(START_MS + 1_000 * dice.below(900)),
-            faults: BTreeMap::from([("cut_off".to_owned(), plan.cuts())]),
+            faults: BTreeMap::from([(Scenario::of(seed).fault().to_owned(), plan.cuts())]),
             dice,
             plan,
             mutation,
             now: 0,
             cluster: Applied::default(),
             sides: Sides::default(),
+            liveness: Liveness::default(),
             leaderless: None,
             silent: Default::default(),
             late: Vec::new(),
@@ -138,8 +147,10 @@ impl World {
         }
     }
 
-    fn play(&mut self) {
-        for submission in setup::commands() {
+    fn play(&mut self, scenario: Scenario) {
+        let is_level_4 = self.mutation == Some(Mutation::ReturningSiteIdle);
+        let level = if is_level_4 { 4 } else { CLUSTER_VERSION_MAX };
+        for submission in setup::commands(scenario, level) {
             let answer = self.enter(submission);
             answer.expect("the centre can be configured");
         }
@@ -205,7 +216,11 @@ impl World {
     /// What a leader does: it says for how long there was none, and which cities it does not hear, and lets time pass.
     fn lead(&mut self) {
         let now = self.now;
-        let may_lead = |node: &&Node| node.runs() && self.plan.has_majority(node.city, now);
+        let may_lead = |node: &&Node| {
+            node.runs()
+                && self.plan.has_majority(node.city, now)
+                && self.plan.leader(now).is_none_or(|site| site == node.city)
+        };
         let Some(leader) = self.nodes.iter().find(may_lead) else {
             self.leaderless.get_or_insert(now);
             return;

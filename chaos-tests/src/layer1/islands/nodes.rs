@@ -60,7 +60,10 @@ impl World {
         }
         self.count(when);
         let node = &mut self.nodes[at];
-        node.down = Some(self.now..self.now + self.dice.between(600, 4_000));
+        let back = self.now + self.dice.between(600, 4_000);
+        node.down = Some(self.now..back);
+        self.liveness.record_change(self.now);
+        self.liveness.record_change(back);
         let lost = node.say(SiteCommand::NodeLost { node: node.id });
         if node.applied.is_none() {
             let _ = self.enter(lost);

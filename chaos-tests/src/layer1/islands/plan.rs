@@ -13,20 +13,91 @@ const KINDS: u64 = 5;
 const FLAPS: u64 = 3;
 const HAS_MAJORITY: u64 = 4;
 
+/// Time that the real leader needs to hand over after it has lost one link.
+const TRANSFER_AFTER: u64 = 8_000;
+
+/// The kind of network faults of a seed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Scenario {
+    /// Sites are cut off for long enough to start islands.
+    Islands,
+    /// Only the link between the leader's site and one other site fails.
+    PartialPartition,
+    /// Sites are cut off for long enough to be lost, but not to start islands.
+    ShortOutages,
+}
+
+impl Scenario {
+    pub(super) fn of(seed: u64) -> Self {
+        match seed % 10 {
+            5 => Self::PartialPartition,
+            6 => Self::ShortOutages,
+            _ => Self::Islands,
+        }
+    }
+
+    /// The name under which the report counts this scenario's cuts.
+    pub(super) fn fault(self) -> &'static str {
+        match self {
+            Self::Islands => "cut_off",
+            Self::PartialPartition => "partial_partition",
+            Self::ShortOutages => "short_outage",
+        }
+    }
+}
+
+/// A failed link between the leader's site and one other site. Sites are positions in [`CITIES`].
+struct LinkCut {
+    leader: usize,
+    site: usize,
+    time: Range<u64>,
+    /// When the third site takes over the leadership. None: it is not eligible, so only session placement can help.
+    transfer_at: Option<u64>,
+}
+
 /// The plan of a seed. Times are virtual, in ms.
 pub(super) struct Plan {
     /// The votes of each city.
     votes: [usize; CITIES.len()],
     /// Cities that are cut off, by their position.
     cuts: Vec<(usize, Range<u64>)>,
+    links: Vec<LinkCut>,
     /// When the last customer has called.
     pub(super) busy_until: u64,
 }
 
 impl Plan {
+    pub(super) fn new(seed: u64, dice: &mut Dice) -> Self {
+        let (mut cuts, mut links) = (Vec::new(), Vec::new());
+        let mut from = 20_000;
+        let count = CITIES.len() as u64;
+        match Scenario::of(seed) {
+            Scenario::Islands => return Self::with_islands(seed, dice),
+            Scenario::PartialPartition => {
+                for _ in 0..dice.between(2, 3) {
+                    let leader = dice.below(count);
+                    let site = ((leader + dice.between(1, count - 1)) % count) as usize;
+                    let time = from..from + dice.between(20_000, 45_000);
+                    let transfer_at = dice.percent(50).then_some(from + TRANSFER_AFTER);
+                    // A site that is still returning cannot take over sessions.
+                    from = time.end + dice.between(32_000, 40_000);
+                    links.push(LinkCut { leader: leader as usize, site, time, transfer_at });
+                }
+            }
+            Scenario::ShortOutages => {
+                for _ in 0..dice.between(2, 5) {
+                    let until = from + dice.between(3_400, 9_400);
+                    cuts.push((dice.below(count) as usize, from..until));
+                    from = until + dice.between(1_000, 30_000);
+                }
+            }
+        }
+        Self { votes: votes(), cuts, links, busy_until: from + AFTERWARDS }
+    }
+
     /// One city is cut off for long enough to serve itself, often again soon after it is back. Sometimes another one is cut off
     /// meanwhile, and then nobody has a majority. If the city has that alone, it goes on, and the others serve themselves.
-    pub(super) fn new(seed: u64, dice: &mut Dice) -> Self {
+    fn with_islands(seed: u64, dice: &mut Dice) -> Self {
         let count = CITIES.len() as u64;
         let city = dice.below(count);
         let first = dice.between(20_000, 50_000);
@@ -48,12 +119,12 @@ impl Plan {
                 from = until + dice.between(300, 6_000);
             }
         }
-        let mut votes = CITIES.map(|city| NODES.into_iter().filter(|node| *node == city).count());
+        let mut votes = votes();
         if seed % KINDS == HAS_MAJORITY {
             votes[city as usize] = NODES.len();
         }
         let last = cuts.iter().map(|(_, cut)| cut.end).max().unwrap_or(first);
-        Self { votes, cuts, busy_until: last + AFTERWARDS }
+        Self { votes, cuts, links: Vec::new(), busy_until: last + AFTERWARDS }
     }
 
     /// Whether the line of a city is cut.
@@ -63,11 +134,37 @@ impl Plan {
 
     /// Whether two cities reach each other.
     pub(super) fn has_line(&self, city: usize, other: usize, at: u64) -> bool {
-        city == other || !self.is_cut(city, at) && !self.is_cut(other, at)
+        let is_down = self
+            .link_cut(at)
+            .is_some_and(|cut| [(city, other), (other, city)].contains(&(cut.leader, cut.site)));
+        city == other || !is_down && !self.is_cut(city, at) && !self.is_cut(other, at)
     }
 
-    /// Whether a city reaches a majority of the votes.
+    fn link_cut(&self, at: u64) -> Option<&LinkCut> {
+        self.links.iter().find(|cut| cut.time.contains(&at))
+    }
+
+    /// The leader's site during a partial partition. None: any site with a quorum may lead.
+    pub(super) fn leader(&self, at: u64) -> Option<usize> {
+        let cut = self.link_cut(at)?;
+        match cut.transfer_at.is_some_and(|transfer_at| transfer_at <= at) {
+            true => (0..CITIES.len()).find(|site| ![cut.leader, cut.site].contains(site)),
+            false => Some(cut.leader),
+        }
+    }
+
+    /// The times at which a link fails or heals.
+    pub(super) fn changes(&self) -> impl Iterator<Item = u64> {
+        let cuts = self.cuts.iter().map(|(_, time)| time);
+        let links = self.links.iter().map(|cut| &cut.time);
+        cuts.chain(links).flat_map(|time| [time.start, time.end])
+    }
+
+    /// Whether a site reaches a leader that has a quorum.
     pub(super) fn has_majority(&self, city: usize, at: u64) -> bool {
+        if let Some(leader) = self.leader(at) {
+            return self.has_line(city, leader, at);
+        }
         let reached = (0..CITIES.len()).filter(|other| self.has_line(city, *other, at));
         let reached: usize = reached.map(|other| self.votes[other]).sum();
         let all: usize = self.votes.iter().sum();
@@ -76,6 +173,11 @@ impl Plan {
 
     /// The number of cuts, for the report.
     pub(super) fn cuts(&self) -> u64 {
-        self.cuts.len() as u64
+        (self.cuts.len() + self.links.len()) as u64
     }
+}
+
+/// The number of voters at each site.
+fn votes() -> [usize; CITIES.len()] {
+    CITIES.map(|city| NODES.into_iter().filter(|node| *node == city).count())
 }

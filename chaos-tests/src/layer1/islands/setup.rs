@@ -5,10 +5,12 @@ use acd::config::{
     AgentConfig, Assignment, Grade, QueueConfig, ReturnMode, SiteConfig, SiteOptions, WholeSite,
 };
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId};
-use acd::limits::CLUSTER_VERSION_MAX;
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::Millis;
+
+use super::plan::Scenario;
+use super::probe;
 
 /// The cities of the nodes, by number from 1 on. No city has a majority.
 pub(super) const NODES: [&str; 5] = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
@@ -18,6 +20,8 @@ pub(super) const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 pub(super) const ISLAND_AFTER: Millis = Millis::seconds(10);
 /// Time for which a city that is back is held before it gets work.
 const RETURN_AFTER: Millis = Millis::seconds(4);
+/// The hold in scenarios about returning sites. It exceeds the liveness bound, so that an idle returning site is detected.
+const LONG_RETURN_AFTER: Millis = Millis::seconds(30);
 
 /// The queue to which customers come, and the one to which agents transfer them.
 pub(super) const SALES: &str = "sales";
@@ -52,20 +56,20 @@ pub(super) fn connector(site: &SiteId) -> PrincipalId {
 /// Who works in a city.
 pub(super) fn agents(site: &SiteId) -> Vec<AgentId> {
     let id = |number| AgentId::new(&format!("agent-{site}-{number}")).expect("a slug");
-    (1..=AGENTS).map(id).collect()
+    (1..=AGENTS).map(id).chain([probe::agent(site)]).collect()
 }
 
 /// The first commands of the cluster, in their order.
-pub(super) fn commands() -> Vec<Submission> {
+pub(super) fn commands(scenario: Scenario, level: u32) -> Vec<Submission> {
     let init = ClusterCommand::Init {
         cluster: label("test"),
         site: site(CITIES[0]),
         admin: principal(ADMIN),
         replay: false,
-        rules: Some(CLUSTER_VERSION_MAX),
+        rules: Some(level),
     };
     let mut all: Vec<Command> = vec![init.into()];
-    all.extend(configuration());
+    all.extend(configuration(scenario));
     // The first one is there.
     for city in &NODES[1..] {
         all.push(SiteCommand::AddNode { site: site(city) }.into());
@@ -74,11 +78,12 @@ pub(super) fn commands() -> Vec<Submission> {
 }
 
 /// What an administrator says then.
-pub(super) fn configuration() -> Vec<Command> {
+pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
+    let hold = if scenario == Scenario::Islands { RETURN_AFTER } else { LONG_RETURN_AFTER };
     let mut all: Vec<Command> = Vec::new();
     for city in CITIES {
         let mut config = SiteConfig::new(site(city), label(city));
-        config.return_mode = ReturnMode::After(RETURN_AFTER);
+        config.return_mode = ReturnMode::After(hold);
         let options = SiteOptions { island: Some(ISLAND_AFTER), ..SiteOptions::default() };
         all.push(Put::new(WholeSite { config, options }).into());
     }
@@ -100,12 +105,23 @@ pub(super) fn configuration() -> Vec<Command> {
             expected: None,
         };
         all.push(put.into());
+        let config = QueueConfig {
+            offer_timeout: Millis::seconds(6),
+            connect_timeout: Millis::seconds(4),
+            cool_down: Millis::ZERO,
+            wrap_up: Millis::ZERO,
+            ..QueueConfig::new(probe::queue(&city), label("probe"))
+        };
+        all.push(ConfigCommand::PutQueue { config, expected: None }.into());
         for id in agents(&city) {
             let grade = Grade::new(1).expect("from 1 to 10");
-            let queues = [SALES, SERVICE].map(|id| Assignment { queue: queue(id), grade });
+            let queues = match probe::is_probe(id.as_str()) {
+                true => vec![probe::queue(&city)],
+                false => vec![queue(SALES), queue(SERVICE)],
+            };
+            let queues = queues.into_iter().map(|queue| Assignment { queue, grade }).collect();
             let name = label(id.as_str());
-            let config =
-                AgentConfig { queues: queues.into(), ..AgentConfig::new(id, name, city.clone()) };
+            let config = AgentConfig { queues, ..AgentConfig::new(id, name, city.clone()) };
             all.push(ConfigCommand::PutAgent { config, expected: None }.into());
         }
     }

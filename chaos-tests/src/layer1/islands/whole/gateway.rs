@@ -52,6 +52,7 @@ impl<'a> Gateway<'a> {
             acknowledged += self.serve().await;
             NodeRuntime::sleep(PAUSE).await;
         }
+        self.city.report_waits(self.run.now(), &mut lock(&self.run.seen).liveness);
         acknowledged
     }
 
@@ -109,8 +110,9 @@ impl<'a> Gateway<'a> {
     async fn serve(&mut self) -> usize {
         let run = self.run;
         let is_busy = run.is_busy.get();
+        self.city.probe(run.now(), is_busy);
         let (node, island) = match &self.city.side {
-            Side::Cluster => (self.near, None),
+            Side::Cluster => (self.city.remote.as_deref().map(number).or(self.near), None),
             Side::Island { epoch, address, .. } => (Some(number(address)), Some(*epoch)),
         };
         let own = run.transport.host(&self.connector);

@@ -3,6 +3,7 @@
 //! ```text
 //!  0 s   five nodes in three cities found a cluster; it is configured
 //!        one city is cut off with its connector, once or twice; its nodes lose power, or are killed
+//!        or only the link between the leader's site and another one fails, or a site is cut off briefly
 //!        all is healed; all callers are served, and the cluster has all of each island
 //! ```
 
@@ -26,6 +27,7 @@ use openraft_rt::AsyncRuntime;
 use self::gateway::Gateway;
 use self::seen::{Seen, Watcher};
 use super::super::simulation::wait_until;
+use super::plan::Scenario;
 use super::setup::{self, CITIES, NODES};
 use super::{Outcome, Ran};
 use crate::cluster::{ADMIN, Cluster};
@@ -57,8 +59,8 @@ pub fn run_whole(seed: u64, mutation: Option<Mutation>) -> Outcome {
         Ok(ran) => (ran, None),
         Err(payload) => (Default::default(), Some(payload)),
     };
-    let Seen { sides, cluster: end, .. } = std::mem::take(&mut *lock(&seen));
-    Ran { sides, end, faults, acknowledged, stopped }.judge(seed)
+    let Seen { sides, liveness, cluster: end, .. } = std::mem::take(&mut *lock(&seen));
+    Ran { sides, liveness, end, faults, acknowledged, stopped }.judge(seed)
 }
 
 /// Runs the whole simulation. Returns what happened, by name, and the number of acknowledged commands.
@@ -90,7 +92,7 @@ async fn simulate(
     let transport = SimTransport::new(&world, &network, &cluster);
     let (is_busy, is_over) = (Cell::new(true), Cell::new(false));
     let run = Run { world, network, cluster, transport, seen, is_busy, is_over };
-    run.configure(Dice::new(seed, ADMIN)).await;
+    run.configure(Scenario::of(seed), Dice::new(seed, ADMIN)).await;
     let gateways = CITIES.map(|city| Gateway::new(&run, seed, setup::site(city)).work());
     let (faults, acknowledged) = futures::join!(run.trouble(seed), join_all(gateways));
     (faults, acknowledged.into_iter().sum())
@@ -119,9 +121,9 @@ impl Run {
         LogTime(START_MS).plus(Millis(self.now()))
     }
 
-    async fn configure(&self, mut dice: Dice) {
+    async fn configure(&self, scenario: Scenario, mut dice: Dice) {
         let admin = PrincipalId::new(ADMIN).expect("a proper principal");
-        for command in setup::configuration() {
+        for command in setup::configuration(scenario) {
             let (id, issued_at) = (RequestId(dice.next().into()), self.log_time());
             let request = Some(Request { id, issued_at, elevation: None });
             let submission = Submission { request, ..Submission::new(admin.clone(), command) };
@@ -131,8 +133,64 @@ impl Run {
         }
     }
 
-    /// Cuts one city off, and heals all. Returns what happened, by name.
+    /// Injects the seed's faults, heals them, and ends the run. Returns what happened, by name.
     async fn trouble(&self, seed: u64) -> BTreeMap<String, u64> {
+        let scenario = Scenario::of(seed);
+        let (cuts, falls) = match scenario {
+            Scenario::Islands => self.force_islands(seed).await,
+            Scenario::PartialPartition | Scenario::ShortOutages => {
+                self.cut_without_island(scenario, &mut Dice::new(seed, "lines")).await;
+                (1, 0)
+            }
+        };
+        self.is_busy.set(false);
+        wait_until(&self.world, FINISHED_WITHIN, || lock(&self.seen).is_quiet()).await;
+        self.is_over.set(true);
+        let islands = lock(&self.seen).islands.len() as u64;
+        let counts = [(scenario.fault(), cuts), ("node_falls", falls), ("island", islands)];
+        counts.map(|(name, times)| (name.to_owned(), times)).into()
+    }
+
+    /// Cuts one site off from the leader's site for long, or from all sites briefly.
+    async fn cut_without_island(&self, scenario: Scenario, dice: &mut Dice) {
+        pause(dice, 3_000, 5_000).await;
+        let leader = NODES[self.cluster.leader().expect("no fault so far") as usize - 1];
+        let others: Vec<_> = CITIES.into_iter().filter(|site| *site != leader).collect();
+        let site = *dice.pick(&others).expect("there are three sites");
+        let inside = self.hosts(|at| at == site);
+        if scenario == Scenario::PartialPartition {
+            let outside = self.hosts(|at| at == leader);
+            self.partition([&inside, &outside], pause(dice, 18_000, 22_000)).await;
+        } else {
+            let outside = self.hosts(|at| at != site);
+            self.partition([&inside, &outside], pause(dice, 4_000, 9_000)).await;
+        }
+        pause(dice, 3_000, 6_000).await;
+    }
+
+    /// The nodes and connectors of the matching sites.
+    fn hosts(&self, is_included: impl Fn(&str) -> bool) -> Vec<Host> {
+        let nodes = (1..).map(Host::Node).zip(NODES);
+        let connector = |city| (self.transport.host(&setup::connector(&setup::site(city))), city);
+        let all = nodes.chain(CITIES.map(connector));
+        all.filter(|(_, site)| is_included(site)).map(|(host, _)| host).collect()
+    }
+
+    /// Partitions two groups of hosts until `until` completes.
+    async fn partition(&self, groups: [&[Host]; 2], until: impl Future<Output = ()>) {
+        self.network.partition(&groups);
+        self.record_change();
+        until.await;
+        self.network.heal_partition(&groups);
+        self.record_change();
+    }
+
+    fn record_change(&self) {
+        lock(&self.seen).liveness.record_change(self.now());
+    }
+
+    /// Cuts one site off once or twice while its nodes crash. Returns the numbers of cuts and crashes.
+    async fn force_islands(&self, seed: u64) -> (u64, u64) {
         let mut dice = Dice::new(seed, "lines");
         let city = CITIES[dice.below(CITIES.len() as u64) as usize];
         let nodes: Vec<u64> =
@@ -148,27 +206,17 @@ impl Run {
             is_cut.set(false);
         };
         let ((), falls) = futures::join!(cutting, self.fall(&nodes, seed, &is_cut));
-        self.is_busy.set(false);
-        wait_until(&self.world, FINISHED_WITHIN, || lock(&self.seen).is_quiet()).await;
-        self.is_over.set(true);
-        let islands = lock(&self.seen).islands.len() as u64;
-        let counts = [("cut_off", cuts), ("node_falls", falls), ("island", islands)];
-        counts.map(|(name, times)| (name.to_owned(), times)).into()
+        (cuts, falls)
     }
 
     /// Cuts the lines of a city until it has served itself for a while.
     async fn cut_off(&self, city: &str, dice: &mut Dice) {
-        let nodes = (1..).map(Host::Node).zip(NODES);
-        let connector = |city| (self.transport.host(&setup::connector(&setup::site(city))), city);
-        let all = nodes.chain(CITIES.map(connector));
-        let (inside, outside): (Vec<_>, Vec<_>) = all.partition(|(_, at)| *at == city);
-        let hosts = |side: Vec<(Host, _)>| side.into_iter().map(|(host, _)| host).collect();
-        let (inside, outside): (Vec<_>, Vec<_>) = (hosts(inside), hosts(outside));
-        let sides = [&inside[..], &outside[..]];
-        self.network.partition(&sides);
-        wait_until(&self.world, SERVES_WITHIN, || lock(&self.seen).has_island()).await;
-        pause(dice, 3_000, 12_000).await;
-        self.network.heal_partition(&sides);
+        let (inside, outside) = (self.hosts(|at| at == city), self.hosts(|at| at != city));
+        let has_served = async {
+            wait_until(&self.world, SERVES_WITHIN, || lock(&self.seen).has_island()).await;
+            pause(dice, 3_000, 12_000).await;
+        };
+        self.partition([&inside, &outside], has_served).await;
     }
 
     /// Has one of these nodes fall now and then for as long as there are cuts, and starts it again. Returns how often.
@@ -185,8 +233,10 @@ impl Run {
             } else {
                 self.world.kill(host);
             }
+            self.record_change();
             pause(&mut dice, 500, 4_000).await;
             self.cluster.start(node).await;
+            self.record_change();
             falls += 1;
         }
     }

@@ -8,7 +8,7 @@ use acd::codec::decode_submission;
 use node::raft::LogId;
 use node::replica::{Applied, Observer};
 
-use crate::checks::Sides;
+use crate::checks::{Liveness, Sides};
 use crate::history::AppliedEntry;
 use crate::mutation::Mutation;
 use crate::sim::lock;
@@ -16,6 +16,7 @@ use crate::sim::lock;
 #[derive(Default)]
 pub(super) struct Seen {
     pub(super) sides: Sides,
+    pub(super) liveness: Liveness,
     /// The state of the cluster behind the last entry that any node has applied.
     pub(super) cluster: Centre,
     /// The index of that entry.

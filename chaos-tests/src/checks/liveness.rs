@@ -1,0 +1,73 @@
+//! J7, liveness: once the network stops changing, every site connects a waiting caller to an eligible local agent in time.
+//!
+//! Each simulated site places probe calls to a queue that only one local, always available agent serves. Every site in these
+//! simulations is undrained and may start an island, so the invariant applies to all of them.
+
+use std::ops::Range;
+
+use acd::ids::SiteId;
+
+use super::{Findings, Verdict};
+
+/// The longest time that a probe call may wait without a change of the network or a node restart, in ms.
+pub const SERVED_WITHIN_MS: u64 = 15_000;
+
+/// The observations by which J7 is judged. Times are virtual, in ms.
+#[derive(Debug, Default)]
+pub struct Liveness {
+    changes: Vec<u64>,
+    waits: Vec<(SiteId, Range<u64>)>,
+}
+
+impl Liveness {
+    /// Records that a link failed or healed, or that a node stopped or started.
+    pub fn record_change(&mut self, at: u64) {
+        self.changes.push(at);
+    }
+
+    /// Records a probe call's wait, from dialling until it was connected or the run ended.
+    pub fn record_wait(&mut self, site: &SiteId, wait: Range<u64>) {
+        self.waits.push((site.clone(), wait));
+    }
+
+    /// Judges J7.
+    pub fn judge(mut self) -> Verdict {
+        if self.waits.is_empty() {
+            return Verdict::Unknown { why: "no probe call was placed".into() };
+        }
+        self.changes.sort_unstable();
+        let mut findings = Findings::default();
+        for (site, wait) in &self.waits {
+            let changes = self.changes.iter().copied().filter(|at| wait.contains(at));
+            let mut from = wait.start;
+            for until in changes.chain([wait.end]) {
+                if until - from > SERVED_WITHIN_MS {
+                    let why = || format!("a caller at {site} waited beside an available agent");
+                    findings.at(why, || format!("virtual time {from} to {until} ms"));
+                }
+                from = until;
+            }
+        }
+        findings.verdict()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_time_without_changes_counts_towards_the_bound() {
+        let verdict = |changes: &[u64]| {
+            let mut liveness = Liveness::default();
+            liveness.record_wait(&SiteId::new("kyiv").unwrap(), 1_000..31_000);
+            changes.iter().for_each(|at| liveness.record_change(*at));
+            liveness.judge().word()
+        };
+        assert_eq!(verdict(&[16_000]), "true");
+        assert_eq!(verdict(&[0, 40_000]), "false");
+        assert_eq!(verdict(&[15_999]), "false", "too long after the last change");
+        assert_eq!(verdict(&[16_001]), "false", "too long before the next change");
+        assert_eq!(Liveness::default().judge().word(), "unknown");
+    }
+}
