@@ -71,7 +71,7 @@ mod tests {
         assert!(!check.on_append(None), "the leader refused the read index");
 
         is_granted.store(true, Ordering::Relaxed);
-        tokio::time::sleep(2 * CHECK_EVERY).await;
+        tokio::time::advance(2 * CHECK_EVERY).await;
         assert!(poll!(&mut polling).is_pending());
         assert!(check.on_append(None));
     }

@@ -14,7 +14,7 @@ fn search(key: Option<u128>) -> DutyCommand {
         filter,
         count: 3,
         key,
-        at: at(1),
+        at: acd::time::LogTime(MORNING + 1),
     }
 }
 

@@ -65,7 +65,6 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             screens: self.storage.screens.clone(),
             lead: lead.clone(),
             fence: self.fence.clone(),
-            islands: self.islands.clone(),
             keeper: self.keeper.clone(),
             key_kept: key_kept.clone(),
             vitals: self.vitals.clone(),

@@ -66,8 +66,6 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub screens: Arc<ScreenStore>,
     /// Whether this node is cut off for a drill.
     pub fence: Fence,
-    /// None: this node runs no islands.
-    pub islands: Option<Islands<RT>>,
     pub keeper: Arc<dyn Keeper>,
     pub key_kept: KeyKept,
     pub lead: Leadership<RT>,
