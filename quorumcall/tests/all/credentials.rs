@@ -86,7 +86,7 @@ fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_ident
     world.must(&["queue", "list"]);
     world.identity = operator;
     let serial = format!("{:032x}", identity.serial.unwrap());
-    world.must(&["identity", "revoke", "web", "--serial", &serial, "--yes"]);
+    world.must(&["identity", "revoke", "web", "--serial", &serial, "--yes", "--reason", "lost"]);
     let operator = std::mem::replace(&mut world.identity, copy);
     let rejected = world.operator(&["queue", "list"]);
     assert!(text(&rejected.stderr).contains("revoked"), "{rejected:?}");
