@@ -111,6 +111,7 @@ pub fn complete_dialled(plan: &NumberPlan, dialled: &str, source: NumberSource) 
     first_valid(&readings)
         .or_else(|| parse_national(region?, &digits))
         .or_else(|| first_valid(&last))
+        .or_else(|| without_prefix(region?, &digits))
         .or_else(|| readings.into_iter().chain(last).flatten().next())
 }
 
@@ -192,6 +193,14 @@ fn parse_national(region: &Metadata, digits: &str) -> Option<String> {
         || number.national().to_string() != digits || national_digits(&number) == digits;
     e164(&[&number.code().value().to_string(), &number.national().to_string()])
         .filter(|_| number.is_valid() && is_dialable())
+}
+
+/// Reads digits that are dialled without a prefix. [`parse_national`] misses those that begin like the country code.
+fn without_prefix(region: &Metadata, digits: &str) -> Option<String> {
+    let full = e164(&[&region.country_code().to_string(), digits])?;
+    let number = phonenumber::parse(None, &full).ok()?;
+    let is_whole = number.is_valid() && number.national().to_string() == digits;
+    (is_whole && national_digits(&number) == digits).then_some(full)
 }
 
 /// The digits of a number as it is written within its country.

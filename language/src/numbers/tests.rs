@@ -39,6 +39,7 @@ fn numbers_are_completed_by_the_rules_of_their_country() {
         (country("54"), "011 15-2345-6789", "+5491123456789"),
         (country("375"), "8 029 491-19-11", "+375294911911"),
         (country("7"), "8 800 123-45-67", "+78001234567"),
+        (country("250"), "250 123 456", "+250250123456"),
         (country("86"), "13123456789", "+8613123456789"),
         (country("380"), "+380 044 234 56 78", "+380442345678"),
         (country("380"), "０４４ ２３４ ５６ ７８", "+380442345678"),
@@ -151,4 +152,24 @@ fn a_lookup_leaves_out_other_customers() {
     assert!(!names(hong_kong, "+6562345678").contains(&"+16562345678".to_owned()));
     assert_eq!(names(berlin(), "12345678"), ["12345678"]);
     assert_eq!(names(berlin(), "C-17"), ["C-17"]);
+}
+
+#[test]
+#[ignore = "compiles the patterns of every region, which takes 20 s without optimisation"]
+fn the_example_numbers_of_every_region_are_completed() {
+    let mut wrong = Vec::new();
+    for region in DATABASE.iter().filter(|region| region.id() != "001") {
+        let plan = NumberPlan::new(&region.country_code().to_string());
+        let kinds = [region.descriptors().fixed_line(), region.descriptors().mobile()];
+        for example in kinds.into_iter().flatten().filter_map(|kind| kind.example()) {
+            let full = format!("+{}{example}", plan.country);
+            let dialled = national_digits(&phonenumber::parse(None, &full).unwrap());
+            let completed = complete(&plan, &dialled, NumberSource::Telephone);
+            let kept = complete(&plan, &full, NumberSource::Telephone).is_none();
+            if e164(&[&full[1..]]).is_some() && (completed.as_ref() != Some(&full) || !kept) {
+                wrong.push(format!("{}: {dialled} is {completed:?}, not {full}", region.id()));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
