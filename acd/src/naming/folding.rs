@@ -115,6 +115,6 @@ mod tests {
             "{:?}",
             (COMPOSITES, COMPOSING, EXCLUDED, COMBINING_CLASSES, CASE_FOLDS)
         );
-        assert_eq!(xxhash_rust::xxh3::xxh3_64(all.as_bytes()), 0);
+        assert_eq!(xxhash_rust::xxh3::xxh3_64(all.as_bytes()), 3_177_832_387_510_694_026);
     }
 }

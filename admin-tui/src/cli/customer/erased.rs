@@ -188,7 +188,10 @@ mod tests {
             node.inside().boards.incomplete = is_lacking;
             let told = proof(&[]).ok().out;
             let is_deleted = told.contains("the audit trail of that time is deleted");
-            assert_eq!((is_deleted, told.contains("ask another node")), (!is_lacking, is_lacking));
+            assert_eq!(
+                (is_deleted, told.contains("lacks some records")),
+                (!is_lacking, is_lacking)
+            );
         }
 
         let (customer, index) = {

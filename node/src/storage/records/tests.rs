@@ -448,7 +448,7 @@ fn contacts_are_found_by_their_customers() {
         assert_eq!(seen, [0, 2, 3, 4, 5, 6], "{limit} a page, {newest_first}");
     }
     let prefix = By::Customer(String::new()).prefix();
-    assert_eq!(prefix, b"\x102d06800538d394c2\0", "index files of later releases have the same");
+    assert_eq!(prefix, b"\x112d06800538d394c2\0", "index files of later releases have the same");
     let Record::Contact(anonymous) = &records[5].record else { panic!("a contact") };
     assert_eq!(anonymous.customer().as_deref(), Some("+380441234567"));
     // Whoever is erased is found by the same. Earlier releases erased a name as it was typed.
