@@ -51,7 +51,8 @@ impl NumberPlan {
         let check = |table: &str, plan: &Self| match plan.as_in_centre() {
             Some(plan) => {
                 let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
-                preload(&plan);
+                // In the background, so that it delays neither the start nor the first caller.
+                std::thread::spawn(move || preload(&plan));
                 Ok(())
             }
             None => Err(format!("`{table}` needs `country`")),
