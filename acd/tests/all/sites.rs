@@ -231,7 +231,7 @@ fn returning_site_starts_serving_when_the_feature_level_is_raised() {
     s.call("remote", "billing", "kyiv");
     s.call("local", "billing", "lviv");
     assert_eq!(s.state("local"), "queued");
-    s.must("node-1", ClusterCommand::RaiseVersion { to: 5 });
+    s.must("olena", ClusterCommand::RaiseVersion { to: 5 });
     assert_eq!((s.state("remote"), s.with("local").as_deref()), ("queued", Some("anna")));
 }
 

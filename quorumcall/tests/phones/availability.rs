@@ -75,7 +75,11 @@ async fn serve(caller: &Phone, anna: &Phone) -> Instant {
 
 /// Logs Anna in and makes a call. Returns the time limit for a call after a change of the network.
 async fn start_shift(centre: &Centre, caller: &Phone, anna: &Phone) -> Duration {
-    anna.call("*45").until_over().await;
+    // On a busy machine, an election can outlast one attempt.
+    let started = Instant::now();
+    while anna.call("*45").until_over().await.code != 0 {
+        assert!(started.elapsed() < PATIENCE, "Anna cannot log in");
+    }
     centre.until_ready("anna");
     let dialled = Instant::now();
     let usual = serve(caller, anna).await - dialled;
