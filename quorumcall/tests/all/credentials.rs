@@ -85,6 +85,14 @@ fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_ident
     world.identity.clone_from(&copy);
     world.must(&["queue", "list"]);
     world.identity = operator;
+
+    let out = path(&world, "gateway.identity");
+    world.must(&["identity", "issue", "web", "--out", &out, "--replace"]);
+    kill_process(gateway.id(), Signal::HUP).unwrap();
+    let log = world.data(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
+    wait_until("the reload", || {
+        fs::read_to_string(&log).unwrap().contains("certificates reloaded")
+    });
     let serial = format!("{:032x}", identity.serial.unwrap());
     world.must(&["identity", "revoke", "web", "--serial", &serial, "--yes", "--reason", "lost"]);
     let operator = std::mem::replace(&mut world.identity, copy);
@@ -92,12 +100,10 @@ fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_ident
     assert!(text(&rejected.stderr).contains("revoked"), "{rejected:?}");
     world.identity = operator;
 
-    let status = || gateway.ask(key.trim(), "GET /v1/queues", "", "").status;
-    wait_until("the gateway is locked out", || status() != 200);
-    let out = path(&world, "gateway.identity");
-    world.must(&["identity", "issue", "web", "--out", &out, "--replace"]);
-    kill_process(gateway.id(), Signal::HUP).unwrap();
-    wait_until("the gateway uses its new identity", || status() == 200);
+    // The revocation has closed the gateway's connections. Its existing channels reconnect with the new identity.
+    wait_until("the gateway uses its new identity", || {
+        gateway.ask(key.trim(), "GET /v1/queues", "", "").status == 200
+    });
 }
 
 #[test]
