@@ -337,7 +337,7 @@ fn a_number_that_the_node_completed_is_used_from_level_5() {
         let bytes = acd::codec::encode_submission(&completed);
         assert_eq!(acd::codec::decode_submission(&bytes).as_ref(), Ok(&completed));
         let first = s.submit(completed);
-        assert_eq!(s.contact("munich").customers(), ["+493012345678", expected]);
+        assert_eq!(s.contact("munich").customers(), [expected, "+493012345678"]);
         assert_eq!(s.submit(bare), first, "a retry through another node is the same request");
     }
 }

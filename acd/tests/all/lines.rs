@@ -284,6 +284,7 @@ fn a_customer_on_the_line_is_recognised_in_any_letter_case_from_level_5() {
         s.staff("anna", "kyiv", &[("support", 1)]);
         assert_eq!(s.state("back"), state);
         s.hang_up("call", "kyiv");
+        s.pass(seconds(1));
         assert_eq!(s.state("back"), "offered");
     }
 }
