@@ -148,17 +148,27 @@ async fn each_node_knows_what_was_done_and_all_that_happened_to_a_call_whether_o
     }
     // She has read of the same call at each node, and a list, and has changed nothing.
     let mut contacts = Vec::new();
-    for act in &acts_of(&centre, "vera", 6).await {
+    // Each node submits its entries in order, and the list was her last read there.
+    let acts = answered("all three lists are audited", async || {
+        let acts = acts_of(&centre, "vera", 6).await;
+        let lists = acts.iter().filter_map(read).filter(|(contact, ..)| contact.is_none());
+        (lists.count() >= 3).then_some(acts)
+    })
+    .await;
+    for act in &acts {
         let (contact, customer, way) = read(act).unwrap_or_else(|| panic!("{act:?}"));
         assert!(
             !customer && way.starts_with("certificate ") && way.contains(" from 127."),
             "{way}"
         );
-        contacts.push(contact.map(str::to_owned));
+        contacts.push((contact.map(str::to_owned), way));
     }
     contacts.sort_unstable();
+    // The setup has opened the call too, which is a separate entry if the minute has changed since.
+    contacts.dedup_by(|one, other| one.0.is_some() && one == other);
+    let contacts: Vec<_> = contacts.into_iter().map(|(contact, _)| contact).collect();
     let call = || Some("long".to_owned());
-    assert_eq!(contacts, [None, None, None, call(), call(), call()]);
+    assert_eq!(contacts, [None, None, None, call(), call(), call()], "{acts:?}");
 }
 
 /// What somebody did, as soon as there are so many acts of theirs.
