@@ -174,7 +174,6 @@ not-in-it-after-a-restore-everybody-needs-a-new-identity = ключа в коп�
 all-of-it-by-the-passphrase = да, вся копия, парольной фразой
 no-customers-numbers-are-in-it-in-clear-text = нет: номера клиентов в ней записаны открыто
 file-cannot-be-read = не удалось прочитать { $file }
-check-the-path-and-its-owner-it-is-taken-from-the-current-directory = проверьте путь и владельца файла; путь отсчитывается от текущей папки
 file-is-no-backup-that-could-be-restored = восстановить кластер из { $file } нельзя
 its-state-why = состояние кластера в копии: { $why }
 it-is-torn = данные обрываются

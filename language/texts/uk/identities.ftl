@@ -174,7 +174,6 @@ not-in-it-after-a-restore-everybody-needs-a-new-identity = ключа в коп�
 all-of-it-by-the-passphrase = так, уся копія, парольною фразою
 no-customers-numbers-are-in-it-in-clear-text = ні: номери клієнтів у ній записано відкрито
 file-cannot-be-read = не вдалося прочитати { $file }
-check-the-path-and-its-owner-it-is-taken-from-the-current-directory = перевірте шлях і власника файлу; шлях відлічується від поточної теки
 file-is-no-backup-that-could-be-restored = відновити кластер із { $file } не можна
 its-state-why = стан кластера в копії: { $why }
 it-is-torn = дані обриваються
