@@ -1,19 +1,17 @@
 //! Reports which island records a node still has to merge, so that reads can flag incomplete results.
 
 use acd::island::Island;
-use acd::time::{LogTime, Millis};
+use acd::limits::EVENT_AGE_MAX;
+use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 
 use super::Islands;
 use crate::peers::MergeStatus;
 use crate::replica::State;
 
-/// How far an island's records may predate its start: it also records what happened between the partition and that start.
-const BACKDATED_MAX: Millis = Millis::minutes(10);
-
-/// The earliest time that a record of this island may have.
+/// The earliest time that a record of this island may have. Events between the partition and its start are backdated.
 pub fn earliest_record(island: &Island) -> LogTime {
-    LogTime(island.began.0.saturating_sub(BACKDATED_MAX.0))
+    LogTime(island.began.0.saturating_sub(EVENT_AGE_MAX.0))
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {

@@ -37,8 +37,13 @@ fn deleted_before(from: LogTime, now: LogTime, keep: Retention) -> Option<LogTim
     (LogTime(0) < from && from < contacts).then_some(contacts)
 }
 
-/// The time before which contacts were recorded that were closed before `end`. Islands hand theirs back later.
+/// The time before which contacts were recorded that were closed before `end`. Islands merge theirs later, and from
+/// feature level 5 a hang-up that is reported late is backdated.
 fn recorded_before(centre: &Centre, end: LogTime) -> LogTime {
+    let end = match centre.version() >= acd::rules::LEVEL_5 {
+        true => LogTime(end.0.saturating_add(acd::limits::EVENT_AGE_MAX.0)),
+        false => end,
+    };
     let islands = centre.given_back().filter(|given| given.island.began < end);
     islands.map(|given| given.at.plus(Millis(1))).fold(end, LogTime::max)
 }

@@ -205,6 +205,23 @@ async fn incomplete_flags(cluster: &Cluster, node: u64, to_ms: Option<u64>) -> [
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn backdated_hang_up_is_listed_in_the_period_of_its_end() {
+    let cluster = centre(&[]).await;
+    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let hang_up = OfContact::HangUp(contact_command::HangUp { contact: "c-1".to_owned() });
+    for (tag, command, age_ms) in [(100, enqueue("c-1"), 600_000), (101, hang_up, 500_000)] {
+        let request = Some(Report::Command(stored::ContactCommand { command: Some(command) }));
+        edge.send(IngressRequest { tag, request, age_ms }).await;
+        assert!(is_done(&edge.answer(tag).await).is_some());
+    }
+    let channel = cluster.channel(1, &cluster.identity(ADMIN));
+    let to_ms = Some(cluster.node(1).now().0 - 60_000);
+    let ask = api::ListRecordsRequest { linearizable: true, to_ms, ..Default::default() };
+    let found = ReadsClient::with_origin(channel, origin()).list_records(ask).await.unwrap();
+    assert_eq!(found.into_inner().contacts.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn results_are_incomplete_until_the_island_is_merged() {
     let cluster = centre(&["anna"]).await;
     may_serve_alone(&cluster).await;
