@@ -2,11 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use phone_lab::{Asterisk, Config, Dial, network, with_asterisk};
+use phone_lab::{Asterisk, Config, Dial, Phone, network, with_asterisk};
 use serde_json::Value;
 
 use crate::between_cities::TWO_CITIES;
 use crate::centre::{Centre, Connector};
+use crate::cities::PATIENCE;
 use crate::talk;
 
 const ISLAND: &str = r#"
@@ -32,6 +33,14 @@ fn start_sites(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
     ([kyiv, lviv], connectors)
 }
 
+/// Logs in the agent at this phone. On a busy machine, an election can outlast one attempt.
+async fn log_in(phone: &Phone) {
+    let started = Instant::now();
+    while phone.call("*45").until_over().await.code != 0 {
+        assert!(started.elapsed() < PATIENCE, "the agent cannot log in");
+    }
+}
+
 fn millis(record: &Value, field: &str) -> Duration {
     Duration::from_millis(record[field].as_u64().unwrap_or_else(|| panic!("{field}: {record}")))
 }
@@ -47,7 +56,7 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
         let centre = Centre::with_lines("trunk-works", TWO_CITIES);
         let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
         let (ann, ivan, lena) = (kyiv.caller("ann"), lviv.caller("ivan"), lviv.phone("lena"));
-        lena.call("*45").until_over().await;
+        log_in(&lena).await;
         centre.until_ready("lena");
         let (call, lenas) = talk(&ann, &lena, "lena").await;
         let (answered, contact) = (Instant::now(), centre.contact());
@@ -83,7 +92,7 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
         let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
         let (borys, lena) = (kyiv.phone("borys"), lviv.phone("lena"));
-        lena.call("*45").until_over().await;
+        log_in(&lena).await;
         centre.until_ready("lena");
         let (call, _lenas) = talk(&ann, &lena, "lena").await;
         let contact = centre.contact();
@@ -96,7 +105,7 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
         at_kyiv.until_says(ISLAND_STARTED);
         network::cut(kyiv.sip().ip(), lviv.sip().ip());
         call.until_hears("music").await;
-        borys.call("*45").until_over().await;
+        log_in(&borys).await;
         let boryss = borys.until_rings().await;
         boryss.answer();
         boryss.until_hears("ann").await;
@@ -120,7 +129,7 @@ fn drill_sees_the_real_times_of_calls_in_the_gap_before_the_island() {
         let kyiv = Asterisk::start(kyiv);
         let _connector = centre.connect("kyiv", &kyiv);
         let (ann, oleh, borys) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("borys"));
-        borys.call("*45").until_over().await;
+        log_in(&borys).await;
         centre.until_ready("borys");
         let (first, _boryss) = talk(&ann, &borys, "borys").await;
         let (answered, contact) = (Instant::now(), centre.contact());

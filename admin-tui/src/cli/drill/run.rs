@@ -274,6 +274,23 @@ mod tests {
     use crate::testing::{ADMIN, Fault, Node};
 
     #[test]
+    fn island_drill_fails_if_the_site_started_no_island() {
+        use proto::stored::v1 as stored;
+        let failure = |island, islands| {
+            let site = stored::SiteLoss { site: "kyiv".into() };
+            let scenario = Some(stored::drill_plan::Scenario::SiteLoss(site));
+            let plan = Some(stored::DrillPlan { scenario, ..Default::default() });
+            let drill = stored::Drill { plan, island, active_ms: Some(9), ..Default::default() };
+            let report = api::DrillReport { drill: Some(drill), islands, ..Default::default() };
+            let drill = DrillTold::of(report, None).expect("a complete report");
+            failure_of(&drill, 1).map(|failure| failure.code)
+        };
+        assert_eq!(failure(true, Vec::new()), Some(ErrorCode::DrillNoIsland));
+        assert_eq!(failure(true, vec![stored::GivenBack::default()]), None);
+        assert_eq!(failure(false, Vec::new()), None);
+    }
+
+    #[test]
     fn nobody_cuts_themselves_off_unless_a_node_of_another_city_answers_them() {
         let kyiv = Node::start();
         let lviv = kyiv.another();
