@@ -323,6 +323,8 @@ impl Opened {
             let mut old: Value =
                 serde_json::from_str(&said(&folder, &format!("check-{number}"))).expect("JSON");
             old["folder"] = new["folder"].clone();
+            // Earlier releases do not report this key.
+            old["islands"] = new["islands"].clone();
             assert_eq!(old, new, "the same entries, state, records and members");
         }
         Self::start(program, folder)
