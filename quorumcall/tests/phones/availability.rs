@@ -134,7 +134,7 @@ fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
         operator.until_answered(&site_return, |output| output.status.success());
         operator.until(&["site", "list"], |json| {
             let sites = json["sites"].as_array().map_or(&[][..], Vec::as_slice);
-            sites.iter().any(|site| site["id"] == "kyiv" && site["agents"]["free"] == 2)
+            sites.iter().any(|site| site["id"] == "kyiv" && site["agents_by_state"]["free"] == 2)
         });
         serve(&caller, &anna).await;
     });
