@@ -114,7 +114,11 @@ const RULES: &[(&str, Rule, Limit)] = &[
     ("/quorumcall.api.v1.Contacts/RecordCsat", FRONT_ENDS, Limit::Commands),
     ("/quorumcall.api.v1.Desktop/Session", DESKTOPS, Limit::Own),
     ("/quorumcall.api.v1.GatewayCertificates/Renew", Rule::AnyOf(&[Gateway]), Limit::Own),
-    ("/quorumcall.api.v1.GatewayCertificates/ReportHttps", Rule::AnyOf(&[Gateway]), Limit::Own),
+    (
+        "/quorumcall.api.v1.GatewayCertificates/ReportHttps",
+        Rule::AnyOf(&[Viewer, Gateway]),
+        Limit::Own,
+    ),
     ("/quorumcall.api.v1.History/GetScreen", COUNTERS, Limit::Within),
     ("/quorumcall.api.v1.History/GetCurve", READERS, Limit::Within),
     ("/quorumcall.api.v1.History/ListEvents", READERS, Limit::Within),

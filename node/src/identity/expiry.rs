@@ -68,10 +68,14 @@ pub fn expiries(
     let mut all = Vec::new();
     let mut add = |kind, principal: &PrincipalId, expires: LogTime| {
         let roles = centre.roles_of(principal);
-        let is_essential = roles.any_of(Roles::of(&[Role::Gateway, Role::Ingress]));
+        let is_essential = kind == CredentialKind::HttpsCertificate
+            || roles.any_of(Roles::of(&[Role::Gateway, Role::Ingress]));
         let is_recent = now < expires.plus(EXPIRED_REPORTED_FOR);
         let is_in_use = match kind {
-            CredentialKind::HttpsCertificate => roles.contains(Role::Gateway),
+            // A gateway that serves only the HTTP API needs no more than the role viewer.
+            CredentialKind::HttpsCertificate => {
+                roles.any_of(Roles::of(&[Role::Viewer, Role::Gateway]))
+            }
             CredentialKind::Certificate if is_essential => true,
             _ => !roles.is_empty() && is_recent,
         };
