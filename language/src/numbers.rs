@@ -115,6 +115,26 @@ pub fn complete_dialled(plan: &NumberPlan, dialled: &str, source: NumberSource) 
         .or_else(|| readings.into_iter().chain(last).flatten().next())
 }
 
+/// Completes a telephone number by the plan of the settings, or else by those of the sites if they agree.
+fn complete_in_centre(board: &Board, written: &str) -> Option<String> {
+    let (general, sites) = board.number_plans();
+    let by = |plan: &NumberPlan| complete(plan, written, NumberSource::Telephone);
+    general.and_then(by).or_else(|| {
+        let mut all = sites.iter().copied().filter_map(by);
+        all.next().filter(|first| all.all(|other| other == *first))
+    })
+}
+
+/// Returns the name under which a customer is recorded today: the number in E.164, or else the [canonical] form.
+pub fn primary_name(board: &Board, customer: &str) -> String {
+    let (general, sites) = board.number_plans();
+    let mut plans = general.into_iter().chain(sites.iter().copied());
+    // Digits that may be an id are not completed, unless level 4 stored that number as these digits.
+    let is_number = cannot_be_id(customer) || plans.all(|plan| plan.in_full(customer).is_none());
+    let full = is_number.then(|| complete_in_centre(board, customer)).flatten();
+    full.unwrap_or_else(|| canonical(customer).into_owned())
+}
+
 /// Returns every name under which records may have the customer who is looked up as `customer`, each in its [canonical] form.
 ///
 /// That includes the wrong numbers that feature level 4 made of the same digits.
@@ -122,18 +142,8 @@ pub fn recorded_names(board: &Board, customer: &str) -> Vec<String> {
     let mut names = board.names_of(customer);
     let (general, sites) = board.number_plans();
     let plans = || general.into_iter().chain(sites.iter().copied());
-    // The plan of the settings decides, or else those of the sites if they agree.
-    let resolve = |written: &str| {
-        let by = |plan: &NumberPlan| complete(plan, written, NumberSource::Telephone);
-        general.and_then(by).or_else(|| {
-            let mut all = sites.iter().copied().filter_map(by);
-            all.next().filter(|first| all.all(|other| other == *first))
-        })
-    };
-    // Digits that may be an id are not completed, unless level 4 stored that number as these digits.
-    let is_number = cannot_be_id(customer) || plans().all(|plan| plan.in_full(customer).is_none());
-    let full = is_number.then(|| resolve(customer)).flatten();
-    let full = full.unwrap_or_else(|| canonical(customer).into_owned());
+    let resolve = |written: &str| complete_in_centre(board, written);
+    let full = primary_name(board, customer);
     if plans().next().is_none() || !full.strip_prefix('+').is_some_and(is_digits) {
         return names;
     }

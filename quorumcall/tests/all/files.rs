@@ -236,7 +236,8 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
     assert_eq!(gateway.ask(crm.trim(), "PUT /v1/contacts/c-1", "", &mail).status, 200);
     assert_eq!(gateway.ask(crm.trim(), "DELETE /v1/contacts/c-1", "", "").status, 204);
 
-    world.must(&["customer", "show", CUSTOMER, "--linearizable", "-o", "json"]);
+    // Any spelling gives the same hash.
+    world.must(&["customer", "show", "+380 (44) 123-45-67", "--linearizable", "-o", "json"]);
     world.must(&["contact", "show", "c-1"]);
     world.must(&["customer", "export", CUSTOMER]);
     world.must(&["report", "contacts", "--queue", "billing", "--file", "-"]);

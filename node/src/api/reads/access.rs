@@ -181,8 +181,8 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
         contact: contact.clone(),
         criteria: criteria_of(&request),
         terms: given([
-            ("customer", request.customer.clone()),
-            ("text", request.text),
+            ("customer", request.customer.as_deref().map(|name| primary_name(node, name))),
+            ("text", request.text.as_deref().map(language::fold)),
             ("disposition", free_text),
         ]),
         ..Access::new(kind, count)
@@ -191,6 +191,12 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
         true => Ok(()),
         false => leave_trace(node, caller, contact.as_deref(), request.customer).await,
     }
+}
+
+/// The one spelling of a customer that is hashed, so that all searches for that customer have the same hash.
+fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {
+    let board = node.state().view().centre().board();
+    language::numbers::primary_name(&board, customer)
 }
 
 /// Whether a disposition is a code. Anything else is free text, which may identify a customer.
@@ -245,7 +251,7 @@ pub(super) async fn audit_live_list<RT: AsyncRuntime>(
             ("state", stage),
             ("skip", (skip > 0).then(|| skip.to_string())),
         ]),
-        terms: given([("text", Some(text).filter(|text| !text.is_empty()))]),
+        terms: given([("text", Some(language::fold(&text)).filter(|text| !text.is_empty()))]),
         is_polled: !is_export,
         ..Access::new(kind, found.contacts.len())
     };
