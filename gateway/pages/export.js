@@ -11,7 +11,7 @@ const FORMULA = /(^|[,;\t\r\n])([ "]*)(?=[=+\-@\t\r\n＝＋－＠])/g
 export function plain(text) {
   if (/^\d+:\d\d$/.test(text)) return `0:${text.padStart(5, '0')}`
   if (/^\d{1,3}([,.\s]\d{3})+$/.test(text)) return text.replace(/\D/g, '')
-  return text.replace(FORMULA, "$1$2'")
+  return text.replace(/(?![\t\n]|\r\n)\p{Cc}/gu, '\ufffd').replace(FORMULA, "$1$2'")
 }
 
 /** A file of comma-separated values (RFC 4180). @param {string[][]} rows @param {string} separator */

@@ -10,6 +10,10 @@ test('a spreadsheet reads times, numbers and texts as they are meant', () => {
   )
 })
 
+test('a file has no escape sequences', () => {
+  assert.equal(csv([['a\u001b[2J\u009b31m']], ','), '"a\ufffd[2J\ufffd31m"\r\n')
+})
+
 test('an e-mail of any length can be begun', () => {
   const link = mail('Скарга', ['https://desk.example/floor', '', 'Клієнт чекає на повернення коштів. '.repeat(50)])
   assert.ok(link.length > 1_500 && link.length <= 2_000, `${link.length}`)
