@@ -330,7 +330,8 @@ impl Config {
 }
 
 fn read(path: &Path) -> Result<String, ConfigError> {
-    proto::text_file::read(path, FILE_BYTES_MAX)
+    proto::files::open(path)
+        .and_then(|file| proto::text_file::read_from(file, FILE_BYTES_MAX))
         .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
