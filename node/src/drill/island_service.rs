@@ -1,20 +1,26 @@
 //! The service on the island of a drilled site. The leader queries it to apply the drill's stop rules.
 
+use std::sync::Arc;
+
 use acd::Centre;
 use acd::contact::{Contact, Stage};
 use acd::drill::Drill;
 use acd::ids::QueueId;
+use acd::record::{ContactRecord, Record};
 use acd::time::{LogTime, Millis};
 use proto::peer::v1::DrillServiceResponse;
+
+use crate::storage::records::LoggedRecord;
 
 /// Measures an island's service since a drill began.
 ///
 /// `cluster` is the partitioned node's copy of the cluster state. That copy stopped when the drill began, so its counters are
-/// the baseline for those of the `island`.
+/// the baseline for those of the `island`. `records` are the island's recent records.
 pub fn measure(
     drill: &Drill,
     cluster: &Centre,
     island: &Centre,
+    records: &[Arc<LoggedRecord>],
     now: LogTime,
 ) -> DrillServiceResponse {
     let mut service = DrillServiceResponse::default();
@@ -30,8 +36,12 @@ pub fn measure(
         let in_target = today.answered_in_target.saturating_sub(before.answered_in_target);
         service.offered = service.offered.saturating_add(offered);
         service.answered_in_target = service.answered_in_target.saturating_add(in_target);
-        if today.wait_max_ms > before.wait_max_ms {
-            note_wait(&mut service, queue.id(), Millis(today.wait_max_ms));
+    }
+    for logged in records {
+        if let Record::Contact(record) = &logged.record
+            && let Some(wait) = ended_wait(drill, record)
+        {
+            note_wait(&mut service, &record.queue, wait);
         }
     }
     for contact in tables.contacts().filter(|contact| contact.is_customer(island.version())) {
@@ -51,6 +61,14 @@ fn wait_during(drill: &Drill, contact: &Contact, now: LogTime) -> Option<Millis>
         _ => return None,
     };
     Some(until.since(contact.entered_queue))
+}
+
+/// Returns the last wait of a closed contact, if an answer or a hang-up ended it during the drill.
+fn ended_wait(drill: &Drill, record: &ContactRecord) -> Option<Millis> {
+    let ended = record.answered.filter(|at| *at >= record.entered_queue).unwrap_or(record.closed);
+    let is_inbound =
+        record.consult_of.is_none() && record.channel != acd::channel::Channel::Outgoing;
+    (is_inbound && ended >= drill.started).then(|| ended.since(record.entered_queue))
 }
 
 fn note_wait(service: &mut DrillServiceResponse, queue: &QueueId, wait: Millis) {

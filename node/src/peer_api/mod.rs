@@ -382,10 +382,10 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         self.check(&request)?;
         let drill = acd::ids::DrillId(request.into_inner().drill);
         let service = self.islands.as_ref().and_then(Islands::last).and_then(|island| {
-            let now = island.now();
+            let (now, records) = (island.now(), island.state().recent_records());
             let (island, cluster) = (island.state().view(), self.state.view());
             let drill = cluster.centre().drill(drill)?;
-            Some(island_service::measure(drill, cluster.centre(), island.centre(), now))
+            Some(island_service::measure(drill, cluster.centre(), island.centre(), &records, now))
         });
         Ok(Response::new(service.unwrap_or_default()))
     }
