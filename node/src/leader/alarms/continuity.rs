@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use acd::alarm::Alarm;
+use acd::event::SiteState;
 use acd::ids::{AlarmId, QueueId};
 
 use super::due::has_ended;
@@ -55,6 +56,11 @@ pub(super) fn keep_unproven(
                 is_down || is_settling
             }
             "connector-gone" => facts.connectors.iter().any(|gone| gone.id.as_str() == subject),
+            // The site still needs an operator when it is back.
+            "site-returning-by-hand" => facts
+                .sites
+                .iter()
+                .any(|site| site.id.as_str() == subject && site.state == SiteState::Lost),
             "queue-unserved" | "queue-waiting" => {
                 visibility.stranded.iter().any(|queue| queue.as_str() == subject)
             }
@@ -78,7 +84,7 @@ mod tests {
 
     use super::*;
     use crate::leader::alarms::due::tests::{some, standing};
-    use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts};
+    use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts, SiteFacts};
     use crate::peers::Vitals;
 
     /// Returns the severity at which an acknowledged alarm stays, given the severity that the rules report.
@@ -92,8 +98,16 @@ mod tests {
             clock_is_off: false,
             vitals: Vitals::default(),
         };
+        let sites = vec![SiteFacts {
+            id: site.clone(),
+            state: SiteState::Lost,
+            silent: true,
+            drain_expired: false,
+            off_as_planned: false,
+            may_be_island: false,
+        }];
         let connectors = vec![ConnectorFacts::new(name.clone(), site, Duration::ZERO, &[])];
-        let facts = Facts { nodes: vec![node], connectors, ..Facts::default() };
+        let facts = Facts { sites, nodes: vec![node], connectors, ..Facts::default() };
         let mut active = standing(&some([(id.to_owned(), was)]));
         active[0].acknowledged_by = Some(name);
         let mut wanted = some(reported.map(|critical| (id.to_owned(), critical)));
@@ -129,6 +143,8 @@ mod tests {
         assert_eq!(kept("node-silent:2", false, None, &visibility), Some(false));
         assert_eq!(kept("node-silent:2", false, None, &answering_for(Duration::ZERO)), None);
         assert_eq!(kept("connector-gone:pbx", true, None, &visibility), Some(true));
+        assert_eq!(kept("site-returning-by-hand:lviv", false, None, &visibility), Some(false));
+        assert_eq!(kept("site-returning-by-hand:kyiv", false, None, &visibility), None);
         assert_eq!(kept("connector-gone:other", true, None, &visibility), None);
         assert_eq!(kept("queue-unserved:sales", true, None, &visibility), None);
         visibility.stranded.insert(QueueId::new("sales").unwrap());
