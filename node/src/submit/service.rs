@@ -215,14 +215,23 @@ impl<RT: AsyncRuntime> Session<RT> {
         }
         self.put_again.note(number, self.router.ended(&decoded));
         let terms = decoded.command.terms();
+        let is_reencoded = terms.is_administration() || terms.since > 1;
         if terms.is_administration() {
             // Only this node knows how they have come in.
             decoded.way = self.router.way_in(caller);
         }
+        // Only a gateway sees the phone, so an agent cannot shorten their own talk time.
+        let may_backdate = !matches!(decoded.command, acd::command::Command::Work(_))
+            || self.router.is_gateway(&caller.principal);
+        let claimed_age = decoded.age.take();
+        decoded.age = claimed_age
+            .filter(|_| may_backdate)
+            .and_then(|age| self.router.loggable_age(age.0))
+            .map(acd::time::Millis);
         // Where a program of an earlier release reads another command, it must not get one that was not checked here.
         let submission = match self.router.complete_numbers(&decoded) {
             Some(completed) => encode_submission(&completed).into(),
-            None if terms.is_administration() || terms.since > 1 => {
+            None if is_reencoded || decoded.age != claimed_age => {
                 encode_submission(&decoded).into()
             }
             None => submission,
