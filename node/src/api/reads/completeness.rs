@@ -4,7 +4,11 @@
 //! read of an affected period is flagged `incomplete`. The replicated state says which sites may run an island. The probe answers
 //! of their nodes say since when, and reveal islands that began while the cluster had no quorum to record the loss of a site.
 
+use acd::Centre;
+use acd::contact::Stage;
 use acd::event::SiteState;
+use acd::limits::EVENT_AGE_MAX;
+use acd::rules::LEVEL_5;
 use acd::site::{NodeRole, Site};
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
@@ -71,7 +75,25 @@ fn unmerged_since(risk: IslandRisk, nodes: &[Option<NodeMerge>]) -> Option<LogTi
     since.min()
 }
 
+/// The earliest time to which a disconnected ingress may still backdate the end of one of its contacts. Scans the live contacts.
+fn unreported_since(centre: &Centre) -> Option<LogTime> {
+    if centre.version() < LEVEL_5 || centre.is_replay() {
+        return None;
+    }
+    let cut_off = centre
+        .tables()
+        .contacts()
+        .filter(|contact| contact.orphaned || matches!(contact.stage, Stage::Stranded { .. }));
+    let earliest = cut_off.map(|contact| contact.entered_queue).min()?;
+    Some(earliest.max(LogTime(centre.now().0.saturating_sub(EVENT_AGE_MAX.0))))
+}
+
 impl<RT: AsyncRuntime> ReadsService<RT> {
+    /// Whether a disconnected ingress may still report hang-ups from before `end`.
+    pub(super) fn awaits_hang_ups_before(&self, end: LogTime) -> bool {
+        unreported_since(self.node.state().view().centre()).is_some_and(|since| since < end)
+    }
+
     /// The time from which this node may lack records because of a partition. None: it lacks none.
     ///
     /// Call this before reading the records, so that a merge in between cannot make a partial result look complete.

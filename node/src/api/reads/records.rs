@@ -67,8 +67,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         };
         // These filters also depend on contacts that close after the period.
         let looks_ahead = is_of_number || repeats.is_some() || request.unreached;
-        let is_partial =
-            self.is_incomplete_before(if looks_ahead { LogTime(u64::MAX) } else { time.end });
+        let is_partial = self.is_incomplete_before(if looks_ahead { LogTime(u64::MAX) } else { time.end })
+            // A customer's records include the live contacts, so none of those can be missed.
+            || request.customer.is_none() && self.awaits_hang_ups_before(time.end);
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let looked = self.look(
             Viewer::Caller(caller),

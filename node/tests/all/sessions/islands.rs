@@ -222,6 +222,29 @@ async fn backdated_hang_up_is_listed_in_the_period_of_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn contact_list_is_incomplete_while_a_hang_up_may_be_unreported() {
+    let cluster = centre(&[]).await;
+    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let command = stored::ContactCommand { command: Some(enqueue("c-1")) };
+    edge.send(IngressRequest {
+        tag: 100,
+        request: Some(Report::Command(command)),
+        age_ms: 600_000,
+    })
+    .await;
+    assert!(is_done(&edge.answer(100).await).is_some());
+    let ago = |ms: u64| Some(SystemClock.now_ms() - ms);
+    assert!(!incomplete_flags(&cluster, 1, ago(60_000)).await[0]);
+
+    drop(edge);
+    let is_stranded =
+        |centre: &acd::Centre| centre.tables().contacts().all(|it| it.stage.word() == "stranded");
+    until("the caller is stranded", || read(&cluster, 1, is_stranded)).await;
+    assert!(incomplete_flags(&cluster, 1, ago(60_000)).await[0]);
+    assert!(!incomplete_flags(&cluster, 1, ago(900_000)).await[0], "before the call began");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn results_are_incomplete_until_the_island_is_merged() {
     let cluster = centre(&["anna"]).await;
     may_serve_alone(&cluster).await;
