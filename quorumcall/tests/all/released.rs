@@ -180,6 +180,7 @@ fn is_momentary(place: &str) -> bool {
     // Metrics are of today, and of the last interval.
     // The state remembers a closed contact for five minutes.
     place.contains("/metrics/")
+        || place.contains("/judged_by/")
         || place == "/closed"
         || MOMENTARY.iter().any(|end| place.ends_with(end))
 }
