@@ -116,7 +116,7 @@ impl ReadTraces {
         let mut file = self.disk.create(&path).map_err(StorageError::io("create", &path))?;
         file.write_at(0, &bytes).map_err(StorageError::io("write", &path))?;
         file.sync().map_err(StorageError::io("sync", &path))?;
-        self.disk.sync_folder(READ_FOLDER).map_err(StorageError::io("sync", READ_FOLDER))
+        super::framed::sync_names(&*self.disk, READ_FOLDER)
     }
 
     /// What has been there for longest, with the name of its file. None: the log has everything. Blocks.
