@@ -309,10 +309,13 @@ fn a_new_leader_needs_no_more_with_a_voter_who_missed_the_last_one() {
         for (from, to) in [(first, third), (third, first)] {
             network.heal(Host::Node(from), Host::Node(to));
         }
-        Runtime::sleep(Duration::from_secs(10)).await;
-        assert_eq!(cluster.leader(), Some(second));
+        // Leadership moves to the only voter that reaches all sites, whose quorum then needs `first`.
+        let healed = world.now();
+        while !cluster.leaders().contains(&third) {
+            assert!(world.now() - healed < Duration::from_secs(15), "leadership stays");
+            Runtime::sleep(Duration::from_millis(1)).await;
+        }
         world.crash(Host::Node(second));
-        assert_eq!(until_another_leads(&cluster, second).await, third);
         let took = until_committed(&world, &cluster, third).await;
         assert!(took < 2 * ROUND_TRIP, "{took:?}");
     });

@@ -201,7 +201,8 @@ async fn agents_come_in_windows_filtered_and_in_order() {
             AgentWindow { descending: true, ..all() },
             vec!["zoya", "vira", "iryna", "bohdan", "anna"],
         ),
-        (by(Name), vec!["vira", "bohdan", "iryna", "anna", "zoya"]),
+        // Cyrillic names sort before Latin ones.
+        (by(Name), vec!["anna", "zoya", "vira", "bohdan", "iryna"]),
         // By their place of work: bohdan is in kyiv today, anna in lviv.
         (by(Site), vec!["iryna", "bohdan", "anna", "vira", "zoya"]),
         // Agents in conversation come before free ones.

@@ -223,7 +223,7 @@ async fn backdated_hang_up_is_listed_in_the_period_of_its_end() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn contact_list_is_incomplete_while_a_hang_up_may_be_unreported() {
-    let cluster = centre(&[]).await;
+    let cluster = centre(&["anna"]).await;
     let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
     let command = stored::ContactCommand { command: Some(enqueue("c-1")) };
     edge.send(IngressRequest {
