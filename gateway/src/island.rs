@@ -1,6 +1,7 @@
-//! The side on which this gateway works: the cluster, or its own city alone while that is cut off.
+//! Chooses whether the gateway uses the cluster or, during a partition, its site's island.
 //!
-//! One task looks, and decides for calls, agents and pages at once: two sides would ring one phone for two callers.
+//! A single task polls the nodes and decides for calls, agents and the web app together. Otherwise
+//! the cluster and the island could ring the same phone for two callers.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -15,32 +16,32 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use crate::error::GatewayError;
 use crate::nodes::{CALL, Cluster, Node, ask};
 
-/// The interval of looks. Nodes have as long to answer.
+/// The polling interval, which is also the timeout of each poll.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The pause before another look at the start.
+/// The delay between polls during startup.
 const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
-/// The side on which all services of this gateway work.
+/// The side (cluster or island) shared by all services of this gateway.
 #[derive(Clone, Debug)]
 pub(crate) struct Sides {
     pub now: watch::Receiver<Side>,
     /// The nodes that should carry sessions and streams. It gives no advice in island mode.
     pub placement: watch::Receiver<Placement>,
-    /// When the cluster last carried out a command of theirs.
+    /// When the cluster last executed a command from one of these services.
     carried_out: Arc<Mutex<Option<Instant>>>,
     is_between: Arc<AtomicBool>,
 }
 
 impl Sides {
-    /// Whether nobody may answer callers now, and another side soon will.
+    /// Returns whether the gateway is switching sides, and so cannot serve callers for the moment.
     pub fn is_between(&self) -> bool {
         self.is_between.load(Ordering::Relaxed)
     }
 
-    /// Notes that a command was carried out.
+    /// Records that a command was executed.
     pub fn note_answer(&self) {
         if *self.now.borrow() == Side::Cluster {
-            // The value is replaced as a whole.
+            // Poisoning is harmless: the value is replaced as a whole.
             *self.carried_out.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
         }
     }
@@ -51,12 +52,12 @@ impl Sides {
     }
 }
 
-/// Looks for the right side, and changes it.
+/// Polls the nodes and switches the gateway between the cluster and an island.
 pub(crate) struct Lookout {
     identity: Arc<Identity>,
     client: Client,
     site: String,
-    /// Whether it knows which nodes its city has.
+    /// Whether the nodes of this site have been discovered.
     knows_city: bool,
     looks: Looks,
     since: Instant,
@@ -67,8 +68,10 @@ pub(crate) struct Lookout {
 }
 
 impl Lookout {
-    /// Looks until the nodes of the city answer, for a while: one may be starting, too, and have an island with the calls of an
-    /// earlier connector. `has_callers` is whether there is an Asterisk.
+    /// Creates the poller and waits a limited time for the site's nodes to respond.
+    ///
+    /// A node may also be starting, and may host an island with the calls of a previous connector.
+    /// `has_callers` is whether the gateway has an Asterisk.
     pub async fn begin(
         identity: Arc<Identity>,
         site: &str,
@@ -96,7 +99,7 @@ impl Lookout {
             sides: known,
         };
         lookout.look().await;
-        // Looks that fail never become complete.
+        // Failed polls never complete, hence the deadline.
         while !lookout.looks.are_complete(lookout.client.nodes().count())
             && lookout.since.elapsed() < CALL
         {
@@ -106,7 +109,7 @@ impl Lookout {
         Ok((lookout, sides))
     }
 
-    /// Looks each second, for ever.
+    /// Polls once per second, forever.
     pub async fn run(mut self) {
         let mut seconds = interval(LOOK_EVERY);
         seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -133,16 +136,18 @@ impl Lookout {
         }
     }
 
-    /// Asks which nodes the city has, but for those that have been down for long. Only a node is asked that has just answered: in a
-    /// city that is cut off, the others would use up the time.
+    /// Discovers the site's nodes, excluding those that have been down for a long time.
+    ///
+    /// Queries only `node`, which has just responded: during a partition, trying other nodes would
+    /// use up the timeout.
     async fn ask_for_city(&mut self, node: &str) -> Result<(), ClientError> {
         let there = Client::only_at(&self.identity, &[node.to_owned()], CALL)?;
-        // It is asked for again at the next look.
+        // The next poll retries.
         let Ok(Ok(cluster)) = timeout(LOOK_EVERY, ask(&there)).await else { return Ok(()) };
         let Cluster { nodes, down, outages, .. } = cluster;
         self.identity.remember(&nodes);
         self.client = self.client.with_known(&self.identity)?;
-        // All nodes of a lost city count as down, and it may have an island.
+        // All nodes of a lost site are reported as down, yet one of them may host an island.
         let is_well = outages.is_some_and(|outages| !outages.contains_key(&self.site));
         let here = nodes.into_iter().filter(|(site, _)| *site == self.site);
         let here = here.map(|(_, endpoint)| endpoint);
@@ -151,7 +156,7 @@ impl Lookout {
         Ok(())
     }
 
-    /// The side on which to work from now on.
+    /// Polls the nodes and returns the side to use next.
     async fn next_side(&mut self) -> Result<Side, ClientError> {
         self.client = self.client.with_known(&self.identity)?;
         let answers = self.client.islands(LOOK_EVERY).await;
@@ -169,7 +174,7 @@ impl Lookout {
             self.placement.send_replace(placement);
         }
         let decision = decide(&seen, &side);
-        // An island that ends takes nothing more, and the cluster does not have all of it yet.
+        // An island that is ending accepts no more commands, and is not fully merged yet.
         let is_between = seen.awaits_island() || matches!(decision, Decision::End(..));
         self.sides.is_between.store(is_between, Ordering::Relaxed);
         let island = |epoch, address| Side::Island { epoch, site: self.site.clone(), address };
@@ -183,14 +188,14 @@ impl Lookout {
             }
             Decision::End(epoch, address) => {
                 let ended = self.client.end_island(&address, epoch, None).await?;
-                // Before that, the cluster does not know all of its calls.
+                // Until the merge completes, the cluster lacks some of the island's calls.
                 if ended.state() == State::GivenBack { Side::Cluster } else { side }
             }
         })
     }
 }
 
-/// The nodes of a side, and the identity with which they are asked. `nodes` are those of the cluster.
+/// Returns the identity and nodes to use for `side`. `nodes` are the cluster's nodes.
 pub(crate) fn way_to(
     side: &Side,
     identity: &Arc<Identity>,

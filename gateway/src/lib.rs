@@ -1,29 +1,30 @@
-//! The cluster's access for the outside world: a connector beside each Asterisk, an API for programs,
-//! and the pages of agents and supervisors.
+//! The cluster's external interfaces: the Asterisk connector, the HTTP API, and the web app for
+//! agents and supervisors.
 //!
 //! ```text
 //!  callers, agents' phones ⇄ Asterisk ⇄ [ari] websockets ⇄ [connector] ⇄ the cluster
 //!                                                     │
-//!                                                   [call] what is to be done, for each call
+//!                                                   [call] per-call state machine
 //! ```
-//! One connector runs beside each Asterisk. It has no rules of its own: the cluster decides who
-//! gets whom, and the connector rings that phone and connects the two. It keeps nothing on disk:
-//! Asterisk's channels carry the ids of contacts and offers, and the connector reads them back
-//! after a restart. So calls outlive the connector, and the connector outlives the loss of any
-//! other node or city.
 //!
-//! | module | what it is |
+//! One connector runs beside each Asterisk. It makes no routing decisions: the cluster picks the
+//! agent, and the connector rings that agent's phone and bridges the call. It keeps nothing on
+//! disk: Asterisk's channels carry the contact and offer ids, and the connector reads them back
+//! after a restart. Calls therefore survive a connector restart, and the connector survives the
+//! loss of any other node or site.
+//!
+//! | module | purpose |
 //! |---|---|
-//! | [`config`], `serve` | `gateway.toml`, and the main loop |
+//! | [`config`], `serve` | `gateway.toml` and the main loop |
 //! | `certificates` | renewal, reloading and expiry reports of the gateway's certificates |
-//! | `island` | whether this city is cut off, and serves its own callers |
-//! | [`call`], `connector` | one call, without socket or clock: events go in, actions come out; what carries them out |
-//! | [`ari`] | requests to Asterisk, and its events |
-//! | `directory`, `phone_agents`, `elsewhere` | who has which phone; agents without a desktop; phones in calls that the connector does not carry |
-//! | `nodes` | the nodes of the cluster, as one of them lists them |
-//! | `recordings`, `numbers`, `contact` | files of recordings; telephone numbers; a contact's attributes |
-//! | `crm`, `outbound` | what a CRM says of customers; requests to other servers |
-//! | [`http`] | the API, webhooks and the pages |
+//! | `island` | partition detection and island mode |
+//! | [`call`], `connector` | the sans-I/O state machine of a call; the driver that executes its actions |
+//! | [`ari`] | Asterisk requests and events |
+//! | `directory`, `phone_agents`, `elsewhere` | phone assignments; phone-only agents; phones busy with non-ACD calls |
+//! | `nodes` | node discovery |
+//! | `recordings`, `numbers`, `contact` | recording files; telephone numbers; contact attributes |
+//! | `crm`, `outbound` | CRM lookups; outbound HTTP requests |
+//! | [`http`] | the API, webhooks and the web app |
 
 pub mod ari;
 pub mod call;

@@ -1,4 +1,4 @@
-//! The nodes of the cluster, by what one of them says.
+//! Discovery of the cluster's nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -10,41 +10,42 @@ use serde::Serialize;
 
 use crate::error::GatewayError;
 
-/// The time to look for the nodes before the gateway continues with those it knows: calls may be up.
+/// The discovery timeout, after which the gateway uses the nodes it already knows. Short because
+/// calls may be in progress.
 const LOOK_FOR: Duration = Duration::from_secs(3);
-/// The timeout of a read, or of a command in an agent's name.
+/// The timeout of a read, or of a command sent on an agent's behalf.
 pub(crate) const CALL: Duration = Duration::from_secs(10);
-/// A node counts as down if the others have not heard it for this long.
+/// A node is considered down after being unreachable from its peers for this long.
 const DOWN_AFTER_MS: u64 = 60_000;
 
-/// A node: its site and its address.
+/// A node's site and address.
 pub(crate) type Node = (String, String);
 
-/// A node's report about its cluster.
+/// The cluster status reported by a node.
 #[derive(Default)]
 pub(crate) struct Cluster {
     pub nodes: Vec<Node>,
-    /// The version of the rules in force. 0: unknown.
+    /// The active feature level, or 0 if unknown.
     pub version: u32,
-    /// Addresses of nodes that are down, or in a lost city.
+    /// Addresses of nodes that are down or in a lost site.
     pub down: BTreeSet<String>,
-    /// Cities that are out of service. None: the node is cut off, and cannot know.
+    /// Sites that are out of service. `None` if the reporting node is partitioned.
     pub outages: Option<Outages>,
 }
 
-/// Cities that are out of service, by their ids.
+/// Outages by site id.
 pub(crate) type Outages = BTreeMap<String, Outage>;
 
-/// Why a city is out of service, if nobody has planned it.
+/// The kind of an unplanned site outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Outage {
     Lost,
-    /// It is back, and gets work again after a while.
+    /// The site is reachable again and will receive work after a delay.
     Returning,
 }
 
-/// Finds all nodes at the start, and the version of the rules.
+/// Discovers the nodes and the feature level at startup.
 pub(crate) async fn find(
     identity: &Identity,
     site: &str,
@@ -58,7 +59,7 @@ pub(crate) async fn find(
         }
         Err(error @ (ClientError::Unavailable { .. } | ClientError::Unknown { .. })) => {
             tracing::warn!(%error, "no node of the cluster answers yet");
-            // The sites of these nodes are unknown: each counts as a city.
+            // The sites of these nodes are unknown, so treat each node as its own site.
             let known = first.nodes().map(|(address, _)| (address.to_owned(), address.to_owned()));
             Cluster { nodes: known.collect(), ..Cluster::default() }
         }
@@ -68,10 +69,10 @@ pub(crate) async fn find(
     Ok((client, endpoints, version))
 }
 
-/// Asks a node for the state of the cluster.
+/// Queries the cluster status.
 pub(crate) async fn ask(client: &Client) -> Result<Cluster, ClientError> {
     let answer = client.ask(api::GetClusterRequest::default()).await?;
-    // A node that is cut off hears no other node, so its report says nothing about them.
+    // A partitioned node reaches no peers, so its view of their liveness is meaningless.
     let hears = is_current(&answer);
     let api::ClusterStatus { nodes, sites, version, .. } = answer.cluster.unwrap_or_default();
     let outage = |site: api::SiteStatus| match site.state?.state? {
@@ -89,7 +90,7 @@ pub(crate) async fn ask(client: &Client) -> Result<Cluster, ClientError> {
     Ok(Cluster { nodes, version, down, outages: hears.then_some(outages) })
 }
 
-/// Connections to these nodes, with the own city's first.
+/// Creates a client and endpoints for `nodes`, with those of the local site first.
 pub(crate) fn connect(
     identity: &Identity,
     site: &str,

@@ -1,4 +1,4 @@
-//! Telephone numbers in E.164 (`+380441234567`), from all the forms in which lines show them.
+//! Normalisation of telephone numbers to E.164 (`+380441234567`).
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -8,31 +8,32 @@ use acd::naming::{is_withheld, without_fillers};
 use language::numbers::{check_plan, complete_dialled, preload};
 use serde::Deserialize;
 
-/// The fewest digits of a number that gets a callback. Shorter ones are extensions, emergency
-/// numbers and paid services, and any caller can fake one.
+/// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
+/// numbers or premium services, and any caller can spoof one.
 const CUSTOMER_MIN: usize = 7;
-/// The most digits of a number (ITU-T E.164, 6.1).
+/// The maximum number of digits in a number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
-/// The local rules for telephone numbers.
+/// The local numbering plan.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct NumberPlan {
-    /// The country code, without `+`. None: numbers stay as the line shows them.
+    /// The country code, without `+`. If `None`, numbers are left as the trunk presents them.
     pub country: Option<String>,
-    /// The area code, for numbers that are shown without one.
+    /// The area code to add to local numbers.
     #[serde(default)]
     pub area: String,
-    /// The prefix of a number in another country.
+    /// The international dialling prefix.
     #[serde(default = "international")]
     pub international: String,
-    /// The prefix of a number in another area; may be empty.
+    /// The national (trunk) prefix; may be empty.
     #[serde(default = "national")]
     pub national: String,
-    /// Digits of a number without its area code. 0: there are no such numbers.
+    /// The length of a local number without its area code, or 0 if there are no local numbers.
     #[serde(default)]
     pub local_digits: u8,
-    /// The rules of other cities, by site. A city without an entry is in the same country.
+    /// The numbering plans of other sites. A site without an entry is assumed to be in the same
+    /// country.
     #[serde(default)]
     pub sites: BTreeMap<String, NumberPlan>,
 }
@@ -51,7 +52,7 @@ impl NumberPlan {
         let check = |table: &str, plan: &Self| match plan.as_in_centre() {
             Some(plan) => {
                 let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
-                // In the background, so that it delays neither the start nor the first caller.
+                // Preload in the background to delay neither startup nor the first caller.
                 std::thread::spawn(move || preload(&plan));
                 Ok(())
             }
@@ -86,7 +87,7 @@ impl NumberPlan {
         })
     }
 
-    /// The number in E.164. Extensions, and texts that are no number, stay as they are.
+    /// Returns the number in E.164. Extensions and non-numbers are returned unchanged.
     pub fn complete(&self, shown: &str) -> String {
         self.in_full(shown, NumberSource::Telephone).unwrap_or_else(|| shown.to_owned())
     }
@@ -95,7 +96,8 @@ impl NumberPlan {
         complete_dialled(&self.as_in_centre()?, written, source)
     }
 
-    /// The rules at another site. One without an entry is in the same country, with an unknown area code.
+    /// Returns the plan of `site`. A site without an entry is assumed to be in the same country,
+    /// with an unknown area code.
     fn at(&self, site: &str) -> Cow<'_, Self> {
         self.sites.get(site).map_or_else(
             || {
@@ -106,14 +108,14 @@ impl NumberPlan {
         )
     }
 
-    /// Completes a customer's number, as people and programs write it. In full, it is the same in
-    /// all cities.
+    /// Normalises a customer's number entered by a person or an integration, so that it is the same
+    /// at every site.
     pub fn written(&self, written: &str) -> String {
         self.complete(&without_fillers(written))
     }
 
-    /// The same for an agent who works in this city or `elsewhere`, and writes numbers as people do there. One whose codes
-    /// are not known here stays as it is.
+    /// Like `written`, but uses the plan of the agent's site: `elsewhere`, or this site if `None`.
+    /// The number is left as is if the required codes are unknown.
     pub fn written_in(&self, written: &str, elsewhere: Option<&str>) -> String {
         match elsewhere {
             None => self.written(written),
@@ -121,8 +123,10 @@ impl NumberPlan {
         }
     }
 
-    /// The same for the number of a customer in a contact for `site`, which may be unknown here. None: it lacks a code that
-    /// nobody knows, or is something else, such as an address.
+    /// Normalises the customer's number of a contact for `site`, whose plan may be unknown.
+    ///
+    /// Returns `None` if a missing code cannot be determined, or if the text is not a number (an
+    /// address, for example).
     pub fn of_customer(&self, written: &str, site: &str) -> Option<String> {
         let number = self.at(site).in_full(written, NumberSource::Text);
         let number = number.unwrap_or_else(|| without_fillers(written));
@@ -130,14 +134,15 @@ impl NumberPlan {
         (is_whole && !is_withheld(written)).then_some(number)
     }
 
-    /// The same for a callback. None: nobody is called back there.
+    /// Normalises a callback number. Returns `None` if the number is not eligible for callbacks.
     pub fn callback(&self, written: &str) -> Option<String> {
         Some(self.written(written)).filter(|number| is_customers(number))
     }
 
-    /// The same for a callback that an agent promises, who works in this city or `elsewhere`. None also
-    /// if a code is missing that is not known here: any city may make the callback, and would add its
-    /// own.
+    /// Normalises the number of a callback scheduled by an agent at this site or `elsewhere`.
+    ///
+    /// Also returns `None` if a missing code cannot be determined: any site may place the callback,
+    /// and would add its own code.
     pub fn promised(&self, written: &str, elsewhere: Option<&str>) -> Option<String> {
         let number = self.written_in(written, elsewhere);
         let number = Some(number).filter(|number| is_customers(number));
@@ -147,18 +152,18 @@ impl NumberPlan {
     }
 }
 
-/// Whether the text can be dialled with keys. The dial plan can call nothing else.
+/// Returns whether `text` can be dialled on a keypad. The dial plan can call nothing else.
 pub fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit() || b"+*#".contains(&b))
 }
 
-/// Whether a customer can be called back at a number.
+/// Returns whether `number` is eligible for a callback.
 pub fn is_customers(number: &str) -> bool {
     let digits = number.strip_prefix('+').unwrap_or(number);
     digits.len() >= CUSTOMER_MIN && is_dialable(number) && !is_withheld(number)
 }
 
-/// Whether a text can be dialled as a number of the public network.
+/// Returns whether `number` can be dialled on the public network.
 pub fn is_dialable(number: &str) -> bool {
     let digits = number.strip_prefix('+').unwrap_or(number);
     (3..=DIGITS_MAX).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())
@@ -166,7 +171,7 @@ pub fn is_dialable(number: &str) -> bool {
 
 #[cfg(test)]
 impl NumberPlan {
-    /// The rules in Kyiv, where those in Berlin are known, too.
+    /// Returns Kyiv's plan, with an entry for Berlin.
     pub fn kyiv() -> Self {
         let plan = |country: &str, area: &str, local_digits| Self {
             country: Some(country.to_owned()),
@@ -214,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_callback_has_a_number_that_can_be_called_from_each_city() {
+    fn callback_number_is_dialable_from_every_site() {
         let lviv = NumberPlan { area: "32".into(), local_digits: 6, ..NumberPlan::kyiv() };
         let whole = |digits: &str| Some(digits.to_owned());
         assert_eq!(lviv.callback("61-23-45"), whole("+38032612345"));
@@ -225,19 +230,19 @@ mod tests {
         assert_eq!(nowhere.callback("612345"), None);
         assert_eq!(nowhere.callback("n/a"), None);
 
-        // Agents of other cities have other area codes, and local numbers of another length.
+        // Other sites have different area codes and local number lengths.
         for local in ["61-23-45", "123-45-67"] {
             assert_eq!(lviv.promised(local, Some("kyiv")), None, "{local}");
         }
         assert_eq!(lviv.promised("(044) 123-45-67", Some("kyiv")), whole("+380441234567"));
         assert_eq!(nowhere.promised("0441234567", Some("kyiv")), whole("0441234567"));
-        // What looks like an area code in Lviv is one of Germany in Berlin.
+        // In Berlin, the prefix is a German area code, although it looks like a Ukrainian one.
         for (written, number) in
             [("030 1234 5678", "+493012345678"), ("8765 4321", "+493087654321")]
         {
             assert_eq!(lviv.promised(written, Some("berlin")), whole(number), "{written}");
         }
-        // Berlin would take a number without its codes for one of its own.
+        // Berlin would treat a number without codes as local.
         let alone = NumberPlan { sites: BTreeMap::new(), ..lviv.clone() };
         assert_eq!(lviv.promised("61-23-45", None), whole("+38032612345"));
         assert_eq!(lviv.promised("44 123 45 67", None), None);
@@ -260,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_called_back_at_an_emergency_number() {
+    fn emergency_numbers_are_not_called_back() {
         for good in ["+380441234567", "2345678"] {
             assert!(is_customers(good), "{good}");
         }

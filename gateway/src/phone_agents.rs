@@ -1,7 +1,7 @@
-//! Agents who work at a phone without a desktop: they log in, take breaks and log out by its keys.
+//! Phone-only agents, who log in, take breaks and log out from the keypad.
 //!
-//! The connector keeps their sessions, with one stream each. While it is down, they are unreachable
-//! and get no offers. When it is back, it resumes the sessions it finds.
+//! The connector holds their sessions, with one stream each. While it is down, the agents are
+//! unreachable and get no offers. After a restart it resumes the sessions it finds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -16,29 +16,29 @@ use proto::stored::v1::work_command as work;
 use serde::Deserialize;
 use tokio::sync::{mpsc, watch};
 
-/// The timeout of a request, long enough for an election. The agent waits at the phone for the
-/// answer.
+/// The request timeout, long enough to cover an election. The agent waits on the phone for the
+/// result.
 pub const PATIENCE: Duration = Duration::from_secs(5);
 
 /// An agent's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wish {
-    /// Get calls at this phone.
+    /// Receive calls on this phone.
     Ready,
-    /// Take a break, for this reason.
+    /// Take a break with this reason code.
     Break(String),
-    /// End the wrap-up, with one of these dispositions.
+    /// End wrap-up with one of these dispositions.
     Done(Vec<Disposition>),
     LogOut,
-    /// Resume the session that a previous connector had.
+    /// Resume the session held by a previous connector.
     GoOn,
 }
 
-/// The subject of a call.
+/// A disposition code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Disposition {
     pub id: String,
-    /// The queues that use it. Empty: all.
+    /// The queues that use the code, or empty for all queues.
     pub queues: Vec<String>,
 }
 
@@ -48,20 +48,20 @@ impl Disposition {
     }
 }
 
-/// News of an agent's session.
+/// An event from a phone-only agent's session.
 #[derive(Debug, PartialEq, Eq)]
 pub enum PhoneAgentNews {
-    /// The outcome of a key that was pressed on this line.
+    /// The result of a request made from the keypad.
     Answered {
-        /// The line, which waits for a tone.
+        /// The channel that is waiting for a confirmation tone.
         line: String,
-        /// Whether the cluster has carried out the request.
+        /// Whether the cluster executed the request.
         is_done: bool,
     },
-    /// Whether the agent gets calls.
+    /// The agent's availability for calls.
     IsReady {
         agent: String,
-        /// The phone whose lamp shows it.
+        /// The phone whose lamp shows the availability.
         phone: String,
         /// Whether the lamp is lit.
         ready: bool,
@@ -70,41 +70,42 @@ pub enum PhoneAgentNews {
     Over { agent: String },
 }
 
-/// A lamp, in Asterisk's words.
+/// A lamp's device state, as reported by Asterisk.
 #[derive(Debug, Deserialize)]
 pub struct Lamp {
     name: String,
     state: String,
 }
 
-/// An agent's request, and its phone.
+/// An agent's request and the phone it came from.
 struct Asked {
     wish: Wish,
     phone: stored::Phone,
-    /// The line on which the agent pressed a key for it.
+    /// The channel on which the agent made the request.
     line: Option<String>,
 }
 
-/// An agent's session at a phone of this city.
+/// A handle to an agent's session on a phone at this site.
 struct Seat {
     phone: String,
     wishes: mpsc::UnboundedSender<Asked>,
 }
 
-/// The sessions of a city's agents.
+/// The sessions of a site's phone-only agents.
 pub struct PhoneAgents {
     endpoints: watch::Sender<Vec<Endpoint>>,
-    /// Changes when sessions are to go to other nodes at once.
+    /// Signals that all sessions must fail over to other nodes immediately.
     goes_over: watch::Sender<()>,
     placement: watch::Receiver<Placement>,
     sessions: BTreeMap<String, Seat>,
     news: mpsc::UnboundedSender<PhoneAgentNews>,
-    /// By phone: whether its agent gets calls. Only phones at which agents log in have a lamp.
+    /// Whether each phone's agent is ready for calls. Only phones that agents log in from have a
+    /// lamp.
     lamps: BTreeMap<String, bool>,
 }
 
 impl PhoneAgents {
-    /// Starts without sessions. Their news goes to `news`.
+    /// Creates an empty set of sessions, whose events will be sent to `news`.
     pub fn new(endpoints: Vec<Endpoint>, news: mpsc::UnboundedSender<PhoneAgentNews>) -> Self {
         let (endpoints, goes_over) = (watch::Sender::new(endpoints), watch::Sender::new(()));
         let placement = watch::Sender::default().subscribe();
@@ -117,19 +118,22 @@ impl PhoneAgents {
         Self { placement, ..self }
     }
 
-    /// Notes the cluster's current nodes. An open session stays where it is.
+    /// Updates the list of nodes. Open sessions are not moved.
     pub fn learn(&self, endpoints: Vec<Endpoint>) {
         self.endpoints.send_replace(endpoints);
     }
 
-    /// Moves all sessions to other nodes at once, with what was not answered: to an island, or back to the cluster.
+    /// Moves all sessions and their pending requests to `endpoints` immediately, on entering or
+    /// leaving island mode.
     pub fn go_over(&self, endpoints: Vec<Endpoint>) {
         self.learn(endpoints);
         self.goes_over.send_replace(());
     }
 
-    /// Passes a request to the agent's session, or begins one. `line` will be
-    /// [answered](PhoneAgentNews::Answered). False: the agent has no session, and the request needs none.
+    /// Sends a request to the agent's session, starting a session if necessary. The result for
+    /// `line` is reported as [`Answered`](PhoneAgentNews::Answered).
+    ///
+    /// Returns `false` if the agent has no session and the request does not start one.
     pub fn wish(
         &mut self,
         agent: &str,
@@ -158,7 +162,7 @@ impl PhoneAgents {
             return false;
         }
         let (wishes, wished) = mpsc::unbounded_channel();
-        // The session that starts here receives it.
+        // Cannot fail: the receiver is still held here.
         let _ = wishes.send(asked);
         let seat = Seat { phone: phone.name.clone(), wishes };
         let (endpoints, placement) = (self.endpoints.subscribe(), self.placement.clone());
@@ -168,7 +172,7 @@ impl PhoneAgents {
         true
     }
 
-    /// Logs out an agent who has forgotten to, when another agent logs in at the phone.
+    /// Logs out any other agent who is still logged in on `phone`.
     fn give_way(&self, to: &str, phone: &stored::Phone) {
         let others = self.sessions.iter().filter(|(agent, _)| *agent != to);
         for (_, seat) in others.filter(|(_, seat)| seat.phone == phone.name) {
@@ -187,13 +191,15 @@ impl PhoneAgents {
         self.lamps.insert(phone.to_owned(), is_lit);
     }
 
-    /// All lamps, for an Asterisk that has restarted and forgotten them.
+    /// Returns the state of all lamps, to restore them after an Asterisk restart.
     pub fn lamps(&self) -> impl Iterator<Item = (&str, bool)> {
         self.lamps.iter().map(|(phone, is_lit)| (phone.as_str(), *is_lit))
     }
 
-    /// Phones whose lamp is lit without an agent. Asterisk keeps lamps, and the previous connector
-    /// may have ended long ago. An agent who resumes work lights the lamp again.
+    /// Returns the phones whose lamp is lit although no agent is logged in.
+    ///
+    /// Asterisk keeps lamp states even if the previous connector stopped long ago. A resumed
+    /// session lights its lamp again.
     pub fn left_lit(&self, lamps: &[Lamp]) -> Vec<String> {
         let lit = lamps.iter().filter(|lamp| lamp.state == "INUSE");
         let phones =
@@ -201,7 +207,7 @@ impl PhoneAgents {
         phones.filter(|phone| !self.lamps.contains_key(*phone)).map(str::to_owned).collect()
     }
 
-    /// Removes a session that has ended, unless the agent has begun another one since.
+    /// Removes an ended session, unless the agent has already started another.
     pub fn over(&mut self, agent: &str) {
         if self.sessions.get(agent).is_some_and(|seat| seat.wishes.is_closed()) {
             self.sessions.remove(agent);
@@ -215,13 +221,13 @@ struct Session {
     endpoints: watch::Receiver<Vec<Endpoint>>,
     placement: watch::Receiver<Placement>,
     desk: Desktop,
-    /// The agent's wrap-ups: contacts with their offers, and their queues.
+    /// The queue of each contact in wrap-up, keyed by contact id and offer token.
     wrap_ups: BTreeMap<(String, u64), String>,
-    /// Whether the cluster rings the phone for offers. None: it has not answered.
+    /// Whether the cluster has accepted the phone for offers. `None` while the request is pending.
     rings: Option<bool>,
-    /// Requests to be ready that wait for the cluster to ring the phone, each with its line.
+    /// The channels of ready requests that are deferred until the cluster accepts the phone.
     waits: Vec<Option<String>>,
-    /// Lines on which keys were pressed, and the open requests of each.
+    /// Channels awaiting a result, each with the tags of its pending requests.
     lines: Vec<(String, BTreeSet<u64>)>,
     /// Whether the session was ever open.
     was_open: bool,
@@ -253,10 +259,10 @@ impl Session {
         }
     }
 
-    /// Moves to the cluster's current nodes, as all old ones may be gone. Open requests are
-    /// answered first.
+    /// Switches to the current list of nodes, since all previous nodes may be gone. Does nothing
+    /// while requests are pending.
     fn look_elsewhere(&mut self) {
-        // An error means that the connector ends.
+        // An error means that the connector is shutting down.
         if self.desk.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
             let endpoints = self.endpoints.borrow_and_update().clone();
             self.desk = Desktop::new(&self.agent, endpoints, PATIENCE)
@@ -295,7 +301,7 @@ impl Session {
     }
 
     fn tell(&self, news: PhoneAgentNews) {
-        // An error means that the connector ends.
+        // An error means that the connector is shutting down.
         let _ = self.news.send(news);
     }
 
@@ -303,7 +309,7 @@ impl Session {
         self.tell(PhoneAgentNews::Answered { line, is_done });
     }
 
-    /// Has the cluster ring the phone for offers. Picking up accepts an offer.
+    /// Registers the phone for offers. Answering the phone accepts an offer.
     fn use_phone(&mut self) {
         self.rings = None;
         let phone = Some(self.phone.clone());
@@ -318,7 +324,7 @@ impl Session {
         tag
     }
 
-    /// Sends all requests, and then answers the line.
+    /// Sends `requests`; `line` gets its result once they complete.
     fn ask_for(&mut self, line: Option<String>, requests: Vec<Request>) {
         let tags: Option<Vec<u64>> =
             requests.into_iter().map(|request| self.ask(request)).collect();
@@ -352,7 +358,7 @@ impl Session {
         }
     }
 
-    /// Makes the agent ready. The cluster must know the phone first, so that it rings.
+    /// Makes the agent ready, first registering the phone so that offers ring it.
     fn begin(&mut self, phone: stored::Phone, line: Option<String>) {
         self.waits.push(line);
         if phone != self.phone {
@@ -373,7 +379,7 @@ impl Session {
         }
     }
 
-    /// False: the session has ended.
+    /// Handles a session event. Returns `false` if the session has ended.
     fn handle_news(&mut self, heard: DesktopNews) -> bool {
         match heard {
             DesktopNews::Opened { all, .. } => {
@@ -383,8 +389,8 @@ impl Session {
                     self.note(item);
                 }
                 self.show(all.standing.as_ref());
-                // An agent who was away for long was logged out, and the cluster has forgotten the
-                // phone.
+                // After a long disconnection the agent was logged out, so the phone must be
+                // registered again.
                 if self.rings.is_some() {
                     self.use_phone();
                 }
@@ -393,7 +399,8 @@ impl Session {
             DesktopNews::Changed { item, .. } => self.note(&item),
             DesktopNews::Gone { gone, .. } => {
                 self.wrap_ups.remove(&(gone.contact, gone.token));
-                // The cluster refuses while an offer is open at the agent's earlier desktop.
+                // Registration is rejected while an offer is open on the agent's previous desktop,
+                // so retry now.
                 if self.rings == Some(false) {
                     self.use_phone();
                 }
@@ -421,7 +428,8 @@ impl Session {
         true
     }
 
-    /// Notes an answer. The line is answered after its last request, or after a refusal.
+    /// Records a reply. The channel gets its result after its last request completes, or on the
+    /// first failure.
     fn answered(&mut self, tag: u64, is_done: bool) {
         let Some(at) = self.lines.iter().position(|(_, tags)| tags.contains(&tag)) else { return };
         let tags = &mut self.lines[at].1;
@@ -432,7 +440,7 @@ impl Session {
         }
     }
 
-    /// Handles the answer to the request to ring the phone. False: the session has ended.
+    /// Handles the reply to the phone registration. Returns `false` if the session has ended.
     fn phone_answered(&mut self, result: Result<Committed, ClientError>) -> bool {
         self.rings = Some(result.is_ok());
         let Err(error) = result else {
@@ -444,12 +452,12 @@ impl Session {
         for line in waits {
             self.answer(line, false);
         }
-        // Older rules do not support work without a desktop. The agent is logged out, as they could
-        // not answer.
+        // Older feature levels do not support phone-only agents. Log the agent out, since they
+        // could not answer offers.
         if matches!(&error, ClientError::Refused { code, .. } if code == "needs-upgrade") {
             self.ask(Request::LogOut(LogOut {}));
         }
-        // An agent who was refused must not be logged in later, when a node answers.
+        // After a failed login, the agent must not be logged in later when a node responds.
         self.was_open || !was_refused
     }
 

@@ -1,11 +1,11 @@
-//! The files of recordings: their names, copies and retention.
+//! Recording files: naming, copying and retention.
 //!
 //! ```text
 //! 2026-12-21/pbx1-1797746878.0-2@support.wav
 //! day (UTC)  contact           part  queue
 //! ```
-//! The name contains the queue, so that the retention time follows from it. Files with other names
-//! are never touched.
+//!
+//! The queue in the name determines the retention period. Files with other names are never touched.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -18,28 +18,30 @@ use tokio::sync::mpsc;
 
 use crate::config::Recordings;
 
-/// A file that has not grown for this long is finished. If its copy is missing, it is made then.
+/// A file that has not grown for this long is considered finished, and is copied if it has no copy
+/// yet.
 const QUIET_FOR: Duration = Duration::from_secs(120);
-/// An empty folder stays for this long, as its day may not be over.
+/// How long an empty directory is kept, since its day may not be over.
 const EMPTY_FOR: Duration = Duration::from_secs(2 * 86_400);
 /// The extension of an incomplete copy.
 const UNFINISHED: &str = "part";
 
-/// The retention time of recordings, by queue.
+/// The retention period of recordings, by queue.
 pub type Keep = BTreeMap<String, Duration>;
 
-/// The common start of the names of a contact's recordings.
+/// Returns the name prefix shared by a contact's recordings.
 pub fn place(contact: &str) -> String {
-    // The name has exactly one folder and one file, whatever `systemname` Asterisk has.
+    // Sanitise the id so that the path is one directory and one file, whatever Asterisk's
+    // `systemname` is.
     let plain = |c: char| if c.is_ascii_alphanumeric() || "-._".contains(c) { c } else { '_' };
     let contact: String = contact.chars().map(plain).collect();
     format!("{}/{contact}", jiff::Timestamp::now().strftime("%Y-%m-%d"))
 }
 
-/// Whether a contact is among the `share` percent that are recorded. The decision holds for all its
-/// parts.
+/// Returns whether a contact is in the `share` percent sampled for recording. The result is the
+/// same for all its parts.
 pub fn is_drawn(contact: &str, share: u32) -> bool {
-    // FNV-1a gives the same result after a restart.
+    // FNV-1a is stable across restarts.
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     let hash = contact.bytes().fold(0xcbf2_9ce4_8422_2325, mix);
     (hash >> 32) % 100 < u64::from(share)
@@ -51,14 +53,14 @@ enum Job {
     Forget(Vec<String>),
 }
 
-/// Carries out file tasks one after the other, in the background: a mounted share may hang.
+/// Runs file operations sequentially in the background, because a network mount may hang.
 pub struct Archive {
     jobs: mpsc::UnboundedSender<Job>,
 }
 
 impl Archive {
-    /// After each review, `over` gets the names of Asterisk's own files that must be deleted. Only
-    /// Asterisk may delete them.
+    /// Starts the background task. After each review, `over` receives the names of the original
+    /// files to delete; only Asterisk may delete those.
     pub fn open(recordings: Recordings, over: impl Fn(Vec<String>) + Send + 'static) -> Self {
         let (jobs, mut given) = mpsc::unbounded_channel();
         tokio::spawn(async move {
@@ -82,29 +84,29 @@ impl Archive {
 
     /// Copies a finished recording.
     pub fn copy(&self, name: String) {
-        // The task ends with the connector.
+        // The task runs until the connector stops.
         let _ = self.jobs.send(Job::Copy(name));
     }
 
-    /// Deletes recordings, by their names in the cluster.
+    /// Deletes recordings, identified by the names stored in the cluster.
     pub fn forget(&self, places: Vec<String>) {
         let _ = self.jobs.send(Job::Forget(places));
     }
 
-    /// Makes missing copies, and deletes recordings past their retention time.
+    /// Creates missing copies and deletes expired recordings.
     pub fn review(&self, keep: Keep) {
         let _ = self.jobs.send(Job::Review(keep));
     }
 }
 
 impl Recordings {
-    /// The names of all parts of a recording, in order. `place` is the cluster's name:
-    /// `2026-12-21/pbx1-…-*`.
+    /// Returns the names of all parts of a recording, in order. `place` is the name stored in the
+    /// cluster, such as `2026-12-21/pbx1-…-*`.
     pub fn parts(&self, place: &str) -> Vec<String> {
         parts(&self.folder, [place])
     }
 
-    /// Deletes the copies, and returns the names of Asterisk's own files.
+    /// Deletes the copies and returns the names of the originals.
     fn forget(&self, places: &[String]) -> Vec<String> {
         if let Some(copies) = &self.copy_to {
             for name in parts(copies, places.iter().map(String::as_str)) {
@@ -127,7 +129,7 @@ impl Recordings {
         }
     }
 
-    /// Returns the names of Asterisk's own files past their retention time.
+    /// Creates missing copies, deletes expired copies, and returns the names of expired originals.
     fn review(&self, keep: &Keep) -> Vec<String> {
         let now = SystemTime::now();
         let mut over = Vec::new();
@@ -154,7 +156,7 @@ impl Recordings {
     }
 }
 
-/// The names of all parts of these recordings in a folder, in order.
+/// Returns the names of all parts of the given recordings in `folder`, in order.
 fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let mut days: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for place in places {
@@ -210,18 +212,19 @@ impl Recording {
         changed.and_then(|at| now.duration_since(at).ok()).unwrap_or_default()
     }
 
-    /// Recordings of a queue without a retention time stay.
+    /// Returns whether the recording has expired. Without a retention period for its queue, it
+    /// never does.
     fn is_over(&self, keep: &Keep, now: SystemTime) -> bool {
         let queue = self.name.rsplit_once('@').map(|(_, queue)| queue);
         queue.and_then(|queue| keep.get(queue)).is_some_and(|keep| self.age(now) > *keep)
     }
 }
 
-/// All recordings in a folder. Removes the folders of days without any.
+/// Lists the recordings in `folder` and removes old, empty day directories.
 fn files(folder: &Path) -> Vec<Recording> {
     let days = match fs::read_dir(folder) {
         Ok(days) => days,
-        // Nothing was recorded yet.
+        // Nothing has been recorded yet.
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
         Err(error) => {
             tracing::error!(folder = %folder.display(), %error, "recordings cannot be looked at");
@@ -240,22 +243,22 @@ fn files(folder: &Path) -> Vec<Recording> {
         let changed = entry.metadata().and_then(|found| found.modified()).ok();
         let is_old = changed.and_then(|at| at.elapsed().ok()).is_some_and(|age| age > EMPTY_FOR);
         if count == 0 && is_old {
-            // The process may lack the right to remove Asterisk's folders. An empty one is
-            // harmless.
+            // The process may lack permission to remove Asterisk's directories. An empty directory
+            // is harmless.
             let _ = fs::remove_dir(&path);
         }
     }
     found
 }
 
-/// Whether a folder is one of a day: `2026-12-21`.
+/// Returns whether `name` looks like a day directory, such as `2026-12-21`.
 fn is_day(name: &str) -> bool {
     name.len() == 10 && name.bytes().all(|b| b.is_ascii_digit() || b == b'-')
 }
 
-/// Copies a file, completely or not at all.
+/// Copies a file atomically.
 fn copy(from: &Path, to: &Path) -> io::Result<()> {
-    // Creates only the day's folder. If the target folder is missing, the share is not mounted.
+    // Create only the day's directory: a missing parent means that the share is not mounted.
     match to.parent().map(fs::create_dir) {
         Some(Err(error)) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
         _ => {}
@@ -264,8 +267,8 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
     let mut source = File::open(from)?;
     let mut copy = File::create(&unfinished)?;
     io::copy(&mut source, &mut copy)?;
-    // The copy gets the recording's time. Some shares refuse this, and the copy then stays a little
-    // longer.
+    // Preserve the modification time. Some shares do not allow this, and the copy is then kept a
+    // little longer.
     let _ = source.metadata()?.modified().and_then(|at| copy.set_modified(at));
     copy.sync_all()?;
     fs::rename(&unfinished, to)
@@ -284,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn recordings_are_copied_and_stay_as_long_as_their_queue_says() {
+    fn recordings_are_copied_and_expire_per_queue() {
         let folder = tempfile::tempdir().expect("a folder");
         let (own, copies) = (folder.path().join("own"), folder.path().join("copies"));
         let recordings =
@@ -302,7 +305,7 @@ mod tests {
         copied.sort();
         assert_eq!(copied, ["2026-12-20/a-2@sales", "2026-12-21/b-1@support"]);
         fs::remove_file(own.join("2026-12-20/a-1@support.wav")).expect("Asterisk does");
-        // A copy has the recording's age, so both are deleted together.
+        // A copy has the same age as its original, so both expire together.
         let keep = Keep::from([("sales".to_owned(), day)]);
         assert!(recordings.review(&keep).contains(&"2026-12-20/a-2@sales".to_owned()));
         assert_eq!(files(&copies).len(), 1);
@@ -313,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn a_recording_is_heard_in_the_order_of_its_parts() {
+    fn recording_parts_are_listed_in_order() {
         let folder = tempfile::tempdir().expect("a folder");
         let recordings = Recordings { folder: folder.path().into(), ..Default::default() };
         for part in ["a.1-10@support", "a.1-9@support", "a.1-11@sales", "a.10-1@support", "b-1@x"] {
@@ -328,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn recordings_of_a_customer_who_was_erased_go_with_their_copies() {
+    fn erasure_deletes_recordings_and_copies() {
         let folder = tempfile::tempdir().expect("a folder");
         let (own, copies) = (folder.path().join("own"), folder.path().join("copies"));
         let recordings =
@@ -345,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn the_share_of_a_queue_is_drawn_by_contact() {
+    fn recording_share_is_sampled_per_contact() {
         let count = |share| {
             let contacts = (0..10_000).map(|n| format!("pbx1-{}.{n}", 1_797_746_878 + n / 9));
             contacts.filter(|contact| is_drawn(contact, share)).count()

@@ -1,6 +1,7 @@
-//! The gateway's main loop. It serves the telephone, programs, or both, and neither failure ends
-//! the other. Only a connector that was replaced ends all: otherwise nobody would see that the
-//! gateway has no telephones any more.
+//! The gateway's main loop, which runs the Asterisk connector, the HTTP server, or both.
+//!
+//! A failure of one service does not stop the other. The exception is a replaced connector, which
+//! stops the gateway so that the loss of telephony is noticed.
 
 use std::env;
 use std::future::{Future, pending};
@@ -18,16 +19,19 @@ use crate::http::{Explain, HttpConfig, HttpServer};
 use crate::island::{Lookout, Sides};
 use crate::{Config, Connector, GatewayError, Served};
 
-/// The pause before a failed service starts again.
+/// The delay before a failed service is restarted.
 const REST: Duration = Duration::from_secs(10);
-/// The variable with which systemd names the folder of a service (`StateDirectory=`): its files in `/etc` cannot be written.
+/// The variable in which systemd passes the service's `StateDirectory=`. The service's files in
+/// `/etc` are read-only.
 const OWN_FOLDER: &str = "STATE_DIRECTORY";
 
-/// Serves until `stop`. If there are two services, a failed one starts again.
+/// Runs the gateway until `stop` completes. If both services are configured, a failed service is
+/// restarted.
 ///
 /// # Errors
 ///
-/// The identity cannot be used, the only service cannot run, or another connector serves this Asterisk.
+/// Fails if the identity is unusable, the only service fails, or another connector takes over this
+/// Asterisk.
 pub async fn serve(
     served: Served,
     explain: Explain,
@@ -50,7 +54,7 @@ pub async fn serve(
         let identity = Arc::new(identity);
         let site = site.as_str();
         let (lookout, sides) = Lookout::begin(identity.clone(), site, connector.is_some()).await?;
-        // Dropping the set ends the task.
+        // Dropping the set aborts its tasks.
         let mut looks = JoinSet::new();
         looks.spawn(lookout.run());
         let client = Client::new(&identity, &[], crate::nodes::CALL);
@@ -90,7 +94,8 @@ pub async fn serve(
 ///
 /// # Errors
 ///
-/// Another connector serves this Asterisk: two that come back would take the calls from each other.
+/// Fails if another connector has taken over this Asterisk. If both kept restarting, they would
+/// take the calls from each other.
 async fn keep_up<F>(what: &str, begin: impl Fn() -> F) -> Result<(), GatewayError>
 where
     F: Future<Output = Result<(), GatewayError>>,
@@ -136,7 +141,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn what_fails_is_begun_again_and_ends_nothing_else() {
+    async fn failed_service_restarts_without_stopping_others() {
         let (begun, failures) = (Instant::now(), Cell::new(0));
         let fails_twice = || async {
             if failures.get() == 2 {
@@ -151,7 +156,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_connector_that_was_replaced_ends_the_gateway() {
+    async fn replaced_connector_stops_gateway() {
         let times = Cell::new(0);
         let replaced = || async {
             times.set(times.get() + 1);

@@ -1,9 +1,9 @@
-//! The OpenAPI document before a public validator.
+//! Checks the OpenAPI document with a third-party validator.
 
 use std::process::Command;
 
 #[test]
-fn a_public_validator_accepts_the_openapi_document() {
+fn openapi_document_passes_validator() {
     let library = test_support::cache().join("clients/python");
     if !library.join("openapi_spec_validator").is_dir() {
         return test_support::skip("there is no openapi_spec_validator: .ci/install gets it");

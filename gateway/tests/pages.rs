@@ -1,4 +1,4 @@
-//! The scripts of the pages without a browser: Node.js runs the tests in `pages/`.
+//! Runs the web app's JavaScript tests in `pages/` under Node.js, without a browser.
 
 #[path = "pages/supervisors.rs"]
 mod supervisors;
@@ -7,17 +7,17 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, str};
 
-/// The first version that has all they use.
+/// The minimum Node.js version that the tests need.
 const NODE_MIN: u32 = 20;
 
-/// The version of Node.js on this machine. None: there is none.
+/// Returns the installed major version of Node.js, if any.
 fn node() -> Option<u32> {
     let said = Command::new("node").arg("--version").output().ok()?.stdout;
     let (major, _) = str::from_utf8(&said).ok()?.strip_prefix('v')?.split_once('.')?;
     major.parse().ok()
 }
 
-/// Whether Node.js can run the scripts. If not, it says that the test is skipped.
+/// Returns whether a suitable Node.js is installed, and reports the test as skipped if not.
 fn has_node() -> bool {
     let is_there = node().is_some_and(|version| version >= NODE_MIN);
     if !is_there {
@@ -26,13 +26,13 @@ fn has_node() -> bool {
     is_there
 }
 
-/// The scripts of the tests.
+/// Returns the directory of the test scripts.
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/pages")
 }
 
 #[test]
-fn the_scripts_of_pages_pass_their_tests() {
+fn web_app_scripts_pass_their_tests() {
     if !has_node() {
         return;
     }

@@ -1,4 +1,5 @@
-//! A connection with a timeout for writes: a client that does not read its answer loses its slot.
+//! A stream wrapper with a write timeout, so that a client that stops reading loses its connection
+//! slot.
 
 use std::future::Future;
 use std::io::{self, ErrorKind, IoSlice};
@@ -12,7 +13,7 @@ use tokio::time::{Sleep, sleep};
 pub(super) struct WriteTimeout<S> {
     stream: S,
     within: Duration,
-    /// Set while something waits to be written.
+    /// The deadline of the pending write, if any.
     late: Option<Pin<Box<Sleep>>>,
 }
 
@@ -88,7 +89,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn whoever_reads_slowly_is_waited_for_and_whoever_sleeps_is_not() {
+    async fn slow_reader_is_tolerated_and_stalled_reader_times_out() {
         let (here, mut there) = duplex(1);
         let mut stream = WriteTimeout::new(here, Duration::from_secs(30));
         let reads = tokio::spawn(async move {

@@ -1,4 +1,4 @@
-//! A connection to a server outside.
+//! An HTTP connection to an external server.
 
 use std::env;
 use std::io;
@@ -25,15 +25,15 @@ use tokio_rustls::TlsConnector;
 
 use super::{Answer, NoAnswer, Post, reach};
 
-/// Addresses of one name that are tried, all at once.
+/// The maximum number of resolved addresses to try concurrently.
 const ADDRESSES_MAX: usize = 4;
-/// The longest head of an answer, in bytes.
+/// The maximum size of a response head, in bytes.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// Bytes of an answer that are read only so that its connection can be used again.
+/// The maximum number of bytes drained from an ignored body to make the connection reusable.
 const IGNORED_BYTES_MAX: usize = 64 << 10;
-/// The time for them.
+/// The timeout for draining an ignored body.
 const IGNORED_WITHIN: Duration = Duration::from_secs(1);
-/// Where systems keep the certificates of the authorities that they trust: Debian, Red Hat, Alpine and macOS, SUSE.
+/// Paths of the system CA bundle on Debian, Red Hat, Alpine and macOS, and SUSE.
 const AUTHORITIES: [&str; 4] = [
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
@@ -41,7 +41,7 @@ const AUTHORITIES: [&str; 4] = [
     "/etc/ssl/ca-bundle.pem",
 ];
 
-/// The server of a URL.
+/// The scheme, host and port of a URL.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Server {
     pub is_https: bool,
@@ -65,12 +65,12 @@ pub(super) struct Connection {
     sender: SendRequest<Full<Bytes>>,
     pub address: IpAddr,
     pub opened: Instant,
-    /// Time of its last use.
+    /// When the connection was last used.
     pub since: Instant,
 }
 
 impl Connection {
-    /// Connects with a server at an address that may be asked.
+    /// Connects to `server` at one of its permitted addresses.
     pub async fn open(
         server: &Server,
         private: &[IpAddr],
@@ -108,12 +108,12 @@ impl Connection {
         Ok(Self { sender, address, opened: now, since: now })
     }
 
-    /// Whether the other end has not closed it, as far as is known.
+    /// Returns `false` if the connection is known to be closed.
     pub fn is_open(&self) -> bool {
         !self.sender.is_closed()
     }
 
-    /// Sends a request, and reads the answer.
+    /// Sends a request and reads the response.
     pub async fn ask(
         &mut self,
         server: &Server,
@@ -137,7 +137,7 @@ impl Connection {
         let (status, body) = (answer.status(), answer.into_body());
         let Some(max) = post.answer_bytes_max else {
             let rest = Limited::new(body, IGNORED_BYTES_MAX).collect();
-            // If there is more, the connection closes.
+            // A longer body closes the connection.
             let _ = timeout(IGNORED_WITHIN, rest).await;
             return Ok(Answer { status, body: Bytes::new() });
         };
@@ -156,7 +156,7 @@ async fn addresses(server: &Server) -> io::Result<Vec<IpAddr>> {
 
 async fn connect(address: IpAddr, port: u16) -> io::Result<(TcpStream, IpAddr)> {
     let stream = TcpStream::connect((address, port)).await?;
-    // Without it, small requests wait for each other.
+    // Nagle's algorithm would delay small requests.
     stream.set_nodelay(true)?;
     Ok((stream, address))
 }
@@ -167,13 +167,13 @@ async fn speak(
     let opened = Builder::new().max_buf_size(HEAD_BYTES_MAX).handshake(TokioIo::new(stream)).await;
     let (sender, connection) = opened.map_err(|error| NoAnswer::Broken { error: error.into() })?;
     tokio::spawn(async move {
-        // Whoever waits for an answer gets the error, too.
+        // The pending request receives the error too.
         let _ = connection.await;
     });
     Ok(sender)
 }
 
-/// The authorities that this machine trusts.
+/// Loads the system's trusted CA certificates.
 pub(super) fn authorities() -> RootCertStore {
     let named = env::var_os("SSL_CERT_FILE").map(PathBuf::from);
     let mut files = named.into_iter().chain(AUTHORITIES.map(PathBuf::from));

@@ -1,10 +1,11 @@
-//! Requests to servers outside the contact centre: a CRM, receivers of webhooks.
+//! HTTP requests to external servers: CRMs and webhook receivers.
 //!
 //! ```text
-//!  post ─▶ a kept connection, or a new one: the name ─▶ its addresses ─▶ [reach] may they be asked? ─▶ TCP ─▶ TLS
+//!  post ─▶ pooled connection, or a new one: host name ─▶ addresses ─▶ [reach] address filter ─▶ TCP ─▶ TLS
 //! ```
-//! Names are resolved for each new connection, and only addresses that were checked are connected to: it gains nothing to let a
-//! name lead into a private network a moment later. Redirects are answers like any other.
+//!
+//! The host name is resolved for each new connection, and only checked addresses are used, which
+//! prevents DNS rebinding into a private network. Redirects are not followed.
 
 mod connection;
 mod reach;
@@ -30,44 +31,44 @@ use tokio_rustls::TlsConnector;
 use self::connection::{Connection, Server};
 pub use self::signature::Secret;
 
-/// Connections to one server that are kept for later requests. A new one takes three round trips, and a CRM may be an ocean
-/// away.
+/// The maximum number of idle connections per server. A new connection costs three round trips, and
+/// a CRM may be far away.
 const KEPT_MAX: usize = 16;
-/// The time for which they are kept. Most servers close theirs later.
+/// The idle timeout of pooled connections, shorter than that of most servers.
 const KEPT_FOR: Duration = Duration::from_secs(30);
-/// The time for which a connection is used, however busy it is: its name may lead elsewhere by then.
+/// The maximum lifetime of a connection, so that DNS changes take effect.
 const USED_FOR: Duration = Duration::from_secs(600);
-/// Connections to one server that are opened at the same time. Each takes one of the runtime's 512 threads while the name
-/// server is silent.
+/// The maximum number of concurrent connection attempts per server. Each occupies one of the
+/// runtime's 512 blocking threads while DNS is unresponsive.
 const OPENING_MAX: usize = 64;
-/// The time for a connection to open. A server far away needs longer than a caller waits.
+/// The connect timeout. A distant server may need longer than a caller waits.
 const OPENED_WITHIN: Duration = Duration::from_secs(15);
 
-/// A request: a `POST` of JSON.
+/// A `POST` request with a JSON body.
 #[derive(Clone, Copy)]
 pub(crate) struct Post<'a> {
-    /// The server and what it is asked.
+    /// The request URL.
     pub url: &'a str,
-    /// Addresses in private networks that may be asked. Plain HTTP goes to no others.
+    /// The allowlist of private addresses. Plain HTTP is permitted only to these.
     pub private: &'a [IpAddr],
-    /// Headers besides the usual ones, or another `content-type`.
+    /// Additional headers, which may override `content-type`.
     pub headers: &'a HeaderMap,
-    /// The body, in JSON.
+    /// The JSON body.
     pub body: &'a Bytes,
-    /// The time until the last byte of the answer.
+    /// The timeout for the whole request, including the response body.
     pub within: Duration,
-    /// The longest answer, in bytes. None: only its status counts.
+    /// The maximum response size in bytes. If `None`, the body is discarded.
     pub answer_bytes_max: Option<usize>,
 }
 
-/// An answer, whatever its status.
+/// A response with any status code.
 #[derive(Debug)]
 pub(crate) struct Answer {
     pub status: StatusCode,
     pub body: Bytes,
 }
 
-/// Reason for which there is no answer.
+/// The reason a request produced no response.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoAnswer {
     #[error("no answer in time")]
@@ -105,16 +106,16 @@ pub(crate) fn reload_trust_store() {
     }
 }
 
-/// A client for servers outside.
+/// An HTTP client for external servers.
 pub(crate) struct Outbound {
     tls: Result<TlsConnector, rustls::Error>,
     kept: Arc<Kept>,
-    /// Turns at opening connections, by server: one that is silent delays no other.
+    /// Permits for connection attempts, per server, so that an unresponsive server delays no other.
     opening: Mutex<HashMap<Server, Arc<Semaphore>>>,
 }
 
 impl Outbound {
-    /// A client that trusts whom this machine trusts.
+    /// Creates a client that uses the system trust store.
     pub fn new() -> Self {
         Self::trusting(connection::authorities())
     }
@@ -123,7 +124,8 @@ impl Outbound {
         Self { tls: connection::tls(authorities), kept: Arc::default(), opening: Mutex::default() }
     }
 
-    /// Asks a server. It may get the request twice if it closes a connection at that moment.
+    /// Sends a request. The server may receive it twice if it closes a pooled connection at the
+    /// same moment.
     pub async fn post(&self, post: Post<'_>) -> Result<Answer, NoAnswer> {
         let url: Uri = post.url.parse().map_err(|_| NoAnswer::NoServer)?;
         let server = Server::of(&url).ok_or(NoAnswer::NoServer)?;
@@ -133,7 +135,7 @@ impl Outbound {
 
     async fn ask(&self, server: &Server, url: &Uri, post: Post<'_>) -> Result<Answer, NoAnswer> {
         while let Some(mut connection) = self.take(server) {
-            // Another request may have been allowed to ask it.
+            // The connection may have been opened for a request with a different allowlist.
             let may_ask = reach::check(connection.address, post.private, server.is_https).is_ok();
             if !may_ask || connection.opened.elapsed() >= USED_FOR {
                 continue;
@@ -153,7 +155,7 @@ impl Outbound {
         Ok(answer)
     }
 
-    /// Opens a connection. One that is open only after the request was given up is kept for the next.
+    /// Opens a connection. If the request is cancelled first, the connection goes into the pool.
     async fn open(&self, server: &Server, private: &[IpAddr]) -> Result<Connection, NoAnswer> {
         let place = self.turns(server).acquire_owned().await;
         let place =
@@ -175,18 +177,18 @@ impl Outbound {
 
     fn turns(&self, server: &Server) -> Arc<Semaphore> {
         let mut opening = self.opening.lock().unwrap_or_else(PoisonError::into_inner);
-        // Nobody opens a connection to the others.
+        // Drop the semaphores that are not in use.
         opening.retain(|_, turns| Arc::strong_count(turns) > 1);
         let turns = opening.entry(server.clone());
         turns.or_insert_with(|| Arc::new(Semaphore::new(OPENING_MAX))).clone()
     }
 
-    /// Has a connection open for the next request.
+    /// Warms the pool with a connection for the next request.
     pub async fn prepare(&self, url: &str, private: &[IpAddr]) {
         let Some(server) = url.parse::<Uri>().ok().and_then(|url| Server::of(&url)) else { return };
-        // Several queues may ask the same server.
+        // Several queues may use the same server.
         let is_opening = self.turns(&server).available_permits() < OPENING_MAX;
-        // One that is idle for long may be dead without a word, and an old one is not used any more.
+        // A long-idle connection may have died silently, and an old one is about to be retired.
         let is_good = |connection: &Connection| {
             connection.is_open()
                 && connection.since.elapsed() < KEPT_FOR
@@ -197,7 +199,7 @@ impl Outbound {
         {
             return;
         }
-        // Whoever asks next learns what is wrong.
+        // The next request will report any error.
         if let Ok(connection) = self.open(&server, private).await {
             keep(&self.kept, &server, connection);
         }
@@ -226,6 +228,6 @@ fn keep(kept: &Kept, server: &Server, mut connection: Connection) {
 }
 
 fn locked(kept: &Kept) -> MutexGuard<'_, HashMap<Server, Vec<Connection>>> {
-    // Each change leaves connections that can be used.
+    // Poisoning is harmless: every update leaves the pool valid.
     kept.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,4 +1,4 @@
-//! Which addresses may be asked: public ones, and those in private networks that were allowed one by one.
+//! The address filter for outbound requests: permits public addresses and allowlisted private ones.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -7,14 +7,14 @@ use super::NoAnswer;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Reach {
     Public,
-    /// This machine and the company's networks.
+    /// Loopback and private networks.
     Private,
-    /// No server that anybody means: groups of machines, examples, and the neighbours on a cable, by which clouds hand out
-    /// the rights of a machine.
+    /// Never a legitimate server: multicast, documentation and link-local addresses. Cloud metadata
+    /// services use the last to issue credentials.
     Special,
 }
 
-/// Whether an address may be asked.
+/// Checks that requests to `address` are permitted.
 pub(super) fn check(address: IpAddr, private: &[IpAddr], is_https: bool) -> Result<(), NoAnswer> {
     let is_named = private.iter().any(|named| named.to_canonical() == address.to_canonical());
     match reach(address) {
@@ -25,7 +25,7 @@ pub(super) fn check(address: IpAddr, private: &[IpAddr], is_https: bool) -> Resu
     }
 }
 
-/// The kinds of addresses, by the registries of IANA for special purposes.
+/// Classifies an address according to the IANA special-purpose registries.
 fn reach(address: IpAddr) -> Reach {
     match address.to_canonical() {
         IpAddr::V4(address) => reach_v4(address),
@@ -37,7 +37,7 @@ fn reach_v4(address: Ipv4Addr) -> Reach {
     let [a, b, c, _] = address.octets();
     match (a, b, c) {
         _ if address.is_private() || address.is_loopback() => Reach::Private,
-        // Of a provider whose customers share public addresses.
+        // Carrier-grade NAT.
         (100, 64..=127, _) => Reach::Private,
         (0 | 224..=255, ..) | (192, 0, 0) | (198, 18 | 19, _) => Reach::Special,
         _ if address.is_link_local() || address.is_documentation() => Reach::Special,
@@ -49,12 +49,12 @@ fn reach_v6(address: Ipv6Addr) -> Reach {
     match address.segments() {
         _ if address.is_loopback() => Reach::Private,
         [0xfc00..=0xfdff, ..] => Reach::Private,
-        // The IPv4 internet, from networks that have only IPv6.
+        // NAT64.
         [0x64, 0xff9b, 0, 0, 0, 0, high, low] => {
             let address = Ipv4Addr::from_bits(u32::from(high) << 16 | u32::from(low));
             if reach_v4(address) == Reach::Public { Reach::Public } else { Reach::Special }
         }
-        // Tunnels, which could lead anywhere, and examples.
+        // Tunnels, which could lead anywhere, and documentation ranges.
         [0x2001, 0..=0x1ff | 0xdb8, ..] | [0x2002, ..] | [0x3fff, 0..=0xfff, ..] => Reach::Special,
         [0x2000..=0x3fff, ..] => Reach::Public,
         _ => Reach::Special,
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn private_networks_are_those_that_nobody_reaches_from_outside() {
+    fn addresses_are_classified_by_iana_range() {
         for (addresses, expected) in [
             ("11.0.0.1 100.63.0.1 172.15.0.1 192.1.0.1 2003::1 64:ff9b::b00:1", Reach::Public),
             ("10.3.0.7 172.16.0.1 192.168.1.1 127.0.0.1 100.64.0.1", Reach::Private),
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_private_address_is_allowed_by_name_and_plain_http_goes_to_no_other() {
+    fn private_addresses_and_plain_http_require_allowlisting() {
         let address = |text: &str| text.parse::<IpAddr>().expect("an address");
         let named = [address("10.3.0.7")];
         let may = |text: &str, is_https| check(address(text), &named, is_https).is_ok();

@@ -1,5 +1,5 @@
-//! Signatures of requests, by Standard Webhooks (standardwebhooks.com): the receiver knows that a request comes from here,
-//! and that it is not an old one.
+//! Request signing according to Standard Webhooks (standardwebhooks.com), which lets the receiver
+//! authenticate the sender and detect replays.
 
 use std::fmt;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -19,13 +19,13 @@ impl fmt::Debug for Secret {
 }
 
 impl Secret {
-    /// Parses a secret. None: it is none.
+    /// Parses a secret. Returns `None` if it is malformed.
     pub(crate) fn new(text: &str) -> Option<Self> {
         let bytes = BASE64.decode(text.strip_prefix("whsec_")?.as_bytes()).ok()?;
         (24..=64).contains(&bytes.len()).then_some(Self(bytes))
     }
 
-    /// The headers of a request. A repeat has the same id, which is ASCII.
+    /// Returns the signature headers for a request. `id` must be ASCII, and the same for retries.
     pub(crate) fn sign(&self, id: &str, at: SystemTime, body: &[u8]) -> HeaderMap {
         let seconds = at.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().to_string();
         let mut signed = Context::with_key(&Key::new(HMAC_SHA256, &self.0));
@@ -51,7 +51,7 @@ mod tests {
     const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
     #[test]
-    fn a_signature_is_that_of_standard_webhooks() {
+    fn signature_matches_standard_webhooks() {
         let secret = Secret::new(SECRET).expect("a secret");
         let at = UNIX_EPOCH + Duration::from_secs(1_614_265_330);
         let body = br#"{"test": 2432232314}"#;
@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_is_long_enough_and_is_not_printed() {
+    fn secret_is_validated_and_redacted() {
         for wrong in ["", "whsec_", "whsec_AAAA", "whsec_!", &SECRET[6..], &SECRET[..37]] {
             assert!(Secret::new(wrong).is_none(), "{wrong}");
         }

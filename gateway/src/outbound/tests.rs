@@ -1,4 +1,4 @@
-//! Requests to servers that are played on this machine.
+//! Tests of outbound requests against local mock servers.
 
 use std::future::poll_fn;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -17,11 +17,11 @@ use tokio_rustls::TlsAcceptor;
 
 use super::*;
 
-/// Longer than anything takes.
+/// A timeout that no successful operation reaches.
 const PATIENCE: Duration = Duration::from_secs(10);
 const HERE: [IpAddr; 1] = [IpAddr::V4(Ipv4Addr::LOCALHOST)];
 
-/// A server that is played.
+/// A mock server.
 pub(crate) struct Played {
     pub address: SocketAddr,
     seen: Arc<Seen>,
@@ -34,12 +34,12 @@ struct Seen {
     requests: Mutex<Vec<(String, String)>>,
 }
 
-/// The reaction of a server to a request.
+/// How the mock server handles a request.
 #[derive(Clone)]
 pub(crate) enum Does {
-    /// Answers with this status and body.
+    /// Responds with this status and body.
     Answer(u16, String),
-    /// Answers, and closes the line without a word.
+    /// Responds, then closes the connection without notice.
     AnswerAndClose,
     Nothing,
 }
@@ -80,13 +80,13 @@ impl Played {
         self.seen.lines.load(Ordering::Relaxed)
     }
 
-    /// Heads and bodies of all requests.
+    /// Returns the head and body of each request received.
     pub fn requests(&self) -> Vec<(String, String)> {
         self.seen.requests.lock().expect("nobody panics").clone()
     }
 }
 
-/// Answers requests until the line is closed.
+/// Serves requests until the connection closes.
 async fn converse(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     seen: &Seen,
@@ -137,7 +137,7 @@ async fn post_for(
 }
 
 #[tokio::test]
-async fn a_line_is_kept_for_the_next_request() {
+async fn connection_is_reused() {
     let (crm, outbound) = (Played::start(Does::Answer(404, "no".into())).await, Outbound::new());
     for _ in 0..3 {
         let answer = post(&outbound, &crm.url(), &HERE).await.expect("an answer");
@@ -151,7 +151,7 @@ async fn a_line_is_kept_for_the_next_request() {
 }
 
 #[tokio::test]
-async fn a_line_that_was_closed_is_replaced() {
+async fn closed_connection_is_replaced() {
     let (crm, outbound) = (Played::start(Does::AnswerAndClose).await, Outbound::new());
     for _ in 0..3 {
         assert!(post(&outbound, &crm.url(), &HERE).await.is_ok());
@@ -159,7 +159,7 @@ async fn a_line_that_was_closed_is_replaced() {
 }
 
 #[tokio::test]
-async fn a_busy_line_is_replaced_after_a_while_because_the_name_may_lead_elsewhere() {
+async fn busy_connection_is_replaced_after_max_lifetime() {
     let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
     post(&outbound, &crm.url(), &HERE).await.expect("an answer");
     pause();
@@ -170,7 +170,7 @@ async fn a_busy_line_is_replaced_after_a_while_because_the_name_may_lead_elsewhe
 }
 
 #[tokio::test]
-async fn an_address_in_a_private_network_is_asked_only_if_it_was_named() {
+async fn private_address_requires_allowlisting() {
     let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
     let by_name = crm.url().replace("127.0.0.1", "localhost");
     for url in [&crm.url(), &by_name] {
@@ -179,12 +179,12 @@ async fn an_address_in_a_private_network_is_asked_only_if_it_was_named() {
     }
     assert_eq!(crm.lines(), 0);
     post(&outbound, &by_name, &HERE).await.expect("it was named");
-    // The line that is kept is no way around it.
+    // A pooled connection does not bypass the allowlist.
     post(&outbound, &by_name, &[]).await.expect_err("it was not named");
 }
 
 #[tokio::test]
-async fn an_answer_is_not_read_beyond_its_limit() {
+async fn response_size_is_limited() {
     let (crm, outbound) =
         (Played::start(Does::Answer(200, "x".repeat(101))).await, Outbound::new());
     let refused = post(&outbound, &crm.url(), &HERE).await.expect_err("it is too long");
@@ -192,7 +192,7 @@ async fn an_answer_is_not_read_beyond_its_limit() {
 }
 
 #[tokio::test]
-async fn where_only_the_status_counts_an_answer_may_be_as_long_as_it_likes() {
+async fn ignored_body_has_no_size_limit() {
     let (crm, outbound) =
         (Played::start(Does::Answer(200, "x".repeat(1 << 20))).await, Outbound::new());
     for _ in 0..2 {
@@ -202,7 +202,7 @@ async fn where_only_the_status_counts_an_answer_may_be_as_long_as_it_likes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn nobody_waits_longer_than_the_deadline() {
+async fn request_times_out_at_deadline() {
     let (crm, outbound) = (Played::start(Does::Nothing).await, Outbound::new());
     let begun = Instant::now();
     let late = post(&outbound, &crm.url(), &HERE).await.expect_err("it says nothing");
@@ -211,12 +211,12 @@ async fn nobody_waits_longer_than_the_deadline() {
 }
 
 #[tokio::test]
-async fn a_server_shows_a_certificate_of_somebody_who_is_trusted() {
+async fn server_certificate_must_be_trusted() {
     let key = KeyPair::generate().expect("a key");
     let names = CertificateParams::new(vec!["localhost".to_owned()]).expect("a name");
     let certificate = names.self_signed(&key).expect("a certificate").der().clone();
     let secret = PrivateKeyDer::Pkcs8(key.serialize_der().into());
-    // Many a CRM is that old.
+    // Many CRMs support only TLS 1.2.
     let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
         .with_protocol_versions(&[&TLS12])
         .expect("it is known")
@@ -235,12 +235,12 @@ async fn a_server_shows_a_certificate_of_somebody_who_is_trusted() {
 }
 
 #[tokio::test]
-async fn a_line_that_opens_too_late_is_there_for_the_next_request() {
+async fn late_connection_is_pooled_for_next_request() {
     let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
     let server = Server::of(&crm.url().parse().expect("a URL")).expect("a server");
     let mut opens = Box::pin(outbound.open(&server, &HERE));
     assert!(poll_fn(|cx| Poll::Ready(opens.as_mut().poll(cx).is_pending())).await);
-    // The request is given up.
+    // Cancel the request.
     drop(opens);
     let begun = Instant::now();
     while outbound.kept().is_empty() {

@@ -6,7 +6,7 @@ fn at(phone: &str) -> stored::Phone {
     stored::Phone { name: phone.into(), site: "kyiv".into() }
 }
 
-/// A session at the phone 201 that no node has answered, and its news.
+/// Returns a session on phone 201 with no replies yet, and its event receiver.
 fn session() -> (Session, mpsc::UnboundedReceiver<PhoneAgentNews>) {
     let (news, heard) = mpsc::unbounded_channel();
     let (endpoints, placement) = (watch::channel(Vec::new()).1, watch::Sender::default());
@@ -31,14 +31,14 @@ fn refused(code: &str) -> Result<Committed, ClientError> {
     Err(ClientError::Refused { code: code.into(), message: String::new() })
 }
 
-/// The cluster's answer to the request to ring the session's phone.
+/// Builds the cluster's reply to the session's phone registration.
 fn phone(session: &Session, tag: u64, result: Result<Committed, ClientError>) -> DesktopNews {
     let phone = Some(session.phone.clone());
     let request = Request::UsePhone(UsePhone { phone, alone: true });
     DesktopNews::Answered { tag, request, result }
 }
 
-/// The lines that were answered.
+/// Drains the results reported for channels.
 fn answers(heard: &mut mpsc::UnboundedReceiver<PhoneAgentNews>) -> Vec<(String, bool)> {
     let news = std::iter::from_fn(|| heard.try_recv().ok());
     let answers = news.filter_map(|news| match news {
@@ -49,7 +49,7 @@ fn answers(heard: &mut mpsc::UnboundedReceiver<PhoneAgentNews>) -> Vec<(String, 
 }
 
 #[test]
-fn lamps_of_agents_who_were_logged_out_meanwhile_go_out() {
+fn stale_lamps_are_turned_off() {
     let mut agents = PhoneAgents::new(Vec::new(), mpsc::unbounded_channel().0);
     agents.note_lamp("201", true);
     let lamp = |name: &str, state: &str| Lamp { name: name.into(), state: state.into() };
@@ -63,7 +63,7 @@ fn lamps_of_agents_who_were_logged_out_meanwhile_go_out() {
 }
 
 #[test]
-fn the_end_of_a_session_does_not_end_the_next_one() {
+fn ended_session_does_not_remove_its_successor() {
     let mut agents = PhoneAgents::new(Vec::new(), mpsc::unbounded_channel().0);
     let (wishes, wished) = mpsc::unbounded_channel();
     agents.sessions.insert("anna".into(), Seat { phone: "201".into(), wishes });
@@ -76,7 +76,7 @@ fn the_end_of_a_session_does_not_end_the_next_one() {
 }
 
 #[test]
-fn whoever_logs_in_at_a_phone_logs_out_who_has_forgotten_to() {
+fn login_logs_out_previous_agent_on_same_phone() {
     let mut agents = PhoneAgents::new(Vec::new(), mpsc::unbounded_channel().0);
     let [mut anna, mut borys] = ["anna", "borys"].map(|agent| {
         let (wishes, wished) = mpsc::unbounded_channel();
@@ -90,7 +90,7 @@ fn whoever_logs_in_at_a_phone_logs_out_who_has_forgotten_to() {
 }
 
 #[test]
-fn a_disposition_is_that_of_the_queue() {
+fn disposition_is_chosen_by_queue() {
     let (mut session, mut heard) = session();
     session.wrap_ups.insert(("c-1".into(), 7), "sales".into());
     let disposition = |id: &str, queues: &[&str]| Disposition {
@@ -107,7 +107,7 @@ fn a_disposition_is_that_of_the_queue() {
 }
 
 #[test]
-fn a_key_is_answered_as_the_cluster_answers() {
+fn keypad_request_reports_cluster_result() {
     let (mut session, mut heard) = session();
     wish(&mut session, Wish::Ready, "201", "in");
     assert_eq!(session.desk.pending(), 1, "whose phone does not ring is not ready");
@@ -116,7 +116,7 @@ fn a_key_is_answered_as_the_cluster_answers() {
     assert_eq!((session.desk.pending(), answers(&mut heard)), (2, vec![]));
     session.answered(2, true);
     assert_eq!(answers(&mut heard), [("in".into(), true)]);
-    // There is nothing to wrap up, and then there is: nobody logs out meanwhile.
+    // Completing fails without a wrap-up, and logging out fails during one.
     wish(&mut session, Wish::Done(Vec::new()), "201", "done");
     wish(&mut session, Wish::LogOut, "201", "out");
     assert_eq!(answers(&mut heard), [("done".into(), false)]);
@@ -127,15 +127,15 @@ fn a_key_is_answered_as_the_cluster_answers() {
 }
 
 #[test]
-fn whose_phone_cannot_ring_is_not_logged_in_behind_their_back() {
-    // No node answers.
+fn agent_is_not_logged_in_after_failed_phone_registration() {
+    // No node responds.
     let (mut session, mut heard) = session();
     wish(&mut session, Wish::Ready, "201", "in");
     let away = ClientError::Unavailable { within: PATIENCE, last: String::new() };
     let away = phone(&session, 1, Err(away));
     assert!(!session.handle_news(away));
     assert_eq!(answers(&mut heard), [("in".into(), false)]);
-    // The cluster runs older rules.
+    // The cluster is at an older feature level.
     let (mut session, mut heard) = self::session();
     wish(&mut session, Wish::Ready, "201", "in");
     let old = phone(&session, 1, refused("needs-upgrade"));
@@ -145,7 +145,7 @@ fn whose_phone_cannot_ring_is_not_logged_in_behind_their_back() {
 }
 
 #[test]
-fn an_agent_who_logs_in_at_another_phone_moves_there() {
+fn login_on_another_phone_moves_session() {
     let (mut session, mut heard) = session();
     let rings = phone(&session, 1, done());
     assert!(session.handle_news(opened()) && session.handle_news(rings));
@@ -158,7 +158,7 @@ fn an_agent_who_logs_in_at_another_phone_moves_there() {
 }
 
 #[test]
-fn the_phone_rings_again_after_the_agent_was_logged_out() {
+fn phone_is_registered_again_after_logout() {
     let (mut session, _heard) = session();
     session.handle_news(opened());
     assert_eq!(session.desk.pending(), 1, "it is asked already");
@@ -166,7 +166,7 @@ fn the_phone_rings_again_after_the_agent_was_logged_out() {
     session.handle_news(rings);
     session.handle_news(opened());
     assert_eq!(session.desk.pending(), 2);
-    // An offer rings at a desktop.
+    // An offer is open on a desktop.
     let busy = phone(&session, 2, refused("agent-busy"));
     session.handle_news(busy);
     let gone = api::desktop_event::Gone::default();

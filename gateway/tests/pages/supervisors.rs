@@ -1,5 +1,5 @@
-//! Pages let supervisors change the same as nodes do: `part.js` repeats the rules of
-//! [`acd::scope`], so that nobody is shown a plan that would be refused.
+//! Checks that the web app and the nodes agree on what supervisors may change. `part.js` duplicates
+//! the rules of [`acd::scope`] so that the app never offers a plan that would be rejected.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -42,8 +42,8 @@ fn served(id: &str) -> Vec<Assignment> {
     vec![Assignment { queue: queue(id), grade: Grade::new(1).expect("a grade") }]
 }
 
-/// Anna serves billing in Kyiv in the evening, and is lent to sales in Lviv. Borys serves loans in
-/// Lviv. Vera supervises.
+/// Builds a centre in which Anna serves billing in Kyiv in the evening and is lent to sales in
+/// Lviv, Borys serves loans in Lviv, and Vera supervises.
 fn centre() -> Centre {
     let init = ClusterCommand::Init {
         cluster: label("test"),
@@ -87,7 +87,7 @@ fn centre() -> Centre {
     centre
 }
 
-/// An agent as pages get them.
+/// Returns an agent in the JSON form that the web app receives.
 fn shown(agent: &Agent) -> Value {
     let config = agent.config.to_config();
     let queues: Vec<&str> = config.queues.iter().map(|served| served.queue.as_str()).collect();
@@ -109,7 +109,7 @@ fn shown(agent: &Agent) -> Value {
     })
 }
 
-/// Every choice of these names, also none and all.
+/// Returns all subsets of `names`.
 fn choices(names: &[&'static str]) -> Vec<Vec<&'static str>> {
     let mut choices: Vec<Vec<&'static str>> = vec![Vec::new()];
     for name in names {
@@ -120,13 +120,13 @@ fn choices(names: &[&'static str]) -> Vec<Vec<&'static str>> {
     choices
 }
 
-/// What a supervisor with this limit may change.
+/// Returns what a supervisor with this scope may change.
 fn allowed(scope: &Scope, agents: &[&Agent]) -> Value {
     let queues: Vec<&str> = QUEUES.into_iter().filter(|id| scope.has_queue(&queue(id))).collect();
     let sites: Vec<&str> = SITES.into_iter().filter(|id| scope.has_site(&site(id))).collect();
     let led = agents.iter().filter(|agent| scope.leads(agent));
     let within = agents.iter().filter(|agent| scope.has_agent(agent));
-    // Those that an agent has, by their queues.
+    // For each agent, the queues whose contacts are in scope while that agent handles them.
     let contacts = agents.iter().map(|&agent| {
         let has = |id: &&str| scope.has_contact(&queue(id), Some(agent));
         QUEUES.into_iter().filter(has).collect::<Vec<_>>()
@@ -140,7 +140,7 @@ fn allowed(scope: &Scope, agents: &[&Agent]) -> Value {
     })
 }
 
-/// The moves of an agent that nodes let Vera make: the queues, and the city.
+/// Returns the moves of an agent (queues and site) that the nodes permit Vera to make.
 fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String> {
     let mut moves = Vec::new();
     for queues in choices(&QUEUES) {
@@ -150,7 +150,7 @@ fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String>
                 queues: queues.iter().flat_map(|queue| served(queue)).collect(),
                 home_site: Some(site(home)),
                 duration,
-                // There is no such revision: the agent stays.
+                // A nonexistent revision, so that the agent is never actually moved.
                 expected: Some(Revision(0)),
             };
             let to = Submission::new(principal("vera"), to.into());
@@ -166,7 +166,7 @@ fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String>
     moves
 }
 
-/// What pages say to these questions.
+/// Evaluates `questions` with the web app's script.
 fn ask_pages(questions: &Value) -> Vec<Value> {
     let mut script = Command::new("node")
         .arg(super::folder().join("supervisors.js"))
@@ -182,7 +182,7 @@ fn ask_pages(questions: &Value) -> Vec<Value> {
 }
 
 #[test]
-fn pages_let_supervisors_change_what_nodes_let_them() {
+fn web_app_and_nodes_agree_on_supervisor_scope() {
     if !super::has_node() {
         return;
     }
