@@ -1,4 +1,4 @@
-//! Whoever did not hear the answer asks again, and gets the same one.
+//! Idempotency: a retried command gets the same reply as the original.
 
 use acd::command::{Command, ContactCommand, Enqueue, WorkCommand};
 use acd::config::{Priority, QueueConfig};
@@ -9,7 +9,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Anna and boris serve billing.
+/// Creates a scene in which Anna and Boris serve the billing queue.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -18,7 +18,7 @@ fn scene() -> Scene {
     s
 }
 
-/// Asks, and asks again: the same answer, and nothing more has happened.
+/// Submits a command twice and asserts that the retry gets the same reply and has no effect.
 fn twice(s: &mut Scene, who: &str, command: impl Into<Command>) -> (String, Command, Reply) {
     let command = command.into();
     let reply = s.must(who, command.clone());
@@ -38,7 +38,7 @@ fn enqueue(id: &str) -> ContactCommand {
 }
 
 #[test]
-fn every_step_of_a_call_may_be_asked_twice_and_once_more_when_it_is_over() {
+fn call_commands_are_idempotent_even_after_close() {
     let mut s = scene();
     let mut asked = vec![twice(&mut s, "edge-kyiv", enqueue("c1"))];
     let (id, token) = (contact("c1"), s.token("c1"));
@@ -60,7 +60,7 @@ fn every_step_of_a_call_may_be_asked_twice_and_once_more_when_it_is_over() {
 }
 
 #[test]
-fn what_ended_an_offer_may_be_repeated_while_the_contact_goes_on() {
+fn ending_an_offer_is_idempotent_while_contact_is_live() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let (id, token) = (contact("c1"), s.token("c1"));
@@ -82,7 +82,7 @@ fn what_ended_an_offer_may_be_repeated_while_the_contact_goes_on() {
 }
 
 #[test]
-fn what_ended_an_offer_is_not_remembered_of_a_closed_contact() {
+fn ended_offers_are_forgotten_once_contact_closes() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let (c1, first) = (contact("c1"), s.token("c1"));
@@ -100,7 +100,7 @@ fn what_ended_an_offer_is_not_remembered_of_a_closed_contact() {
     assert_eq!(s.refused("anna", decline), closed(&c1));
     assert_eq!(s.refused("edge-kyiv", failed), closed(&c1));
     assert_eq!(closed(&c1).code(), "stale-token");
-    // Not even of the offer that the contact was closed with.
+    // This also applies to the offer that was current when the contact closed.
     s.call("c2", "billing", "kyiv");
     let (c2, token) = (contact("c2"), s.token("c2"));
     let who = s.with("c2").unwrap();
@@ -112,7 +112,7 @@ fn what_ended_an_offer_is_not_remembered_of_a_closed_contact() {
 }
 
 #[test]
-fn a_consultation_may_be_repeated_after_the_contact_was_passed_on() {
+fn consult_is_idempotent_after_transfer() {
     let mut s = scene();
     s.put_queue(queue_config("loans"));
     s.call("c1", "billing", "kyiv");
@@ -129,7 +129,7 @@ fn a_consultation_may_be_repeated_after_the_contact_was_passed_on() {
 }
 
 #[test]
-fn an_enqueue_that_was_turned_away_is_turned_away_again() {
+fn rejected_enqueue_is_rejected_again_on_retry() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 1, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
@@ -140,7 +140,7 @@ fn an_enqueue_that_was_turned_away_is_turned_away_again() {
 }
 
 #[test]
-fn a_callback_is_asked_for_twice_and_made_once() {
+fn repeated_callback_request_creates_one_callback() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -150,7 +150,7 @@ fn a_callback_is_asked_for_twice_and_made_once() {
 }
 
 #[test]
-fn a_hang_up_may_be_repeated_after_the_abandon() {
+fn hang_up_is_idempotent_after_abandon() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -158,7 +158,7 @@ fn a_hang_up_may_be_repeated_after_the_abandon() {
 }
 
 #[test]
-fn a_contact_is_the_same_if_a_crm_says_something_else_of_it_the_second_time() {
+fn enqueue_retry_tolerates_different_crm_data() {
     let say = |priority, asked_for| Enqueue {
         priority: Priority::new(priority).unwrap(),
         asked_for,
@@ -174,7 +174,7 @@ fn a_contact_is_the_same_if_a_crm_says_something_else_of_it_the_second_time() {
         assert_eq!(refused.code(), "contact-id-reused");
     }
 
-    // A program that knows these rules only does not read the hash.
+    // A binary that supports only this feature level does not read the hash.
     let mut s = Scene::of_rules(2);
     s.put_queue(queue_config("billing"));
     let first = s.must("edge-kyiv", ContactCommand::Enqueue(say(9, Some(7))));
@@ -184,7 +184,7 @@ fn a_contact_is_the_same_if_a_crm_says_something_else_of_it_the_second_time() {
 }
 
 #[test]
-fn streams_open_and_close_once() {
+fn attach_and_detach_are_idempotent() {
     let mut s = scene();
     let (ingress, node) = (principal("edge-kyiv"), Scene::node_of("kyiv"));
     let attach = ContactCommand::Attach { ingress: ingress.clone(), node };
@@ -208,7 +208,7 @@ fn closed_contacts_are_forgotten_after_five_minutes() {
 }
 
 #[test]
-fn an_id_is_forgotten_after_five_minutes_also_if_nothing_happened_meanwhile() {
+fn contact_id_expires_after_five_minutes_without_ticks() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");

@@ -1,4 +1,4 @@
-//! Reports have the numbers of the boards, made of the records alone.
+//! Reports computed from the records alone match the dashboard counters.
 
 mod calls_of_agents;
 
@@ -22,7 +22,8 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{ask_for_callback, fail};
 use crate::scene::*;
 
-/// Some hours of two queues in two cities, in which each kind of end occurs. Everybody is served or gone at the end.
+/// Simulates a few hours of two queues at two sites, covering every kind of outcome. No contact is
+/// live at the end.
 fn busy_day() -> (Scene, Vec<Record>) {
     let mut s = Scene::new();
     let channels = all_channels();
@@ -36,7 +37,7 @@ fn busy_day() -> (Scene, Vec<Record>) {
     for round in 0..4_u64 {
         let id = |n: u64| format!("c{round}-{n}");
         contacts.extend((0..6).map(id));
-        // Answered after a while, on hold for a moment, ended by the customer, wrapped up.
+        // Answered after a wait, briefly held, ended by the customer, then wrapped up.
         s.call(&id(0), "billing", "lviv");
         s.pass(seconds(3 + 5 * round));
         s.connect(&id(0));
@@ -48,7 +49,7 @@ fn busy_day() -> (Scene, Vec<Record>) {
         s.hang_up(&id(0), "lviv");
         s.pass(seconds(7));
         s.complete(&id(0));
-        // Declined, passed on to the other queue from hold, and ended by the agent there.
+        // Declined, transferred from hold to the other queue, and ended by the agent there.
         s.call(&id(1), "billing", "kyiv");
         s.decline(&id(1));
         s.connect(&id(1));
@@ -62,7 +63,8 @@ fn busy_day() -> (Scene, Vec<Record>) {
         s.pass(seconds(60));
         s.end(&id(1));
         s.pass(seconds(30));
-        // Nobody is there: one gives up at once, one after a while; one wants to be called back.
+        // No agent is ready: one caller abandons immediately, one after a while, and one requests a
+        // callback.
         s.not_ready("anna", "lunch");
         s.not_ready("borys", "lunch");
         s.call(&id(2), "sales", "kyiv");
@@ -78,7 +80,7 @@ fn busy_day() -> (Scene, Vec<Record>) {
         s.connect(&id(4));
         s.pass(seconds(15));
         s.complete(&id(4));
-        // It rings in vain, and whoever rings in vain gets no more.
+        // RONA: the agent who misses the offer gets no further offers.
         s.call(&id(5), "billing", "dnipro");
         s.pass(seconds(20));
         s.ready("anna");
@@ -107,19 +109,19 @@ pub fn report(s: &Scene, records: &[Record], subject: Subject, every: Option<Mil
     report
 }
 
-/// What was added up on the way.
+/// Returns the interval statistics accumulated so far, including the current interval.
 pub fn tallies(s: &Scene) -> Vec<Record> {
     let written = s.records.iter().filter(|record| matches!(record, Record::Tally(_))).cloned();
     written.chain([Record::Tally(Box::new((**s.centre.tally()).clone()))]).collect()
 }
 
-/// By id, of a report with one interval.
+/// Returns the rows of a single-interval report, keyed by id.
 pub fn by_id(report: &Report) -> BTreeMap<String, Row> {
     report.rows().iter().map(|((_, id), row)| (id.clone(), row.clone())).collect()
 }
 
 #[test]
-fn a_report_of_queues_and_sites_has_the_numbers_that_were_counted() {
+fn queue_and_site_reports_match_live_counters() {
     let (s, records) = busy_day();
     let queues = by_id(&report(&s, &records, Subject::Queue, None));
     for id in ["billing", "sales"] {
@@ -135,7 +137,7 @@ fn a_report_of_queues_and_sites_has_the_numbers_that_were_counted() {
 }
 
 #[test]
-fn each_number_has_the_contacts_that_it_counts() {
+fn drill_down_lists_contacts_behind_each_counter() {
     const QUARTER: Millis = Millis::minutes(15);
     const COUNTERS: [Counter; 8] = [
         |sums| sums.contacts.offered,
@@ -169,7 +171,7 @@ fn each_number_has_the_contacts_that_it_counts() {
                 let contacts = records.iter().filter(is_counted).count();
                 let sums = Sums { contacts: row.contacts, outgoing: row.outgoing };
                 let count = counter(&sums) as usize;
-                // An agent may have the same customer twice.
+                // An agent may handle the same contact twice.
                 let is_right = match subject {
                     Subject::Queue => contacts == count,
                     _ => contacts <= count && (contacts > 0) == (count > 0),
@@ -181,7 +183,7 @@ fn each_number_has_the_contacts_that_it_counts() {
 }
 
 #[test]
-fn a_report_of_agents_has_what_they_did_and_when_they_were_ready() {
+fn agent_report_shows_activity_and_ready_time() {
     let (s, records) = busy_day();
     let agents = by_id(&report(&s, &records, Subject::Agent, None));
     for id in ["anna", "borys"] {
@@ -201,7 +203,7 @@ fn a_report_of_agents_has_what_they_did_and_when_they_were_ready() {
         assert_eq!(spent, (counted.talk_ms, counted.hold_ms, counted.wrap_up_ms), "{id}");
         assert!(row.not_ready["lunch"] >= seconds(4 * 602), "{id}");
     }
-    // The time is the same, however it is cut.
+    // The total is independent of the interval length.
     let cut = report(&s, &records, Subject::Agent, Some(Millis::minutes(15)));
     let of_anna = cut.rows().iter().filter(|((_, id), _)| id == "anna");
     let ready: Vec<u64> = of_anna.map(|(_, row)| row.ready.0).collect();
@@ -210,16 +212,16 @@ fn a_report_of_agents_has_what_they_did_and_when_they_were_ready() {
 }
 
 #[test]
-fn what_is_added_up_on_the_way_makes_the_same_reports() {
+fn interval_statistics_and_records_yield_same_reports() {
     let (s, records) = busy_day();
     let tallies = tallies(&s);
-    // Each quarter of an hour, but for those in which nothing ended.
+    // One record per 15-minute interval, except for intervals in which nothing ended.
     assert!(tallies.len() > 5, "{}", tallies.len());
     for subject in [Subject::Queue, Subject::Agent, Subject::Site] {
         for every in [None, Some(Millis::minutes(15)), Some(Millis::minutes(30))] {
             let rows = |records: &[Record]| {
                 let mut rows = report(&s, records, subject, every).into_rows();
-                // Only the tallies have it.
+                // Only the interval statistics contain agent time.
                 rows.values_mut().for_each(|row| row.time = AgentTime::default());
                 rows.retain(|_, row| *row != Row::default());
                 rows
@@ -232,7 +234,7 @@ fn what_is_added_up_on_the_way_makes_the_same_reports() {
 }
 
 #[test]
-fn a_customer_who_hangs_up_while_it_rings_counts_for_the_queue_and_not_for_the_agent() {
+fn abandon_while_ringing_counts_for_queue_not_agent() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -248,7 +250,7 @@ fn a_customer_who_hangs_up_while_it_rings_counts_for_the_queue_and_not_for_the_a
 }
 
 #[test]
-fn an_agent_who_passed_a_customer_on_has_all_of_the_wrap_up_when_the_customer_is_gone_before() {
+fn transferring_agent_keeps_full_wrap_up_after_customer_leaves() {
     let mut s = Scene::new();
     for id in ["billing", "sales"] {
         s.put_queue(QueueConfig { wrap_up: seconds(60), ..queue_config(id) });
@@ -277,7 +279,7 @@ fn an_agent_who_passed_a_customer_on_has_all_of_the_wrap_up_when_the_customer_is
 }
 
 #[test]
-fn an_agent_who_passes_a_customer_on_twice_has_the_wrap_up_of_the_queue_that_has_one() {
+fn double_transfer_uses_wrap_up_of_queue_that_has_one() {
     let mut s = Scene::new();
     for (id, wrap_up) in [("billing", 0), ("sales", 60)] {
         let (wrap_up, cool_down) = (seconds(wrap_up), seconds(0));
@@ -304,7 +306,7 @@ fn an_agent_who_passes_a_customer_on_twice_has_the_wrap_up_of_the_queue_that_has
 }
 
 #[test]
-fn a_callback_counts_where_it_was_asked_for_also_if_another_city_makes_the_call() {
+fn callback_counts_at_requesting_site() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { cool_down: seconds(0), ..queue_config("billing") });
     for city in ["kyiv", "lviv"] {
@@ -328,7 +330,7 @@ fn a_callback_counts_where_it_was_asked_for_also_if_another_city_makes_the_call(
 }
 
 #[test]
-fn what_happened_days_before_its_contact_was_closed_has_tallies_of_its_own() {
+fn activity_days_before_close_counts_in_its_own_interval() {
     let mut s = Scene::new();
     for id in ["billing", "sales"] {
         s.put_queue(QueueConfig { channels: all_channels(), ..queue_config(id) });
@@ -353,7 +355,7 @@ fn what_happened_days_before_its_contact_was_closed_has_tallies_of_its_own() {
 }
 
 #[test]
-fn agents_are_as_occupied_as_the_boards_said() {
+fn reported_occupancy_matches_dashboard() {
     let (s, _) = busy_day();
     let agents = by_id(&report(&s, &tallies(&s), Subject::Agent, None));
     for id in ["anna", "borys"] {
@@ -366,7 +368,7 @@ fn agents_are_as_occupied_as_the_boards_said() {
 }
 
 #[test]
-fn a_day_and_a_week_have_one_row_each_also_when_the_clock_is_changed() {
+fn days_and_weeks_have_one_row_across_dst_change() {
     const HOUR: u64 = Millis::hours(1).0;
 
     // Midnight in Kyiv on 2026-10-25, a Sunday, which has 25 hours.
@@ -402,7 +404,7 @@ fn a_day_and_a_week_have_one_row_each_also_when_the_clock_is_changed() {
 }
 
 #[test]
-fn a_report_has_the_numbers_of_another_time_beside_its_own() {
+fn report_compares_with_earlier_period() {
     const PART: Millis = Millis::minutes(45);
 
     let (s, records) = busy_day();
@@ -412,7 +414,7 @@ fn a_report_has_the_numbers_of_another_time_beside_its_own() {
         records.iter().for_each(|record| report.add(record));
         report
     };
-    // 45 minutes beside the 45 minutes after them.
+    // Compare two consecutive 45-minute periods.
     let start = interval_start(s.record("c0-0").arrived);
     let middle = start.plus(PART);
     let (earlier, later) = (start..middle, middle..middle.plus(PART));
@@ -428,7 +430,7 @@ fn a_report_has_the_numbers_of_another_time_beside_its_own() {
     }
     let with_earlier = both.rows().values().filter(|row| row.earlier.is_some()).count();
     assert_eq!(with_earlier, first.rows().len(), "no number is lost");
-    // All of it in one interval, whatever the clock did.
+    // Map the entire earlier period to one interval, as a clock change might.
     let mut whole = of(later);
     whole.compare(of(earlier), |_| LogTime(0));
     let sum = |report: &Report| {
@@ -441,7 +443,7 @@ fn a_report_has_the_numbers_of_another_time_beside_its_own() {
 }
 
 #[test]
-fn who_comes_again_within_some_days_was_not_helped_at_the_first_contact() {
+fn repeat_contacts_count_against_first_contact_resolution() {
     const DAY: Millis = Millis::days(1);
 
     let mut s = Scene::new();
@@ -462,17 +464,18 @@ fn who_comes_again_within_some_days_was_not_helped_at_the_first_contact() {
         }
         ids.push(id);
     };
-    // Gives up, and is answered then: the first contact. The next day they come again.
+    // The customer abandons and is then answered, which is the first contact. They call again the
+    // next day.
     come(&mut s, "+380441111111", "billing", false);
     come(&mut s, "+380441111111", "billing", true);
     come(&mut s, "+380442222222", "billing", true);
     come(&mut s, "anonymous", "billing", true);
     s.pass(DAY);
     come(&mut s, "+380441111111", "billing", true);
-    // Another queue is another matter.
+    // A call to another queue is not a repeat contact.
     come(&mut s, "+380442222222", "sales", true);
     come(&mut s, "anonymous", "billing", true);
-    // Eight days after the last time.
+    // Eight days after the previous contact.
     s.pass(Millis::days(8));
     come(&mut s, "+380441111111", "billing", true);
     let now = s.centre.now();
@@ -506,7 +509,7 @@ fn who_comes_again_within_some_days_was_not_helped_at_the_first_contact() {
 }
 
 #[test]
-fn a_service_target_that_is_changed_changes_no_number_of_before() {
+fn changing_service_target_does_not_affect_past_statistics() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -534,7 +537,7 @@ fn a_service_target_that_is_changed_changes_no_number_of_before() {
 }
 
 #[test]
-fn contacts_are_counted_from_the_upgrade_on_each_once() {
+fn contacts_are_counted_once_from_upgrade_onwards() {
     let mut s = Scene::of_rules(2);
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -561,7 +564,7 @@ fn contacts_are_counted_from_the_upgrade_on_each_once() {
 }
 
 #[test]
-fn what_old_records_tell_is_counted_as_far_as_they_tell_it() {
+fn legacy_records_without_history_are_partially_counted() {
     let (s, records) = busy_day();
     let old = records.iter().map(|record| match record {
         Record::Contact(record) => {
@@ -573,7 +576,7 @@ fn what_old_records_tell_is_counted_as_far_as_they_tell_it() {
     });
     let queues = by_id(&report(&s, &old.collect::<Vec<_>>(), Subject::Queue, None));
     let sum = |count: fn(&Row) -> u32| queues.values().map(count).sum::<u32>();
-    // Each contact in its last queue.
+    // Each contact counts in its last queue.
     assert_eq!((sum(|row| row.contacts.offered), sum(|row| row.contacts.abandoned)), (24, 8));
     assert_eq!((sum(|row| row.contacts.answered), sum(|row| row.contacts.transferred)), (16, 4));
 }

@@ -1,4 +1,4 @@
-//! Administration is answered once per request, and audited whatever comes of it.
+//! Administrative requests are deduplicated by request id and audited regardless of outcome.
 
 use acd::codec::{decode_record, encode_record};
 use acd::command::{
@@ -20,7 +20,7 @@ fn put_skill(id: &str, name: &str) -> Command {
     ConfigCommand::PutSkill { skill: skill(id), name: label(name), expected: None }.into()
 }
 
-/// Olena asks under a request id, issued at this time.
+/// Submits a command as Olena with the given request id and issue time.
 fn ask(s: &mut Scene, id: u128, issued_at: u64, command: Command) -> Result<Reply, Rejection> {
     let mut submission = Submission::new(principal("olena"), command);
     submission.request =
@@ -29,7 +29,7 @@ fn ask(s: &mut Scene, id: u128, issued_at: u64, command: Command) -> Result<Repl
 }
 
 #[test]
-fn the_same_request_is_carried_out_once_and_gets_the_first_answer() {
+fn repeated_request_runs_once_and_returns_first_reply() {
     let mut s = Scene::new();
     let now = s.now;
     let first = ask(&mut s, 1, now, put_skill("french", "French"));
@@ -41,7 +41,7 @@ fn the_same_request_is_carried_out_once_and_gets_the_first_answer() {
 }
 
 #[test]
-fn a_request_that_two_gateways_have_dated_is_one_request() {
+fn request_is_deduplicated_despite_different_issue_times() {
     let mut s = Scene::new();
     let now = s.now;
     let first = ask(&mut s, 1, now, put_skill("french", "French"));
@@ -52,7 +52,7 @@ fn a_request_that_two_gateways_have_dated_is_one_request() {
 }
 
 #[test]
-fn a_request_is_known_again_after_an_upgrade() {
+fn request_is_deduplicated_across_upgrade() {
     let mut s = Scene::of_rules(2);
     let raise = || ClusterCommand::RaiseVersion { to: 3 }.into();
     let now = s.now;
@@ -62,7 +62,7 @@ fn a_request_is_known_again_after_an_upgrade() {
 }
 
 #[test]
-fn a_refused_request_is_refused_in_the_same_words_although_it_would_succeed_now() {
+fn retry_returns_original_rejection_even_if_now_valid() {
     let mut s = Scene::new();
     let now = s.now;
     let delete = ConfigCommand::DeleteSkill { skill: skill("french"), expected: None };
@@ -74,7 +74,7 @@ fn a_refused_request_is_refused_in_the_same_words_although_it_would_succeed_now(
 }
 
 #[test]
-fn a_request_id_is_one_command() {
+fn request_id_cannot_be_reused_for_another_command() {
     let mut s = Scene::new();
     let now = s.now;
     ask(&mut s, 1, now, put_skill("french", "French")).unwrap();
@@ -88,7 +88,7 @@ fn a_request_id_is_one_command() {
 }
 
 #[test]
-fn a_request_older_than_the_window_is_unknown() {
+fn request_older_than_window_is_rejected() {
     let mut s = Scene::new();
     let issued = s.now;
     ask(&mut s, 1, issued, put_skill("french", "French")).unwrap();
@@ -102,7 +102,7 @@ fn a_request_older_than_the_window_is_unknown() {
 }
 
 #[test]
-fn a_request_from_the_future_is_refused() {
+fn request_from_future_is_rejected() {
     let mut s = Scene::new();
     let future = s.now + limits::REQUEST_WINDOW.0 + 1;
     let answer = ask(&mut s, 1, future, put_skill("french", "French"));
@@ -176,12 +176,12 @@ fn level_4_table_is_shared_and_rejects_when_full() {
     assert_eq!(ask(&mut s, 0, now, put_skill("french", "French")), answers[0]);
     s.pass(Millis(limits::REQUEST_WINDOW.0 + 1));
     let later = s.now;
-    // A bounded number is forgotten with each entry.
+    // Each log entry expires a bounded number of requests.
     assert!(ask(&mut s, u128::MAX, later, put_skill("french", "French")).is_ok());
 }
 
 #[test]
-fn who_may_not_ask_uses_up_no_request() {
+fn unauthorised_request_does_not_consume_its_id() {
     let mut s = Scene::new();
     let request = Request { id: RequestId(7), issued_at: LogTime(s.now), elevation: None };
     let mut submission = Submission::new(principal("desk"), put_skill("french", "French"));
@@ -194,7 +194,7 @@ fn who_may_not_ask_uses_up_no_request() {
 // -- Audit ----------------------------------------------------------------------------------------
 
 #[test]
-fn the_audit_trail_says_who_what_why_and_what_came_of_it() {
+fn audit_entry_has_principal_command_reason_and_outcome() {
     let mut s = Scene::new();
     let mut submission = Submission::new(principal("olena"), put_skill("french", "French"));
     submission.reason = Some(label("new market"));
@@ -210,7 +210,7 @@ fn the_audit_trail_says_who_what_why_and_what_came_of_it() {
 }
 
 #[test]
-fn acts_that_were_refused_are_audited_too() {
+fn rejected_actions_are_audited() {
     let mut s = Scene::new();
     let not_permitted = s.refused("desk", put_skill("french", "French"));
     let record = s.audit().pop().unwrap();
@@ -222,7 +222,7 @@ fn acts_that_were_refused_are_audited_too() {
 }
 
 #[test]
-fn a_repeat_is_not_a_second_act() {
+fn retry_adds_no_audit_entry() {
     let mut s = Scene::new();
     let now = s.now;
     ask(&mut s, 1, now, put_skill("french", "French")).unwrap();
@@ -232,7 +232,7 @@ fn a_repeat_is_not_a_second_act() {
 }
 
 #[test]
-fn what_customers_and_agents_do_is_not_administration() {
+fn customer_and_agent_commands_are_not_audited() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -247,7 +247,7 @@ fn what_customers_and_agents_do_is_not_administration() {
 }
 
 #[test]
-fn a_lead_that_is_to_move_is_in_the_audit_trail_with_what_came_of_it() {
+fn leadership_transfer_is_audited_with_its_outcome() {
     let mut s = Scene::new();
     let wish = |to, stays| ClusterCommand::TransferLeader { to, stays };
     let node = |n| LeaderChoice::Node(NodeId(n));
@@ -276,7 +276,7 @@ fn a_lead_that_is_to_move_is_in_the_audit_trail_with_what_came_of_it() {
 }
 
 #[test]
-fn a_choice_of_leaders_knows_who_is_meant() {
+fn leader_choice_matches_nodes_and_sites() {
     let (kyiv, lviv) = (site("kyiv"), site("lviv"));
     let at_kyiv = |choice: LeaderChoice| choice.is(NodeId(1), Some(&kyiv));
     assert!(at_kyiv(LeaderChoice::Node(NodeId(1))) && !at_kyiv(LeaderChoice::Node(NodeId(2))));
@@ -289,9 +289,9 @@ fn a_choice_of_leaders_knows_who_is_meant() {
     assert!(at_kyiv(LeaderChoice::NotSite(lviv)) && !at_kyiv(LeaderChoice::NotSite(kyiv.clone())));
 }
 
-// -- The chain ------------------------------------------------------------------------------------
+// -- Hash chain -----------------------------------------------------------------------------------
 
-/// An act that came this way.
+/// Submits an administrative command with `way` as its authentication origin.
 fn ask_by(s: &mut Scene, way: &str, command: impl Into<Command>) -> Result<Reply, Rejection> {
     let request = Request { id: RequestId(1), issued_at: LogTime(s.now), elevation: None };
     s.submit(Submission {
@@ -302,7 +302,7 @@ fn ask_by(s: &mut Scene, way: &str, command: impl Into<Command>) -> Result<Reply
 }
 
 #[test]
-fn the_audit_trail_says_which_way_an_act_came_and_a_repeat_may_come_another_way() {
+fn audit_records_origin_and_retry_may_use_another() {
     let mut s = Scene::new();
     let first = ask_by(&mut s, "certificate 07 from 10.0.0.1", put_skill("french", "French"));
     assert_eq!(first, Ok(Reply::Revised { revision: Revision(1) }));
@@ -313,7 +313,7 @@ fn the_audit_trail_says_which_way_an_act_came_and_a_repeat_may_come_another_way(
 }
 
 #[test]
-fn before_version_4_acts_have_neither_a_way_nor_a_place() {
+fn audit_entries_lack_origin_and_link_before_level_4() {
     let mut s = Scene::of_rules(3);
     ask_by(&mut s, "by SSH", put_skill("french", "French")).unwrap();
     let act = s.audit().pop().unwrap().clone();
@@ -321,7 +321,7 @@ fn before_version_4_acts_have_neither_a_way_nor_a_place() {
     assert_eq!(s.centre.trail(), &AuditTrail::default());
 }
 
-/// What is wrong with a trail whose end the state has.
+/// Verifies `acts` against the chain head in the state and returns the breaks found.
 fn wrong(s: &Scene, acts: &[AuditRecord]) -> Vec<Broken> {
     let mut followed = Followed::default();
     let mut wrong: Vec<_> = acts.iter().filter_map(|act| followed.take(act)).collect();
@@ -330,7 +330,7 @@ fn wrong(s: &Scene, acts: &[AuditRecord]) -> Vec<Broken> {
 }
 
 #[test]
-fn whoever_takes_an_act_out_of_the_trail_or_changes_one_is_found_out() {
+fn removed_or_modified_audit_entries_are_detected() {
     let mut s = Scene::new();
     for name in ["French", "Italian", "Polish"] {
         s.must("olena", put_skill("language", name));
@@ -340,7 +340,7 @@ fn whoever_takes_an_act_out_of_the_trail_or_changes_one_is_found_out() {
     let (end, last) = (acts.len(), s.centre.trail().last.unwrap().number);
     assert_eq!(wrong(&s, &acts), []);
     assert_eq!(wrong(&s, &acts[3..]), [], "the oldest may be deleted");
-    // As it is read from a disk.
+    // Round-trip through the storage format.
     let stored = |act: &AuditRecord| {
         let bytes = encode_record(&Record::Audit(Box::new(act.clone())));
         let Record::Audit(act) = decode_record(bytes.into()).unwrap() else { unreachable!() };
@@ -369,7 +369,7 @@ fn whoever_takes_an_act_out_of_the_trail_or_changes_one_is_found_out() {
 }
 
 #[test]
-fn whoever_shortens_the_trail_is_known_for_good() {
+fn shortening_audit_retention_is_recorded_permanently() {
     let mut s = Scene::new();
     for days in [Some(400), None, Some(30), Some(60)] {
         let keep = Retention { audit: days.map(Millis::days), ..Retention::default() };

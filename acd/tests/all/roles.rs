@@ -1,4 +1,4 @@
-//! Who may do what: every command with every role.
+//! Authorisation: checks every command against every role.
 
 use acd::channel::Medium;
 use acd::command::{BridgeFailure, ListenerPhone, Overhearing, Put};
@@ -22,8 +22,8 @@ use crate::scene::*;
 
 const PEOPLE: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
 
-/// One row per command: what it looks like, one of it, and the roles of which one is enough. A
-/// command without a row does not compile.
+/// Defines one row per command: a pattern, a sample, and the roles that each permit it. A command
+/// without a row fails to compile.
 macro_rules! table {
     ($($pattern:pat => $sample:expr => [$($role:expr),*];)*) => {
         fn allowed(command: &Command) -> Vec<Role> {
@@ -87,7 +87,7 @@ fn calendar() -> Calendar {
 }
 
 table! {
-    // The leader, on its own account.
+    // Commands that the leader issues itself.
     C::Cluster(L::Tick) => L::Tick => [Node];
     C::Cluster(L::RaiseVersion { .. }) => L::RaiseVersion { to: 9 } => [Admin];
     C::Cluster(L::TransferLeader { .. }) =>
@@ -118,13 +118,13 @@ table! {
     C::Cluster(L::SetTime { .. }) => L::SetTime { to: at(9_999) } => [Node];
     C::Cluster(L::Checkpoint { .. }) => L::Checkpoint { about: 0, votes: vec![] } => [Node];
     C::Cluster(L::AdvanceTo { .. }) => L::AdvanceTo { to: at(9_999) } => [Gateway, Operator, Node];
-    // Nobody: it is given once, before there are roles.
+    // No role: `Init` runs once, before any roles exist.
     C::Cluster(L::Init { .. }) =>
         L::Init {
             cluster: label("x"), site: lviv(), admin: principal("x"), replay: false, rules: None,
         } => [];
 
-    // Front ends, for their customers.
+    // Ingresses, on behalf of their customers.
     C::Contact(K::Enqueue(_)) => K::Enqueue(call("c1", "billing")) => [Ingress, Gateway];
     C::Contact(K::HangUp { .. }) => K::HangUp { contact: c1() } => [Ingress, Gateway];
     C::Contact(K::Bridged { .. }) =>
@@ -162,7 +162,7 @@ table! {
         contact: c1(), number: PhoneNumber::new("+380441234567").unwrap(), stays: true,
     } => [Ingress, Gateway];
 
-    // Agents, and who speaks for them.
+    // Agents, and gateways acting on their behalf.
     C::Work(W::Accept { .. }) => W::Accept { contact: c1(), token: TOKEN } => [Agent, Gateway];
     C::Work(W::Decline { .. }) => W::Decline { contact: c1(), token: TOKEN } => [Agent, Gateway];
     C::Work(W::Hold { .. }) => W::Hold { contact: c1(), token: TOKEN } => [Agent, Gateway];
@@ -240,7 +240,7 @@ table! {
     } => [Supervisor];
     C::Config(G::EndMove { .. }) => G::EndMove { agent: anna(), expected: None } => [Supervisor];
 
-    // Operators: sites, failover, drills. What is observed, nodes say.
+    // Operators: sites, failover and drills. Nodes report observations.
     C::Site(S::Put { .. }) => S::Put {
         config: SiteConfig::new(lviv(), label("x")), expected: None,
     } => [Operator, Admin];
@@ -264,7 +264,7 @@ table! {
         D::Abort { drill: DrillId(1), why: label("x") } => [Operator, Admin, Node];
     C::Drill(D::End { .. }) => D::End { drill: DrillId(1), logs: vec![] } => [Node];
 
-    // People on duty. What is wrong the leader says.
+    // On-call staff. The leader raises and clears alarms.
     C::Duty(Y::Elevate { .. }) =>
         Y::Elevate { duration: Millis::minutes(15) } => [Supervisor, Operator, Admin];
     C::Duty(Y::SignIn { session: None, .. }) => Y::SignIn { way: label("key tv"), session: None } =>
@@ -406,7 +406,7 @@ table! {
     } => [Gateway];
 }
 
-/// Somebody with this role only.
+/// Returns the name of a principal that has only this role.
 fn holder(role: Role) -> &'static str {
     match role {
         Viewer => "has-viewer",
@@ -433,7 +433,7 @@ fn scene() -> Scene {
 }
 
 #[test]
-fn every_command_takes_one_of_its_roles() {
+fn every_command_requires_one_of_its_roles() {
     let s = scene();
     for command in samples() {
         for role in Role::ALL {
@@ -454,7 +454,7 @@ fn every_command_takes_one_of_its_roles() {
 }
 
 #[test]
-fn nobody_in_particular_may_do_nothing() {
+fn unknown_principal_is_denied_every_command() {
     let mut s = scene();
     for command in samples() {
         let refused = s.refused("nobody", command.clone()).code().to_string();
@@ -463,7 +463,7 @@ fn nobody_in_particular_may_do_nothing() {
 }
 
 #[test]
-fn the_refusal_names_the_roles_it_takes() {
+fn rejection_names_required_roles() {
     let mut s = scene();
     let needed = Roles::of(&[Operator]);
     let refused = Rejection::NotPermitted { principal: "has-admin".into(), needed };
@@ -473,7 +473,7 @@ fn the_refusal_names_the_roles_it_takes() {
 // -- Roles are state ------------------------------------------------------------------------------
 
 #[test]
-fn a_role_revoked_in_one_command_is_gone_for_the_next() {
+fn role_revocation_applies_to_next_command() {
     let mut s = scene();
     let delete = G::DeletePrincipal { principal: principal("has-operator"), expected: None };
     let answers = s.entry(vec![
@@ -485,7 +485,7 @@ fn a_role_revoked_in_one_command_is_gone_for_the_next() {
 }
 
 #[test]
-fn who_takes_their_own_role_away_has_it_no_more() {
+fn revoking_own_role_takes_effect() {
     let mut s = scene();
     let delete = |who: &str| G::DeletePrincipal { principal: principal(who), expected: None };
     s.must("has-admin", delete("has-admin"));
@@ -493,7 +493,7 @@ fn who_takes_their_own_role_away_has_it_no_more() {
 }
 
 #[test]
-fn an_agent_who_leaves_the_roster_is_nobody() {
+fn deleted_agent_loses_agent_role() {
     let mut s = scene();
     s.log_out("anna");
     s.must("olena", G::DeleteAgent { agent: anna(), expected: None });
@@ -502,7 +502,7 @@ fn an_agent_who_leaves_the_roster_is_nobody() {
 }
 
 #[test]
-fn machines_get_their_roles_from_membership_and_roster_only() {
+fn node_and_agent_roles_cannot_be_granted_directly() {
     let mut s = scene();
     for role in [Node, Agent] {
         let roles = Roles::of(&[role]);
@@ -516,7 +516,7 @@ fn machines_get_their_roles_from_membership_and_roster_only() {
 }
 
 #[test]
-fn a_node_is_called_by_its_number_as_it_is_written() {
+fn node_principal_requires_canonical_number() {
     let mut s = scene();
     for other in ["node-01", "node-9", "node-", "node-1x"] {
         assert_eq!(s.refused(other, L::Tick).code(), "not-permitted", "{other}");
@@ -524,7 +524,7 @@ fn a_node_is_called_by_its_number_as_it_is_written() {
 }
 
 #[test]
-fn the_first_operator_has_every_role_that_people_have() {
+fn first_operator_has_all_human_roles() {
     let s = Scene::new();
     assert_eq!(s.centre.roles_of(&principal("olena")), Roles::of(&PEOPLE));
 }

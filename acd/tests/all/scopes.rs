@@ -1,4 +1,4 @@
-//! What people and programs with a limit may steer.
+//! Scoped permissions: what a principal limited to certain queues, teams or sites may manage.
 
 use std::borrow::Cow;
 
@@ -37,7 +37,7 @@ fn set_ready(id: &str) -> AgentCommand {
     AgentCommand::SetReady { agent: agent(id) }
 }
 
-/// The provider vouches for vira, with a role and its limit for each of her groups.
+/// Submits an IdP assertion for Vira, with a role and a scope for each of her groups.
 fn vouch(s: &mut Scene, groups: &[(Role, Scope)]) {
     let roles = groups.iter().fold(Roles::NONE, |roles, (role, _)| roles.with(*role));
     let limit = |(role, scope): &(Role, Scope)| RoleLimit {
@@ -49,7 +49,8 @@ fn vouch(s: &mut Scene, groups: &[(Role, Scope)]) {
     s.must("node-1", IdentityCommand::Vouch { principal: principal("vira"), roles, limits, until });
 }
 
-/// Anna serves billing in Kyiv. Borys serves loans in Lviv, by night. Vera supervises.
+/// Creates a scene: Anna serves billing in Kyiv, Borys serves loans in Lviv on the night team, and
+/// Vera supervises.
 fn scene() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "loans"] {
@@ -64,7 +65,7 @@ fn scene() -> Scene {
 }
 
 #[test]
-fn a_supervisor_steers_the_agents_of_their_queues_teams_and_cities_and_no_others() {
+fn supervisor_manages_only_agents_in_scope() {
     let mut s = scene();
     for (scope, within, beyond) in [
         (queues(&["billing"]), "anna", "borys"),
@@ -84,7 +85,7 @@ fn a_supervisor_steers_the_agents_of_their_queues_teams_and_cities_and_no_others
 }
 
 #[test]
-fn an_agent_stays_with_their_supervisor_when_they_work_through_another_city() {
+fn agent_scope_follows_home_site() {
     let mut s = scene();
     s.log_in("anna", "dnipro");
     s.must("olena", limit("vera", sites(&["kyiv"])));
@@ -94,7 +95,7 @@ fn an_agent_stays_with_their_supervisor_when_they_work_through_another_city() {
 }
 
 #[test]
-fn a_supervisor_steers_the_contacts_of_their_queues_and_those_with_their_agents() {
+fn supervisor_manages_contacts_of_own_queues_and_agents() {
     let mut s = scene();
     let remove = |id: &str| ContactCommand::Remove { contact: contact(id) };
     let to = |id: &str, to: &str| ContactCommand::Move { contact: contact(id), to: queue(to) };
@@ -108,13 +109,13 @@ fn a_supervisor_steers_the_contacts_of_their_queues_and_those_with_their_agents(
     s.must("vera", remove("b2"));
     s.must("olena", limit("vera", teams(&["night"])));
     assert_eq!(s.refused("vera", remove("l2")).code(), "out-of-scope", "nobody has it yet");
-    // Borys has it, who is one of hers: it is not waiting, or she may remove it.
+    // The contact is with Borys, who is in Vera's scope, so any rejection must have another cause.
     let refused = s.try_as("vera", remove("l1")).err();
     assert!(refused.is_none_or(|why| why.code() != "out-of-scope"));
 }
 
 #[test]
-fn a_supervisor_takes_nobody_out_of_queues_and_cities_of_others() {
+fn supervisor_cannot_move_agents_out_of_foreign_scope() {
     let mut s = scene();
     s.put_queue(queue_config("sales"));
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1), ("loans", 3)]));
@@ -139,14 +140,14 @@ fn a_supervisor_takes_nobody_out_of_queues_and_cities_of_others() {
         }
         s.must("vera", serve(&[("sales", 2), ("loans", 3)], Some("kyiv"), duration));
     }
-    // Somebody else has lent her to the loans at another grade.
+    // Another user has temporarily assigned Anna to loans at a different grade.
     s.must("olena", serve(&[("sales", 2), ("loans", 1)], None, an_hour));
     assert_eq!(s.refused("vera", serve(&[("loans", 3)], None, an_hour)).code(), "out-of-scope");
     s.must("vera", serve(&[("loans", 1)], None, an_hour));
     s.must("olena", limit("vera", sites(&["kyiv"])));
     s.must("vera", serve(&[], None, None));
 
-    // Lviv has borrowed her for an hour, and may lend her on, but not keep her.
+    // Anna is assigned to Lviv for an hour. Lviv may reassign her temporarily, but not permanently.
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1), ("loans", 3)]));
     s.must("olena", serve(&[("billing", 1)], Some("lviv"), an_hour));
     s.must("olena", limit("vera", sites(&["lviv"])));
@@ -155,7 +156,7 @@ fn a_supervisor_takes_nobody_out_of_queues_and_cities_of_others() {
 }
 
 #[test]
-fn a_supervisor_gets_agents_back_who_were_lent_away() {
+fn supervisor_can_recall_temporarily_moved_agents() {
     let mut s = scene();
     let lend = |ids: &[(&str, u32)], home: &str, duration| ConfigCommand::MoveAgent {
         agent: agent("anna"),
@@ -179,7 +180,7 @@ fn a_supervisor_gets_agents_back_who_were_lent_away() {
 }
 
 #[test]
-fn what_was_carried_out_is_answered_again_when_it_is_beyond_the_limit_since() {
+fn retry_returns_first_reply_even_if_now_out_of_scope() {
     let mut s = scene();
     s.must("olena", limit("vera", queues(&["billing"])));
     let (queues, home_site) = (Vec::new(), None);
@@ -198,7 +199,7 @@ fn what_was_carried_out_is_answered_again_when_it_is_beyond_the_limit_since() {
 }
 
 #[test]
-fn what_concerns_the_whole_centre_is_for_people_without_a_limit() {
+fn centre_wide_commands_require_unscoped_principal() {
     let mut s = scene();
     let until = LogTime(s.now + 60_000);
     let close = |id: &str| ConfigCommand::CloseQueue {
@@ -235,13 +236,13 @@ fn what_concerns_the_whole_centre_is_for_people_without_a_limit() {
 }
 
 #[test]
-fn a_program_puts_contacts_into_its_queues_only() {
+fn scoped_client_enqueues_only_to_its_queues() {
     let mut s = scene();
     s.must("olena", limit("edge-kyiv", queues(&["billing"])));
     s.call("c1", "billing", "kyiv");
     let enqueue = ContactCommand::Enqueue(call("c2", "loans"));
     assert_eq!(s.refused("edge-kyiv", enqueue.clone()).code(), "out-of-scope");
-    // As nodes read it from the log.
+    // The check also applies to the encoded form that nodes read from the log.
     let encoded = encode_submission(&Submission::new(principal("edge-kyiv"), enqueue.into()));
     s.index += 1;
     s.centre.begin(s.index, LogTime(s.now));
@@ -252,7 +253,7 @@ fn a_program_puts_contacts_into_its_queues_only() {
 }
 
 #[test]
-fn admins_have_no_limits_and_agents_none_in_their_own_work() {
+fn scope_does_not_restrict_admins_or_agents_own_work() {
     let mut s = scene();
     assert_eq!(s.refused("olena", limit("olena", queues(&["billing"]))).code(), "invalid-config");
     s.must("olena", limit("vera", queues(&["billing"])));
@@ -267,7 +268,7 @@ fn admins_have_no_limits_and_agents_none_in_their_own_work() {
 }
 
 #[test]
-fn a_role_is_good_for_what_the_groups_that_give_it_name_together() {
+fn role_scope_is_union_of_granting_groups() {
     let mut s = scene();
     let (viewer, supervisor) = (Role::Viewer, Role::Supervisor);
     vouch(&mut s, &[(supervisor, sites(&["kyiv"]))]);
@@ -276,7 +277,7 @@ fn a_role_is_good_for_what_the_groups_that_give_it_name_together() {
     vouch(&mut s, &[(supervisor, sites(&["kyiv"])), (supervisor, teams(&["night"]))]);
     s.must("vira", set_ready("anna"));
     s.must("vira", set_ready("borys"));
-    // By one group she reads everything, and by another she steers a team.
+    // One group grants unscoped read access; another grants management of one team.
     vouch(&mut s, &[(viewer, Scope::default()), (supervisor, teams(&["night"]))]);
     assert_eq!(s.refused("vira", set_ready("anna")).code(), "out-of-scope");
     let limit_of = |role| {
@@ -285,13 +286,13 @@ fn a_role_is_good_for_what_the_groups_that_give_it_name_together() {
     };
     assert_eq!(limit_of(viewer), None);
     assert_eq!(limit_of(supervisor), Some(teams(&["night"])));
-    // She has the role without the groups, too.
+    // A directly granted role is not limited by group scopes.
     s.grant("vira", &[supervisor], None);
     s.must("vira", set_ready("anna"));
 }
 
 #[test]
-fn a_limit_of_somebodys_own_holds_whatever_groups_they_are_in() {
+fn personal_scope_overrides_group_scopes() {
     let mut s = scene();
     s.grant("vira", &[], None);
     s.must("olena", limit("vira", queues(&["loans"])));
@@ -305,7 +306,7 @@ fn a_limit_of_somebodys_own_holds_whatever_groups_they_are_in() {
 }
 
 #[test]
-fn whoever_is_limited_to_a_queue_that_is_gone_is_not_free_of_limits() {
+fn deleting_scoped_queue_does_not_lift_scope() {
     let mut s = scene();
     s.put_queue(queue_config("old"));
     assert_eq!(s.refused("olena", limit("vera", queues(&["none"]))).code(), "unknown");

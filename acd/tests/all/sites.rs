@@ -1,5 +1,5 @@
-//! Cities that fall silent, are lost, come back; nodes that are lost; revisions. Drains are in
-//! `drains.rs`.
+//! Site states (suspect, lost, returning), node loss and site revisions. See `drains.rs` for
+//! drains.
 
 use acd::agent::Presence;
 use acd::command::{ClusterCommand, ContactCommand, Enqueue, SiteCommand};
@@ -13,7 +13,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// One queue; anna works in Lviv.
+/// Creates a scene with one queue, served by Anna in Lviv.
 fn anna_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -33,7 +33,7 @@ fn revision(s: &Scene, city: &str) -> Revision {
 // -- Suspect --------------------------------------------------------------------------------------
 
 #[test]
-fn a_suspect_site_gets_no_new_offers_and_nothing_else_happens() {
+fn suspect_site_keeps_existing_offers_but_gets_no_more() {
     let mut s = anna_in_lviv();
     s.call("c1", "billing", "lviv");
     s.staff("bohdan", "lviv", &[("billing", 1)]);
@@ -51,7 +51,7 @@ fn a_suspect_site_gets_no_new_offers_and_nothing_else_happens() {
 }
 
 #[test]
-fn hearing_of_a_lost_site_is_not_enough() {
+fn heartbeat_alone_does_not_restore_lost_site() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
     s.must("node-1", SiteCommand::Heard { site: site("lviv") });
@@ -62,7 +62,7 @@ fn hearing_of_a_lost_site_is_not_enough() {
 // -- Lost -----------------------------------------------------------------------------------------
 
 #[test]
-fn a_city_is_off_as_planned_once_it_was_drained_and_nobody_there_has_a_contact() {
+fn site_is_off_as_planned_once_drained_and_idle() {
     let is_planned = |s: &Scene| s.centre.site(&site("lviv")).unwrap().is_off_as_planned();
     let mut s = anna_in_lviv();
     s.lose("lviv");
@@ -83,7 +83,7 @@ fn a_city_is_off_as_planned_once_it_was_drained_and_nobody_there_has_a_contact()
 }
 
 #[test]
-fn offers_of_a_lost_site_go_back_to_their_place_at_once() {
+fn offers_of_lost_site_are_requeued_immediately_in_order() {
     let mut s = anna_in_lviv();
     s.call("c1", "billing", "kyiv");
     s.pass(seconds(1));
@@ -95,7 +95,7 @@ fn offers_of_a_lost_site_go_back_to_their_place_at_once() {
 }
 
 #[test]
-fn agents_of_a_lost_site_are_unreachable_and_keep_their_conversations() {
+fn agents_of_lost_site_become_unreachable_but_keep_conversations() {
     let mut s = anna_in_lviv();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -110,7 +110,7 @@ fn agents_of_a_lost_site_are_unreachable_and_keep_their_conversations() {
 }
 
 #[test]
-fn contacts_anchored_at_a_lost_site_strand_only_without_a_stream_elsewhere() {
+fn site_loss_strands_contacts_only_without_another_stream() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.attach("edge-lviv", "lviv");
@@ -126,7 +126,7 @@ fn contacts_anchored_at_a_lost_site_strand_only_without_a_stream_elsewhere() {
 }
 
 #[test]
-fn an_operator_may_declare_a_site_lost() {
+fn operator_can_declare_site_lost() {
     let mut s = anna_in_lviv();
     s.must("olena", SiteCommand::DeclareLost { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "lost");
@@ -134,7 +134,7 @@ fn an_operator_may_declare_a_site_lost() {
 }
 
 #[test]
-fn an_operator_may_declare_a_site_lost_that_the_leader_does_not_hear_since_version_3() {
+fn declaring_already_lost_site_lost_requires_level_3() {
     for rules in [2, 3] {
         let mut s = Scene::of_rules(rules);
         s.lose("lviv");
@@ -150,7 +150,7 @@ fn an_operator_may_declare_a_site_lost_that_the_leader_does_not_hear_since_versi
 // -- Returning ------------------------------------------------------------------------------------
 
 #[test]
-fn a_site_that_is_back_is_held_for_a_while_before_it_gets_offers() {
+fn returning_site_gets_remote_offers_only_after_hold_down() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
     s.caught_up("lviv");
@@ -163,7 +163,8 @@ fn a_site_that_is_back_is_held_for_a_while_before_it_gets_offers() {
     assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("active", Some("anna")));
 }
 
-/// Lviv is returning until an operator acts, and anna is logged in there again.
+/// Creates a scene in which Lviv is returning until an operator acts, and Anna has logged in there
+/// again.
 fn lviv_returning(level: u32) -> Scene {
     let mut s = Scene::of_rules(level);
     s.put_queue(queue_config("billing"));
@@ -191,7 +192,7 @@ fn returning_site_serves_only_its_own_callers() {
 }
 
 #[test]
-fn callers_queued_during_an_outage_are_offered_when_the_site_returns() {
+fn callers_queued_during_outage_are_offered_on_return() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
     s.call("c1", "billing", "lviv");
@@ -202,7 +203,7 @@ fn callers_queued_during_an_outage_are_offered_when_the_site_returns() {
 }
 
 #[test]
-fn returning_site_gets_no_offers_while_silent_or_draining() {
+fn returning_site_gets_no_offers_while_suspect_or_draining() {
     let mut s = lviv_returning(5);
     s.suspect("lviv");
     s.call("c1", "billing", "lviv");
@@ -226,7 +227,7 @@ fn returning_site_transfers_its_callers_between_its_agents() {
 }
 
 #[test]
-fn returning_site_starts_serving_when_the_feature_level_is_raised() {
+fn returning_site_starts_serving_when_feature_level_is_raised() {
     let mut s = lviv_returning(4);
     s.call("remote", "billing", "kyiv");
     s.call("local", "billing", "lviv");
@@ -236,7 +237,7 @@ fn returning_site_starts_serving_when_the_feature_level_is_raised() {
 }
 
 #[test]
-fn a_site_that_returns_by_hand_waits_for_the_hand() {
+fn manual_return_waits_for_operator() {
     let mut s = anna_in_lviv();
     return_mode(&mut s, "lviv", ReturnMode::ByHand);
     s.lose("lviv");
@@ -250,7 +251,7 @@ fn a_site_that_returns_by_hand_waits_for_the_hand() {
 }
 
 #[test]
-fn a_site_that_is_lost_again_while_returning_is_lost() {
+fn returning_site_can_be_lost_again() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
     s.caught_up("lviv");
@@ -260,7 +261,7 @@ fn a_site_that_is_lost_again_while_returning_is_lost() {
 }
 
 #[test]
-fn an_operator_need_not_wait_for_the_hold() {
+fn operator_can_skip_hold_down() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
     s.caught_up("lviv");
@@ -271,7 +272,7 @@ fn an_operator_need_not_wait_for_the_hold() {
 // -- Nodes ----------------------------------------------------------------------------------------
 
 #[test]
-fn a_lost_node_of_a_living_site_loses_its_sessions_and_streams_only() {
+fn node_loss_affects_only_its_sessions_and_streams() {
     let mut s = anna_in_lviv();
     let reply = s.must("olena", SiteCommand::AddNode { site: site("lviv") });
     let Reply::NodeAdded { node } = reply else { panic!("{reply:?}") };
@@ -291,7 +292,7 @@ fn a_lost_node_of_a_living_site_loses_its_sessions_and_streams_only() {
 }
 
 #[test]
-fn a_nodes_number_is_never_used_again() {
+fn node_ids_are_never_reused() {
     let mut s = Scene::new();
     assert_eq!(
         s.refused("olena", SiteCommand::RemoveNode { node: NodeId(3) }).code(),
@@ -309,7 +310,7 @@ fn a_nodes_number_is_never_used_again() {
 // -- Revisions ------------------------------------------------------------------------------------
 
 #[test]
-fn a_stale_plan_for_a_site_is_refused() {
+fn stale_site_revision_is_rejected() {
     let mut s = Scene::new();
     let planned = revision(&s, "lviv");
     return_mode(&mut s, "lviv", ReturnMode::ByHand);
@@ -335,7 +336,7 @@ fn a_stale_plan_for_a_site_is_refused() {
 }
 
 #[test]
-fn what_the_leader_observes_does_not_make_plans_stale() {
+fn failure_detection_does_not_bump_site_revision() {
     let mut s = Scene::new();
     let planned = revision(&s, "lviv");
     s.suspect("lviv");
@@ -345,7 +346,7 @@ fn what_the_leader_observes_does_not_make_plans_stale() {
 }
 
 #[test]
-fn a_suspect_site_gets_no_offers_and_nothing_else_changes() {
+fn suspect_site_does_not_change_local_first_routing() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig {
         site_policy: SitePolicy::LocalFirst { spill_after: seconds(60) },

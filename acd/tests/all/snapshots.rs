@@ -1,5 +1,5 @@
-//! Snapshots: what was written at one moment comes back, whatever became of the centre since,
-//! and goes on as if nothing had been; what was not written is refused.
+//! Snapshots restore the state as of the moment they were taken, the restored centre behaves
+//! identically, and corrupt input is rejected.
 
 #![allow(clippy::disallowed_methods, reason = "a snapshot is written on another thread")]
 
@@ -34,7 +34,7 @@ use crate::chance::Chance;
 use crate::choices::disposition;
 use crate::scene::*;
 
-// -- Words ------------------------------------------------------------------------------------------
+// -- Helpers --------------------------------------------------------------------------------------
 
 fn written(snapshot: &Snapshot) -> Vec<u8> {
     let mut bytes = Vec::new();
@@ -46,7 +46,7 @@ fn bytes_of(centre: &Centre) -> Vec<u8> {
     written(&centre.snapshot())
 }
 
-/// Restores, and checks that what comes out is what went in.
+/// Round-trips `centre` through a snapshot and asserts that the state is unchanged.
 fn restored(centre: &Centre) -> Centre {
     let bytes = bytes_of(centre);
     let twin = Centre::restore(&bytes).unwrap();
@@ -58,7 +58,8 @@ fn restored(centre: &Centre) -> Centre {
     twin
 }
 
-/// A contact in every stage, an agent in every presence, and everything else that can be.
+/// Creates a scene that covers every contact stage, every agent presence and all other kinds of
+/// state.
 fn everything() -> Scene {
     let mut s = Scene::new();
     s.put_skill("english");
@@ -86,7 +87,7 @@ fn everything() -> Scene {
         s.put_queue(config);
     }
 
-    // Presences. The one who declined c1 is excluded from it for a while.
+    // Agent presences. The agent who declines c1 is temporarily excluded from it.
     for (id, city) in [("anna", "kyiv"), ("boris", "lviv"), ("clara", "kyiv"), ("dan", "kyiv")] {
         s.staff(id, city, &[("calls", 1)]);
     }
@@ -96,7 +97,7 @@ fn everything() -> Scene {
     s.staff("inna", "dnipro", &[("shared", 1), ("roomy", 2)]);
     s.call("c1", "calls", "lviv");
     s.decline("c1");
-    // Stages.
+    // Contact stages.
     s.connect("c1");
     s.work("c1", |contact, token| WorkCommand::Hold { contact, token });
     let from = Attributes::default().behind("from", "+380441234567").unwrap();
@@ -183,7 +184,7 @@ fn everything() -> Scene {
     let vouch = IdentityCommand::Vouch { principal: principal("olena"), roles, limits, until };
     s.must("node-1", vouch);
     s.grant("vira", &[Role::Viewer], None);
-    // One is used, the other open.
+    // One invitation is used; the other stays open.
     for (who, number) in [("olena", 3), ("vira", 4)] {
         let (principal, expires) = (principal(who), LogTime(MORNING + 999_000));
         let invitation = PublicKey::of_invitation([number; 32]);
@@ -223,19 +224,19 @@ fn everything() -> Scene {
     s.must("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
     let (agent_id, at) = (agent("hanna"), Some(phone("201", "dnipro")));
     s.must("olena", ConfigCommand::PutPhone { agent: agent_id, phone: at, expected: None });
-    // In the middle of a call.
+    // Change a phone during a call.
     let (agent_id, at) = (agent(&s.with("c2").unwrap()), Some(phone("205", "kyiv")));
     s.must("olena", ConfigCommand::PutPhone { agent: agent_id, phone: at, expected: None });
     let (agent_id, teams) = (agent("hanna"), vec![team("night"), team("leads")]);
     s.must("olena", ConfigCommand::PutTeams { agent: agent_id, teams, expected: None });
     for (who, phone) in [("hanna", Some(phone("+380501112233", "kyiv"))), ("emil", None)] {
-        // Whoever is offline has none.
+        // Offline agents have no session phone.
         if s.centre.agent(&agent(who)).is_some_and(|found| found.live_session().is_some()) {
             let (agent, epoch, alone) = (agent(who), s.epoch(who), phone.is_some());
             s.must(who, AgentCommand::UsePhone { agent, epoch, phone, alone });
         }
     }
-    // A move, closures, drains, a checkpoint; requests that were granted and refused.
+    // An agent move, closures, drains, a checkpoint, and both accepted and rejected requests.
     let queues = roster_entry("x", "kyiv", &[("near", 2)]).queues;
     let duration = Some(seconds(3_600));
     let mover = ConfigCommand::MoveAgent {
@@ -278,7 +279,8 @@ fn attributes() -> acd::text::Attributes {
     acd::text::Attributes::new(&v1::Attributes { items: vec![item] }.encode_to_vec()).unwrap()
 }
 
-/// Administration: done, a drill begun, revised, a node added, the time told, refused, elevated.
+/// Returns administrative requests that cover each kind of reply: done, drill started, revised,
+/// node added, time, rejected and elevated.
 fn requests() -> Vec<(&'static str, Command)> {
     let drain: Command = SiteCommand::Drain {
         site: site("kyiv"),
@@ -306,10 +308,10 @@ fn asked(id: u128, (who, command): (&str, Command)) -> Submission {
     Submission { request: Some(request), ..Submission::new(principal(who), command) }
 }
 
-// -- There and back -----------------------------------------------------------------------------------
+// -- Round trips ----------------------------------------------------------------------------------
 
 #[test]
-fn everything_that_can_be_comes_back_as_it_was() {
+fn every_kind_of_state_round_trips() {
     let s = everything();
     let stages: std::collections::BTreeSet<&str> =
         s.centre.tables().contacts().map(|c| c.stage.word()).collect();
@@ -343,12 +345,12 @@ fn everything_that_can_be_comes_back_as_it_was() {
 }
 
 #[test]
-fn a_centre_that_is_not_initialised_comes_back() {
+fn uninitialised_centre_round_trips() {
     assert_eq!(restored(&Centre::new()).cluster(), None);
 }
 
 #[test]
-fn the_bytes_do_not_depend_on_how_they_are_cut() {
+fn restore_is_independent_of_chunk_size() {
     let bytes = bytes_of(&everything().centre);
     for size in [1, 2, 3, 7, 100, 4_096] {
         let mut restorer = Restorer::new();
@@ -360,7 +362,7 @@ fn the_bytes_do_not_depend_on_how_they_are_cut() {
 }
 
 #[test]
-fn a_snapshot_comes_in_chunks_of_bounded_size() {
+fn snapshot_is_written_in_bounded_chunks() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for n in 0..1_000 {
@@ -376,7 +378,7 @@ fn a_snapshot_comes_in_chunks_of_bounded_size() {
 }
 
 #[test]
-fn a_snapshot_is_of_the_moment_it_was_taken_whatever_happens_later() {
+fn snapshot_is_isolated_from_later_commands() {
     let mut chance = Chance::new(7);
     let mut s = chance.scene();
     let mut taken = Vec::new();
@@ -390,7 +392,7 @@ fn a_snapshot_is_of_the_moment_it_was_taken_whatever_happens_later() {
         let submission = chance.submission(&s.centre);
         _ = s.submit(submission);
     }
-    // As a node does it: on another thread.
+    // Write on another thread, as a node does.
     let thread = std::thread::spawn(move || {
         for (snapshot, to_hash, bytes, hash) in taken {
             assert_eq!((snapshot.state_hash(), to_hash.state_hash()), (hash, hash));

@@ -1,4 +1,4 @@
-//! Who should vote, and what a cluster survives then.
+//! Voter placement across sites and the resulting fault tolerance.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ fn sites(names: &[&str]) -> Vec<SiteId> {
     names.iter().map(|name| SiteId::new(name).unwrap()).collect()
 }
 
-/// The voters among nodes 1, 2, 3 … at these sites, of whom the first ones vote already.
+/// Returns the voters chosen among nodes 1, 2, 3… at the given sites, of which the first `voting`
+/// are already voters.
 fn voters(names: &[&str], voting: u64) -> Vec<u64> {
     let sites = sites(names);
     let seats: Vec<_> = (1..)
@@ -26,7 +27,7 @@ fn why(names: &[&str]) -> (bool, String) {
 }
 
 #[test]
-fn voters_are_spread_over_the_cities() {
+fn voters_are_spread_across_sites() {
     assert_eq!(voters(&["kyiv", "lviv", "dnipro"], 0), [1, 2, 3]);
     assert_eq!(voters(&["kyiv", "kyiv", "lviv", "lviv", "dnipro"], 0), [1, 2, 3, 4, 5]);
     assert_eq!(voters(&["kyiv", "kyiv", "kyiv", "lviv", "dnipro"], 0), [1, 4, 5]);
@@ -36,7 +37,7 @@ fn voters_are_spread_over_the_cities() {
 }
 
 #[test]
-fn who_votes_already_goes_on() {
+fn existing_voters_are_preferred() {
     let sites = sites(&["a", "b", "c", "d"]);
     let seat =
         |node: u64, votes| Seat { node: NodeId(node), site: &sites[node as usize - 1], votes };
@@ -45,7 +46,7 @@ fn who_votes_already_goes_on() {
 }
 
 #[test]
-fn two_cities_keep_the_majority_at_one_of_them() {
+fn two_sites_keep_quorum_at_one_site() {
     assert_eq!(voters(&["kyiv"], 0), [1]);
     assert_eq!(voters(&["kyiv", "lviv"], 1), [1]);
     assert_eq!(voters(&["kyiv", "kyiv", "lviv"], 0), [1, 2, 3]);
@@ -56,7 +57,7 @@ fn two_cities_keep_the_majority_at_one_of_them() {
 }
 
 #[test]
-fn two_cities_are_told_why_there_is_no_automatic_failover() {
+fn two_sites_explain_lack_of_automatic_failover() {
     let (automatic, why) = why(&["kyiv", "kyiv", "lviv"]);
     assert!(!automatic);
     assert!(why.contains("automatic failover between kyiv and lviv is impossible"), "{why}");
@@ -64,7 +65,7 @@ fn two_cities_are_told_why_there_is_no_automatic_failover() {
 }
 
 #[test]
-fn what_a_cluster_does_not_survive_is_said() {
+fn fault_tolerance_gaps_are_explained() {
     assert_eq!(why(&["kyiv", "lviv", "dnipro"]), (true, String::new()));
     assert!(why(&["kyiv"]).1.contains("all voters are at kyiv"));
     assert!(
@@ -75,7 +76,7 @@ fn what_a_cluster_does_not_survive_is_said() {
 
 proptest! {
     #[test]
-    fn no_city_has_a_majority_where_three_could_have_one_each(
+    fn no_site_holds_quorum_given_three_sites(
         nodes in proptest::collection::vec((0_usize..6, any::<bool>()), 0..12),
         order in any::<u64>(),
     ) {
@@ -97,7 +98,7 @@ proptest! {
         if cities.len() >= 3 {
             prop_assert!(here.values().all(|here| 2 * here < chosen.len()), "{:?}", here);
         }
-        // The order in which they are listed does not count.
+        // The result is independent of the input order.
         seats.sort_by_key(|seat| seat.node.0.wrapping_mul(order | 1));
         prop_assert_eq!(spread(&seats), chosen);
     }

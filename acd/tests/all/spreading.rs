@@ -1,4 +1,4 @@
-//! How a queue spreads over cities.
+//! Site policies: how a queue distributes contacts across sites.
 
 use std::collections::BTreeMap;
 
@@ -16,14 +16,14 @@ fn with(site_policy: SitePolicy) -> Scene {
     s
 }
 
-/// Agents `city-1` … in a city.
+/// Staffs a site with `count` agents named `<site>-1`, `<site>-2` and so on.
 fn staff_city(s: &mut Scene, city: &str, count: usize) {
     for n in 1..=count {
         s.staff(&format!("{city}-{n}"), city, &[("billing", 1)]);
     }
 }
 
-/// The city a call is offered to.
+/// Enqueues a call and returns the site to which it is offered.
 fn city_of(s: &mut Scene, id: &str) -> String {
     s.call(id, "billing", "kyiv");
     let agent = s.with(id).unwrap();
@@ -42,7 +42,7 @@ fn any_is_one_queue_for_all_cities() {
 // -- Local first ----------------------------------------------------------------------------------
 
 #[test]
-fn local_first_waits_for_its_own_city_and_then_spills() {
+fn local_first_waits_for_own_site_then_spills() {
     let mut s = with(SitePolicy::LocalFirst { spill_after: seconds(10) });
     staff_city(&mut s, "lviv", 1);
     s.call("c1", "billing", "kyiv");
@@ -55,7 +55,7 @@ fn local_first_waits_for_its_own_city_and_then_spills() {
 }
 
 #[test]
-fn local_first_prefers_its_own_city_also_after_it_may_spill() {
+fn local_first_prefers_own_site_after_spill_time() {
     let mut s = with(SitePolicy::LocalFirst { spill_after: Millis::ZERO });
     staff_city(&mut s, "lviv", 1);
     staff_city(&mut s, "kyiv", 1);
@@ -65,7 +65,7 @@ fn local_first_prefers_its_own_city_also_after_it_may_spill() {
 }
 
 #[test]
-fn grade_comes_before_the_city() {
+fn grade_takes_precedence_over_site() {
     let mut s = with(SitePolicy::LocalFirst { spill_after: Millis::ZERO });
     s.staff("kyiv-1", "kyiv", &[("billing", 2)]);
     staff_city(&mut s, "lviv", 1);
@@ -73,7 +73,7 @@ fn grade_comes_before_the_city() {
 }
 
 #[test]
-fn nobody_waits_for_a_city_that_gets_no_offers() {
+fn local_first_does_not_wait_for_lost_site() {
     let mut s = with(SitePolicy::LocalFirst { spill_after: seconds(600) });
     staff_city(&mut s, "lviv", 2);
     s.call("c1", "billing", "kyiv");
@@ -85,7 +85,7 @@ fn nobody_waits_for_a_city_that_gets_no_offers() {
 }
 
 #[test]
-fn an_agents_city_is_where_the_session_is() {
+fn agent_site_follows_session() {
     let mut s = with(SitePolicy::LocalFirst { spill_after: seconds(600) });
     s.put_agent(roster_entry("anna", "lviv", &[("billing", 1)]));
     s.log_in("anna", "kyiv");
@@ -101,7 +101,7 @@ fn shares(list: &[(&str, u32)]) -> SitePolicy {
 }
 
 #[test]
-fn shares_are_kept_exactly_over_many_calls_and_smoothly_on_the_way() {
+fn shares_are_exact_and_evenly_interleaved() {
     let mut s = with(shares(&[("kyiv", 5), ("lviv", 3), ("dnipro", 2)]));
     for city in ["kyiv", "lviv", "dnipro"] {
         staff_city(&mut s, city, 1);
@@ -121,7 +121,7 @@ fn shares_are_kept_exactly_over_many_calls_and_smoothly_on_the_way() {
 }
 
 #[test]
-fn a_city_with_nobody_free_leaves_its_share_to_the_others() {
+fn site_without_available_agents_yields_its_share() {
     let mut s = with(shares(&[("kyiv", 9), ("lviv", 1)]));
     staff_city(&mut s, "lviv", 3);
     for id in ["c1", "c2", "c3"] {
@@ -130,7 +130,7 @@ fn a_city_with_nobody_free_leaves_its_share_to_the_others() {
 }
 
 #[test]
-fn a_city_without_a_share_is_the_last_resort() {
+fn site_without_share_is_last_resort() {
     let mut s = with(shares(&[("kyiv", 1)]));
     staff_city(&mut s, "dnipro", 1);
     staff_city(&mut s, "kyiv", 1);
@@ -141,7 +141,7 @@ fn a_city_without_a_share_is_the_last_resort() {
 // -- Free capacity --------------------------------------------------------------------------------
 
 #[test]
-fn free_capacity_chooses_the_city_with_the_most_free_agents() {
+fn free_capacity_picks_site_with_most_available_agents() {
     let mut s = with(SitePolicy::FreeCapacity { hysteresis: 1 });
     staff_city(&mut s, "kyiv", 1);
     staff_city(&mut s, "lviv", 3);
@@ -150,17 +150,17 @@ fn free_capacity_chooses_the_city_with_the_most_free_agents() {
 }
 
 #[test]
-fn free_capacity_stays_until_another_city_is_ahead_by_the_hysteresis() {
+fn free_capacity_switches_site_only_beyond_hysteresis() {
     let mut s = with(SitePolicy::FreeCapacity { hysteresis: 2 });
     staff_city(&mut s, "lviv", 4);
     staff_city(&mut s, "kyiv", 3);
-    // Free, Lviv to Kyiv: 4:3, 3:3, 2:3, then 1:3 and Kyiv is ahead by two.
+    // Available agents, Lviv to Kyiv: 4:3, 3:3, 2:3, then 1:3, when Kyiv leads by two.
     let cities: Vec<_> = (1..=4).map(|n| city_of(&mut s, &format!("c{n}"))).collect();
     assert_eq!(cities, ["lviv", "lviv", "lviv", "kyiv"]);
 }
 
 #[test]
-fn a_city_that_gets_no_offers_has_no_capacity() {
+fn suspect_site_has_no_free_capacity() {
     let mut s = with(SitePolicy::FreeCapacity { hysteresis: 2 });
     staff_city(&mut s, "lviv", 4);
     staff_city(&mut s, "kyiv", 1);
@@ -170,7 +170,7 @@ fn a_city_that_gets_no_offers_has_no_capacity() {
 }
 
 #[test]
-fn free_capacity_interrupts_nobody_who_writes_while_somebody_has_nothing_to_do() {
+fn free_capacity_prefers_idle_agents_to_those_in_chat() {
     let mut s = Scene::new();
     let (channels, site_policy) =
         (Channels::of(&[Channel::Chat]), SitePolicy::FreeCapacity { hysteresis: 2 });

@@ -1,4 +1,4 @@
-//! Rings: more agents may take a contact the longer it has waited.
+//! Routing steps: the pool of eligible agents widens the longer a contact waits.
 
 use acd::config::{QueueConfig, SkillLevel, Step};
 use acd::event::ContactEvent;
@@ -13,13 +13,13 @@ fn with(steps: Vec<Step>) -> Scene {
     s
 }
 
-/// Lviv for ten seconds, then everybody.
+/// Returns steps that allow only Lviv for ten seconds, then all sites.
 fn lviv_first() -> Vec<Step> {
     vec![Step { sites: vec![site("lviv")], ..step_at(0) }, step_at(10)]
 }
 
 #[test]
-fn a_step_opens_when_its_time_has_come() {
+fn step_starts_after_its_delay() {
     let mut s = with(lviv_first());
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -30,7 +30,7 @@ fn a_step_opens_when_its_time_has_come() {
 }
 
 #[test]
-fn an_agent_who_fits_an_earlier_step_comes_first_whatever_the_grade() {
+fn earlier_step_takes_precedence_over_grade() {
     let mut s = with(lviv_first());
     s.call("c1", "billing", "kyiv");
     s.pass(seconds(20));
@@ -46,7 +46,7 @@ fn an_agent_who_fits_an_earlier_step_comes_first_whatever_the_grade() {
 }
 
 #[test]
-fn a_skill_may_be_asked_for_in_one_step_and_waived_in_the_next() {
+fn later_step_can_waive_required_skill() {
     let french = requires(&[("french", 5)]);
     let mut s = Scene::new();
     s.put_skill("french");
@@ -62,7 +62,7 @@ fn a_skill_may_be_asked_for_in_one_step_and_waived_in_the_next() {
 }
 
 #[test]
-fn agents_of_extra_queues_take_it_in_the_grade_they_have_there() {
+fn agents_of_extra_queues_use_their_grade_there() {
     let steps = vec![step_at(0), Step { extra_queues: vec![queue("loans")], ..step_at(10) }];
     let mut s = with(steps);
     s.staff("anna", "kyiv", &[("loans", 3)]);
@@ -74,7 +74,7 @@ fn agents_of_extra_queues_take_it_in_the_grade_they_have_there() {
 }
 
 #[test]
-fn a_head_start_of_a_step_changes_the_place_by_an_event_that_says_so() {
+fn head_start_advances_queue_position_and_emits_event() {
     let steps = vec![step_at(0), Step { head_start: seconds(60), ..step_at(10) }];
     let mut s = with(steps);
     s.call("other", "loans", "kyiv");
@@ -91,7 +91,7 @@ fn a_head_start_of_a_step_changes_the_place_by_an_event_that_says_so() {
 }
 
 #[test]
-fn a_head_start_is_gained_once() {
+fn head_start_is_applied_once() {
     let steps = vec![step_at(0), Step { head_start: seconds(60), ..step_at(10) }, step_at(20)];
     let mut s = with(steps);
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -104,8 +104,8 @@ fn a_head_start_is_gained_once() {
     assert_eq!(s.contact("c1").effective, from - 60_000);
 }
 
-/// The vector of the design: steps of 10 s; offered at 3 s, rings until 8 s; back in step one
-/// with 2 s left of it.
+/// The design's test vector: with 10 s steps, a contact offered at 3 s rings until 8 s and returns
+/// to the first step with 2 s left.
 #[test]
 fn time_spent_in_an_offer_counts_towards_the_step() {
     let offer_timeout = seconds(5);
@@ -126,7 +126,7 @@ fn time_spent_in_an_offer_counts_towards_the_step() {
 }
 
 #[test]
-fn a_step_that_passes_during_an_offer_is_reached_on_the_way_back() {
+fn step_due_during_offer_applies_on_requeue() {
     let mut s = with(lviv_first());
     s.staff("anna", "lviv", &[("billing", 1)]);
     s.staff("boris", "kyiv", &[("billing", 1)]);
@@ -138,7 +138,7 @@ fn a_step_that_passes_during_an_offer_is_reached_on_the_way_back() {
 }
 
 #[test]
-fn steps_that_change_under_those_who_wait_open_the_door_at_once() {
+fn changed_steps_apply_to_waiting_contacts_immediately() {
     let mut s = with(lviv_first());
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -150,7 +150,7 @@ fn steps_that_change_under_those_who_wait_open_the_door_at_once() {
 }
 
 #[test]
-fn steps_that_go_away_under_those_who_wait_leave_the_last_one() {
+fn removing_steps_moves_waiting_contacts_to_last_step() {
     let mut s = with(vec![step_at(0), step_at(10), step_at(20)]);
     s.call("c1", "billing", "kyiv");
     s.pass(seconds(25));

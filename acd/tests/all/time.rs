@@ -20,7 +20,7 @@ fn scene() -> Scene {
     s
 }
 
-/// Nobody leads for this long; then node 2 does.
+/// Simulates a leaderless period of length `time`, after which node 2 becomes leader.
 fn leaderless(s: &mut Scene, time: Millis) {
     s.now += time.0;
     s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: time });
@@ -37,7 +37,7 @@ fn by(who: &str, command: impl Into<acd::command::Command>) -> Submission {
 // -- Gaps -----------------------------------------------------------------------------------------
 
 #[test]
-fn a_leaderless_half_minute_does_not_end_as_mass_rona() {
+fn leaderless_gap_does_not_cause_mass_rona() {
     let mut s = scene();
     for n in 0..20 {
         s.staff(&format!("a{n}"), "kyiv", &[("billing", 1)]);
@@ -55,7 +55,7 @@ fn a_leaderless_half_minute_does_not_end_as_mass_rona() {
 }
 
 #[test]
-fn the_waiting_age_goes_on_through_a_gap() {
+fn waiting_time_includes_leaderless_gaps() {
     let mut s = scene();
     let steps = vec![acd::config::Step { sites: vec![site("lviv")], ..step_at(0) }, step_at(30)];
     s.put_queue(QueueConfig { steps, ..queue_config("billing") });
@@ -70,7 +70,7 @@ fn the_waiting_age_goes_on_through_a_gap() {
 }
 
 #[test]
-fn what_is_asked_of_people_and_front_ends_moves_by_the_gap() {
+fn agent_and_ingress_deadlines_shift_by_gap() {
     let mut s = scene();
     s.put_queue(QueueConfig { wait_max: seconds(60), ..queue_config("billing") });
     s.attach("edge-lviv", "lviv");
@@ -93,7 +93,7 @@ fn what_is_asked_of_people_and_front_ends_moves_by_the_gap() {
 }
 
 #[test]
-fn a_gap_is_at_most_the_time_since_the_last_entry() {
+fn gap_is_capped_at_time_since_last_entry() {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -106,7 +106,7 @@ fn a_gap_is_at_most_the_time_since_the_last_entry() {
 
 // -- Deadlines ------------------------------------------------------------------------------------
 
-/// This many calls whose maximum wait ends at the same instant, a millisecond ago.
+/// Creates a scene with `count` calls whose maximum wait expired one millisecond ago.
 fn due(count: usize) -> Scene {
     let mut s = scene();
     s.put_queue(QueueConfig { wait_max: seconds(60), ..queue_config("impatient") });
@@ -116,7 +116,7 @@ fn due(count: usize) -> Scene {
     s
 }
 
-/// How many contacts have been closed.
+/// Returns the number of closed contacts.
 fn closed(s: &Scene) -> usize {
     let closed = |event: &&Event| {
         let Event::Contact { what, .. } = event else { return false };
@@ -126,7 +126,7 @@ fn closed(s: &Scene) -> usize {
 }
 
 #[test]
-fn at_most_a_thousand_deadlines_fire_in_an_entry_and_the_rest_leads_the_next() {
+fn deadlines_beyond_per_entry_limit_fire_in_next_entry() {
     let most = limits::DEADLINES_PER_ENTRY_MAX as usize;
     let mut s = due(most + 200);
     s.entry(vec![tick(), tick(), tick()]);
@@ -137,7 +137,7 @@ fn at_most_a_thousand_deadlines_fire_in_an_entry_and_the_rest_leads_the_next() {
 }
 
 #[test]
-fn a_contact_whose_deadline_is_due_fires_it_before_a_command() {
+fn overdue_contact_deadline_fires_before_command() {
     let last = limits::DEADLINES_PER_ENTRY_MAX as usize;
     let mut s = due(last + 1);
     let hang_up = ContactCommand::HangUp { contact: contact(&format!("d{last}")) };
@@ -147,7 +147,7 @@ fn a_contact_whose_deadline_is_due_fires_it_before_a_command() {
 }
 
 #[test]
-fn an_agent_whose_deadline_is_due_fires_it_before_a_command() {
+fn overdue_agent_deadline_fires_before_command() {
     let mut s = due(limits::DEADLINES_PER_ENTRY_MAX as usize);
     s.now -= 60_001;
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -160,7 +160,7 @@ fn an_agent_whose_deadline_is_due_fires_it_before_a_command() {
 }
 
 #[test]
-fn a_queue_whose_closure_is_over_is_open_for_a_command() {
+fn expired_closure_ends_before_command() {
     let mut s = due(limits::DEADLINES_PER_ENTRY_MAX as usize);
     s.now -= 60_001;
     let until = LogTime(s.now + 60_001);
@@ -171,7 +171,7 @@ fn a_queue_whose_closure_is_over_is_open_for_a_command() {
 }
 
 #[test]
-fn a_site_whose_cordon_is_over_is_in_service_for_a_command() {
+fn expired_cordon_ends_before_command() {
     let mut s = due(limits::DEADLINES_PER_ENTRY_MAX as usize);
     s.now -= 60_001;
     let (deadline, expiry) = (Millis(60_001), Millis(60_001));
@@ -185,7 +185,7 @@ fn a_site_whose_cordon_is_over_is_in_service_for_a_command() {
 }
 
 #[test]
-fn a_deadline_made_in_an_entry_does_not_fire_in_it() {
+fn deadline_does_not_fire_in_entry_that_set_it() {
     let mut s = scene();
     s.put_queue(QueueConfig { offer_timeout: Millis(1), ..queue_config("hasty") });
     s.staff("anna", "kyiv", &[("hasty", 1)]);
@@ -214,7 +214,7 @@ fn time_never_goes_back() {
 }
 
 #[test]
-fn nobody_waited_while_the_clock_was_put_right() {
+fn clock_correction_does_not_count_as_waiting() {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -230,7 +230,7 @@ fn nobody_waited_while_the_clock_was_put_right() {
 }
 
 #[test]
-fn clients_own_the_time_of_a_replay_and_of_nothing_else() {
+fn clients_can_advance_time_only_in_replay() {
     let mut s = scene();
     let to = LogTime(s.now).plus(seconds(60));
     assert_eq!(s.refused("desk", ClusterCommand::AdvanceTo { to }), Rejection::NotAReplay);
@@ -249,7 +249,7 @@ fn clients_own_the_time_of_a_replay_and_of_nothing_else() {
 
 // -- Opening hours --------------------------------------------------------------------------------
 
-/// Open from now for an hour; known for a day.
+/// Returns a calendar that is open for an hour from `now` and covers one day.
 fn calendar(now: u64) -> Calendar {
     let (start, end) = (LogTime(now), LogTime(now).plus(Millis::hours(1)));
     Calendar {
@@ -270,7 +270,7 @@ fn office() -> Scene {
 }
 
 #[test]
-fn closing_time_serves_those_who_wait_and_lets_nobody_in() {
+fn closing_time_serves_waiting_contacts_and_rejects_new_ones() {
     let mut s = office();
     s.pass(Millis(Millis::hours(1).0 - 1));
     s.call("c1", "billing", "kyiv");
@@ -282,7 +282,7 @@ fn closing_time_serves_those_who_wait_and_lets_nobody_in() {
 }
 
 #[test]
-fn a_calendar_that_has_run_out_raises_an_alarm_and_does_not_close_the_queue() {
+fn expired_calendar_raises_alarm_and_leaves_queue_open() {
     let mut s = office();
     s.pass(Millis::days(1));
     let alarm = Alarm::CalendarEnds { calendar: "office".into(), at: LogTime(s.now) };
@@ -292,7 +292,7 @@ fn a_calendar_that_has_run_out_raises_an_alarm_and_does_not_close_the_queue() {
 }
 
 #[test]
-fn the_alarm_comes_a_month_before_the_calendar_runs_out() {
+fn alarm_is_raised_a_month_before_calendar_expires() {
     let mut s = Scene::new();
     let mut config = calendar(s.now);
     config.covers_until = LogTime(s.now).plus(Millis::days(400));
@@ -311,7 +311,7 @@ fn close(id: &str, until: LogTime, flush: bool) -> ConfigCommand {
 }
 
 #[test]
-fn a_closure_ends_by_itself() {
+fn closure_expires_automatically() {
     let mut s = scene();
     let until = LogTime(s.now).plus(seconds(60));
     s.must("olena", close("billing", until, false));
@@ -324,7 +324,7 @@ fn a_closure_ends_by_itself() {
 }
 
 #[test]
-fn a_closure_turns_away_those_on_the_line_only_with_flush() {
+fn closure_rejects_waiting_callers_only_with_flush() {
     for (flush, state) in [(false, "queued"), (true, "closed")] {
         let mut s = scene();
         s.call("c1", "billing", "kyiv");
@@ -336,7 +336,7 @@ fn a_closure_turns_away_those_on_the_line_only_with_flush() {
 }
 
 #[test]
-fn a_closure_is_ended_before_its_time() {
+fn queue_can_be_reopened_early() {
     let mut s = scene();
     s.must("olena", close("billing", LogTime(s.now).plus(seconds(60)), false));
     s.must("olena", ConfigCommand::ReopenQueue { queue: queue("billing"), expected: None });
@@ -345,14 +345,14 @@ fn a_closure_is_ended_before_its_time() {
 }
 
 #[test]
-fn a_closure_ends_in_the_future() {
+fn closure_must_end_in_the_future() {
     let mut s = scene();
     let now = close("billing", LogTime(s.now), false);
     assert_eq!(s.refused("olena", now).code(), "out-of-range");
 }
 
 #[test]
-fn the_leader_works_out_opening_hours_by_their_timetable() {
+fn leader_derives_opening_hours_from_timetable() {
     let mut s = scene();
     let calendar = CalendarId::new("office").unwrap();
     let hours = |covers_until| Calendar {
@@ -378,7 +378,7 @@ fn the_leader_works_out_opening_hours_by_their_timetable() {
 }
 
 #[test]
-fn hours_and_days_go_on_by_their_rules_until_others_are_put_without_any() {
+fn timetables_apply_until_overridden_by_explicit_times() {
     let mut s = office();
     let id = CalendarId::new("office").unwrap();
     let (day, now) = (Millis::days(1), LogTime(s.now));
@@ -400,7 +400,8 @@ fn hours_and_days_go_on_by_their_rules_until_others_are_put_without_any() {
     };
     say(&mut s);
 
-    // The file is applied again by a program that knows no rules: what is over is left out, more follows.
+    // A client unaware of timetables reapplies the file, dropping past intervals and appending new
+    // ones.
     s.pass(Millis::minutes(10));
     let mut config = calendar(s.now);
     config.open[0].end = now.plus(Millis::hours(1));
@@ -411,7 +412,8 @@ fn hours_and_days_go_on_by_their_rules_until_others_are_put_without_any() {
     s.must("olena", put_days(&[24, 47, 71]));
     assert_eq!(outdated(&s), [false, false]);
 
-    // Somebody wants other hours and days. The leader does not put back what it knows rules of.
+    // An operator sets different hours and days. The leader must not overwrite them from the old
+    // timetables.
     config.open[1].end = now.plus(day).plus(Millis::hours(2));
     put(&mut s, config.clone());
     assert_eq!(outdated(&s), [false, true]);

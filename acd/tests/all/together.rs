@@ -1,4 +1,4 @@
-//! Conferences of agent, customer and colleague; muted agents.
+//! Conferences between agent, customer and colleague, and muting.
 
 use acd::channel::Channel;
 use acd::command::WorkCommand;
@@ -12,7 +12,7 @@ use acd::way::{Happened, Plain};
 use crate::scene::*;
 use crate::ways::restore;
 
-/// Anna talks to a customer and asks Petro.
+/// Creates a scene in which Anna is talking to a customer and consults Petro.
 fn asked() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -45,7 +45,7 @@ fn mute(s: &mut Scene, id: &str, muted: bool) {
 }
 
 #[test]
-fn the_colleague_who_is_asked_is_let_into_the_conversation() {
+fn consulted_colleague_joins_conference() {
     let mut s = asked();
     s.hold("cust");
     s.hold("ask");
@@ -59,7 +59,7 @@ fn the_colleague_who_is_asked_is_let_into_the_conversation() {
 }
 
 #[test]
-fn whoever_leaves_a_conference_leaves_the_customer_to_the_colleague() {
+fn leaving_conference_transfers_customer_to_colleague() {
     let done = |contact, token| WorkCommand::Complete {
         contact,
         token,
@@ -88,7 +88,7 @@ fn whoever_leaves_a_conference_leaves_the_customer_to_the_colleague() {
 }
 
 #[test]
-fn a_colleague_who_writes_along_keeps_the_customer_whose_agent_stays_away() {
+fn conferenced_colleague_takes_over_text_contact_of_lost_agent() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("support") });
     s.staff("anna", "kyiv", &[("support", 1)]);
@@ -99,7 +99,7 @@ fn a_colleague_who_writes_along_keeps_the_customer_whose_agent_stays_away() {
     s.connect_chat("ask");
     confer(&mut s);
     s.lose_session("anna");
-    // Nobody who has a chat is offered an e-mail.
+    // An agent with a chat is not offered e-mails.
     s.enqueue(other(Channel::Chat, "chat", "support"), "kyiv");
     s.connect_chat("chat");
     s.pass(Millis(Millis::minutes(10).0 - 1));
@@ -107,7 +107,7 @@ fn a_colleague_who_writes_along_keeps_the_customer_whose_agent_stays_away() {
     s.pass(Millis(1));
     assert_eq!((s.with("cust").as_deref(), s.state("cust")), (Some("petro"), "connected"));
     assert_eq!(s.state("ask"), "closed");
-    // So its way tells that the customer did not wait in between.
+    // The history shows that the customer did not wait in between.
     let [.., passed_on, offered, connected] = s.contact("cust").way.moments() else { panic!() };
     assert!(matches!(passed_on.what, Happened::Transferred(_)), "{passed_on:?}");
     assert!(matches!(offered.what, Happened::Offered { .. }), "{offered:?}");
@@ -115,8 +115,8 @@ fn a_colleague_who_writes_along_keeps_the_customer_whose_agent_stays_away() {
     assert_eq!(connected.after, passed_on.after);
 }
 
-/// A customer who was passed on as often as one may be, and once more: each time by an agent who left a conference. The first
-/// one has noted what it was about.
+/// Creates a scene whose customer has been transferred once more than the limit allows, each time
+/// by an agent leaving a conference. The first agent has set a disposition.
 fn passed_on_by_many(channel: Channel) -> Scene {
     let mut s = Scene::new();
     let (channels, wrap_up) = (all_channels(), seconds(45));
@@ -155,7 +155,7 @@ fn connect_any(s: &mut Scene, id: &str) {
     }
 }
 
-/// Whoever of the two has the customer lets the other one into the conversation.
+/// Makes the agent who has the customer start a conference with the other agent.
 fn ask_other(s: &mut Scene, ask: &str) -> String {
     let other = if s.with("cust").as_deref() == Some("anna") { "petro" } else { "anna" };
     s.consult("cust", ask, to_agent(other));
@@ -165,7 +165,7 @@ fn ask_other(s: &mut Scene, ask: &str) -> String {
 }
 
 #[test]
-fn a_colleague_in_the_conversation_has_the_customer_however_often_they_were_passed_on() {
+fn transfer_limit_does_not_apply_to_conferenced_colleague() {
     let mut s = passed_on_by_many(Channel::Voice);
     restore(&mut s);
     let (has, token) = (s.with("cust").unwrap(), s.token("cust"));
@@ -187,7 +187,7 @@ fn a_colleague_in_the_conversation_has_the_customer_however_often_they_were_pass
 }
 
 #[test]
-fn a_colleague_who_writes_along_keeps_a_customer_who_was_passed_on_often() {
+fn text_contact_takeover_ignores_transfer_limit() {
     let mut s = passed_on_by_many(Channel::Email);
     let has = s.with("cust").unwrap();
     let colleague = ask_other(&mut s, "last");
@@ -197,7 +197,7 @@ fn a_colleague_who_writes_along_keeps_a_customer_who_was_passed_on_often() {
 }
 
 #[test]
-fn the_colleague_may_leave_and_the_two_talk_on() {
+fn conversation_continues_after_colleague_leaves() {
     let mut s = together();
     s.end("ask");
     assert_eq!((s.state("cust"), s.state("ask")), ("connected", "closed"));
@@ -206,7 +206,7 @@ fn the_colleague_may_leave_and_the_two_talk_on() {
 }
 
 #[test]
-fn whoever_has_asked_ends_the_question_before_and_after_the_answer() {
+fn consulting_agent_can_end_consultation_or_conference() {
     for asked in [asked, together] {
         let mut s = asked();
         let enough = |s: &Scene, id: &str| {
@@ -232,7 +232,7 @@ fn whoever_has_asked_ends_the_question_before_and_after_the_answer() {
 }
 
 #[test]
-fn the_customer_ends_it_for_all() {
+fn customer_hang_up_ends_conference() {
     let mut s = together();
     s.hang_up("cust", "kyiv");
     assert_eq!((s.state("cust"), s.state("ask")), ("wrap-up", "closed"));
@@ -250,7 +250,7 @@ fn hold_takes_the_customer_out_of_the_conference() {
 }
 
 #[test]
-fn a_conference_needs_a_colleague_who_has_answered() {
+fn conference_requires_answered_consultation() {
     let mut s = asked();
     let (token, consult) = (s.token("cust"), contact("else"));
     let other = WorkCommand::Conference { contact: contact("cust"), token, consult };
@@ -263,7 +263,7 @@ fn a_conference_needs_a_colleague_who_has_answered() {
 }
 
 #[test]
-fn an_agent_has_a_conversation_recorded_and_pauses_it_also_on_hold() {
+fn agent_can_start_and_pause_recording_even_on_hold() {
     let mut s = asked();
     for on in [true, false] {
         s.work("cust", |contact, token| WorkCommand::Record { contact, token, on });
@@ -278,7 +278,7 @@ fn an_agent_has_a_conversation_recorded_and_pauses_it_also_on_hold() {
 }
 
 #[test]
-fn an_agent_is_muted_until_told_otherwise_or_the_customer_is_on_hold() {
+fn mute_lasts_until_unmute_or_hold() {
     let mut s = asked();
     mute(&mut s, "cust", true);
     mute(&mut s, "cust", true);

@@ -1,4 +1,4 @@
-//! Who waits while nobody on duty can take them now or soon.
+//! Unserved contacts: waiting contacts that no on-duty agent can take now or soon.
 
 use acd::agent::Presence;
 use acd::board::Board;
@@ -14,7 +14,7 @@ use acd::time::LogTime;
 use crate::chance::Chance;
 use crate::scene::*;
 
-/// Customers in `billing`, which anna in kyiv and boris in lviv serve. They take nothing but calls.
+/// Creates a scene in which Anna in Kyiv and Boris in Lviv serve `billing`. Both take only calls.
 fn two_agents() -> Scene {
     let mut s = Scene::new();
     let mut billing = queue_config("billing");
@@ -39,7 +39,7 @@ fn unserved(s: &Scene) -> u32 {
     unserved_in(&s.centre.board(), "billing")
 }
 
-/// The queues that need an agent who is not ready.
+/// Returns the queues that need the given not-ready agent.
 fn missed_by(s: &Scene, id: &str) -> Vec<String> {
     let board = s.centre.board();
     let missed = board.missed_by(board.agent(s.centre.agent_slot(&agent(id)).unwrap()));
@@ -47,7 +47,7 @@ fn missed_by(s: &Scene, id: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_caller_is_unserved_once_all_agents_have_let_the_call_ring() {
+fn caller_is_unserved_once_all_agents_miss_the_offer() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.pass(seconds(20));
@@ -60,7 +60,7 @@ fn a_caller_is_unserved_once_all_agents_have_let_the_call_ring() {
 }
 
 #[test]
-fn a_caller_whom_all_agents_let_ring_is_unserved_also_while_their_phones_ring_again() {
+fn missed_caller_stays_unserved_while_ringing_again() {
     let mut s = two_agents();
     let mut billing = WholeQueue::from(queue_config("billing"));
     billing.options.ring_again = true;
@@ -80,7 +80,7 @@ fn a_caller_whom_all_agents_let_ring_is_unserved_also_while_their_phones_ring_ag
 }
 
 #[test]
-fn agents_who_talk_serve_a_queue_unless_they_go_away_afterwards() {
+fn busy_agents_serve_queue_unless_break_is_pending() {
     let mut s = two_agents();
     s.log_out("boris");
     s.call("c1", "billing", "kyiv");
@@ -92,7 +92,7 @@ fn agents_who_talk_serve_a_queue_unless_they_go_away_afterwards() {
 }
 
 #[test]
-fn an_agent_whose_phone_is_in_another_call_serves_a_queue() {
+fn agent_with_phone_in_use_serves_queue() {
     let mut s = two_agents();
     s.log_out("boris");
     let phone = Some(phone("201", "kyiv"));
@@ -103,7 +103,7 @@ fn an_agent_whose_phone_is_in_another_call_serves_a_queue() {
 }
 
 #[test]
-fn whoever_cannot_be_reached_or_is_in_a_city_out_of_service_is_not_on_duty() {
+fn unreachable_agents_and_out_of_service_sites_are_off_duty() {
     let mut s = two_agents();
     s.lose_session("anna");
     s.suspect("lviv");
@@ -119,7 +119,7 @@ fn whoever_cannot_be_reached_or_is_in_a_city_out_of_service_is_not_on_duty() {
 }
 
 #[test]
-fn a_skill_that_nobody_has_leaves_callers_unserved_until_a_step_without_it_is_near() {
+fn missing_skill_leaves_callers_unserved_until_waiver_is_near() {
     let mut s = two_agents();
     s.put_skill("polish");
     let mut billing = queue_config("billing");
@@ -136,7 +136,7 @@ fn a_skill_that_nobody_has_leaves_callers_unserved_until_a_step_without_it_is_ne
 }
 
 #[test]
-fn a_caller_who_soon_goes_to_other_agents_is_served() {
+fn caller_about_to_reach_other_agents_is_served() {
     let mut s = two_agents();
     let mut cards = queue_config("cards");
     cards.site_policy = SitePolicy::LocalFirst { spill_after: seconds(60) };
@@ -160,7 +160,7 @@ fn a_caller_who_soon_goes_to_other_agents_is_served() {
 }
 
 #[test]
-fn a_caller_whom_all_agents_decline_is_unserved_until_one_of_them_accepts() {
+fn caller_declined_by_all_is_unserved_until_accepted() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.decline("c1");
@@ -174,7 +174,7 @@ fn a_caller_whom_all_agents_decline_is_unserved_until_one_of_them_accepts() {
 }
 
 #[test]
-fn whoever_has_declined_a_caller_serves_them_when_a_colleague_passes_them_on() {
+fn agent_who_declined_serves_caller_after_transfer() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.decline("c1");
@@ -185,7 +185,7 @@ fn whoever_has_declined_a_caller_serves_them_when_a_colleague_passes_them_on() {
 }
 
 #[test]
-fn a_caller_is_unserved_whom_more_agents_decline_than_are_remembered() {
+fn caller_is_unserved_when_declines_exceed_offer_history() {
     let mut s = two_agents();
     for number in 0..PAST_OFFERS_MAX {
         s.staff(&format!("agent-{number}"), "kyiv", &[("billing", 1)]);
@@ -199,7 +199,7 @@ fn a_caller_is_unserved_whom_more_agents_decline_than_are_remembered() {
 }
 
 #[test]
-fn only_customers_who_need_somebody_now_count() {
+fn only_real_time_contacts_count_as_unserved() {
     let mut s = two_agents();
     for id in ["anna", "boris"] {
         s.log_out(id);
@@ -226,7 +226,7 @@ fn only_customers_who_need_somebody_now_count() {
 }
 
 #[test]
-fn nobody_is_unserved_whom_a_busy_agent_may_take() {
+fn contact_eligible_for_busy_agent_is_not_unserved() {
     let was_declined =
         |contact: &Contact| contact.past_offers.iter().any(|past| past.end == OfferEnd::Declined);
     let mut met = [0, 0];

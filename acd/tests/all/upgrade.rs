@@ -1,4 +1,4 @@
-//! The version of the rules: what begins with it, and that nothing of it is there before.
+//! Feature levels: each feature is available from its level and absent before it.
 
 use acd::Centre;
 use acd::channel::Channel;
@@ -26,7 +26,7 @@ fn init(rules: Option<u32>) -> ClusterCommand {
     ClusterCommand::Init { cluster, site, admin, replay: false, rules }
 }
 
-/// A cluster that begins with a version, of one node.
+/// Creates a single-node cluster bootstrapped at the given feature level.
 fn begun(rules: Option<u32>) -> Scene {
     let mut s = Scene::blank();
     s.must("olena", init(rules));
@@ -42,7 +42,7 @@ fn keep(node: u64) -> SiteCommand {
 }
 
 #[test]
-fn a_cluster_begins_with_the_version_that_its_first_command_names() {
+fn init_sets_feature_level() {
     assert_eq!(begun(None).centre.version(), 1, "a log of the time before there were others");
     assert_eq!(begun(Some(1)).centre.version(), 1);
     assert_eq!(begun(Some(2)).centre.version(), 2);
@@ -56,7 +56,7 @@ fn a_cluster_begins_with_the_version_that_its_first_command_names() {
 }
 
 #[test]
-fn the_version_is_raised_step_by_step_and_a_replica_that_does_not_know_it_says_so() {
+fn level_rises_stepwise_and_outdated_replica_reports_it() {
     let mut s = begun(Some(CLUSTER_VERSION_MAX));
     let (now, next) = (CLUSTER_VERSION_MAX, CLUSTER_VERSION_MAX + 1);
     for to in [now, next + 1] {
@@ -73,13 +73,14 @@ fn the_version_is_raised_step_by_step_and_a_replica_that_does_not_know_it_says_s
 }
 
 #[test]
-fn a_command_of_later_rules_leaves_no_trace_at_all() {
+fn command_of_later_level_has_no_side_effects() {
     let mut s = begun(None);
     let needs = Rejection::NeedsUpgrade { now: 1, needs: 2 };
     assert_eq!(s.refused("olena", keep(1)), needs);
     assert!(needs.to_string().contains("`quorumcall cluster finalize-upgrade`"), "{needs}");
     assert_eq!(s.refused("nobody", keep(1)), needs, "whoever asks");
-    // Neither its answer nor the act is kept, nor does it take the place of the first command.
+    // The command is neither deduplicated nor audited, and does not count as the entry's first
+    // command.
     let request = Some(Request { id: RequestId(7), issued_at: LogTime(s.now), elevation: None });
     let wish = Submission { request, ..Submission::new(principal("olena"), keep(1).into()) };
     let (before, events) = (s.centre.state_hash(), s.events.len());
@@ -89,19 +90,19 @@ fn a_command_of_later_rules_leaves_no_trace_at_all() {
     let first = Submission::new(principal("node-1"), first.into());
     let answers = s.entry(vec![wish.clone(), first]);
     assert!(answers[0].is_err() && answers[1].is_ok(), "{answers:?}");
-    // The same request is carried out when the rules have it.
+    // The same request succeeds once the feature level supports it.
     s.must("olena", raise(2));
     assert_eq!(s.submit(wish), Ok(Reply::Revised { revision: Revision(1) }));
 }
 
 #[test]
-fn rules_are_asked_for_after_the_cluster() {
+fn initialisation_is_checked_before_feature_level() {
     let mut s = Scene::blank();
     assert_eq!(s.try_as("olena", keep(1)), Err(Rejection::NotInitialised));
 }
 
 #[test]
-fn a_node_whose_retirement_is_taken_back_is_what_it_was() {
+fn cancelling_retirement_restores_node_role() {
     let mut s = Scene::new();
     s.must(
         "olena",
@@ -124,11 +125,11 @@ fn a_node_whose_retirement_is_taken_back_is_what_it_was() {
     assert_eq!((node.role, node.leaving), (NodeRole::Witness, false));
     let kept = Event::NodeRoleChanged { node: NodeId(3), role: NodeRole::Witness };
     assert_eq!(s.events.iter().filter(|event| **event == kept).count(), 2);
-    // Again, and of one that never was to go: nothing happens.
+    // A no-op when repeated, and for a node that was never retiring.
     for node in [3, 2] {
         assert_eq!(s.must("olena", keep(node)), Reply::Revised { revision });
     }
-    // A leader that has not heard of it yet does not remove it.
+    // A leader that has not yet seen the cancellation cannot remove the node.
     let remove = SiteCommand::RemoveNode { node: NodeId(3) };
     assert_eq!(s.refused("node-1", remove.clone()), Rejection::NodeStays { node: NodeId(3) });
     s.retire(NodeId(3));
@@ -137,7 +138,7 @@ fn a_node_whose_retirement_is_taken_back_is_what_it_was() {
 }
 
 #[test]
-fn a_node_is_not_kept_where_another_has_come() {
+fn retirement_cannot_be_cancelled_after_replacement_joins() {
     let mut s = Scene::new();
     let join = |s: &mut Scene, hash| {
         let (site, ttl) = (site("lviv"), Millis::hours(1));
@@ -152,7 +153,7 @@ fn a_node_is_not_kept_where_another_has_come() {
 }
 
 #[test]
-fn under_the_first_rules_a_retirement_is_for_good() {
+fn retirement_is_irreversible_at_level_1() {
     let mut s = begun(None);
     s.must("olena", SiteCommand::AddNode { site: site("kyiv") });
     s.must("olena", SiteCommand::AddNode { site: site("kyiv") });
@@ -162,7 +163,7 @@ fn under_the_first_rules_a_retirement_is_for_good() {
 }
 
 #[test]
-fn a_cluster_that_begins_anew_goes_by_the_rules_that_know_of_it() {
+fn recovery_raises_feature_level_to_support_it() {
     let mut s = begun(Some(1));
     let address = Address::new("kyiv-1:7400").unwrap();
     let (node, site) = (NodeId(1), site("kyiv"));
@@ -176,7 +177,7 @@ fn a_cluster_that_begins_anew_goes_by_the_rules_that_know_of_it() {
 }
 
 #[test]
-fn what_the_third_rules_brought_is_not_there_before_them() {
+fn level_3_features_are_unavailable_at_level_2() {
     let mut s = begun(Some(2));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
@@ -219,7 +220,7 @@ fn what_the_third_rules_brought_is_not_there_before_them() {
 }
 
 #[test]
-fn nobody_who_asked_before_the_third_rules_is_called_back_while_closed() {
+fn callbacks_requested_before_level_3_wait_while_closed() {
     let mut s = begun(Some(2));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
@@ -237,7 +238,7 @@ fn nobody_who_asked_before_the_third_rules_is_called_back_while_closed() {
 }
 
 #[test]
-fn a_question_to_a_colleague_takes_no_place_in_a_queue_once_the_third_rules_hold() {
+fn consultations_do_not_count_towards_queue_length_from_level_3() {
     let mut s = begun(Some(2));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
@@ -253,9 +254,10 @@ fn a_question_to_a_colleague_takes_no_place_in_a_queue_once_the_third_rules_hold
     assert_eq!(length(&s), 0);
 }
 
-/// Nodes of the release before skip the later one of two commands in a message, and carry out the other one.
+/// When a message holds two commands, nodes of the previous release skip the newer command and
+/// execute the other.
 #[test]
-fn a_later_command_beside_another_one_is_there_for_nobody_before_its_rules() {
+fn newer_command_in_same_message_is_ignored_before_its_level() {
     let mut s = begun(Some(3));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));

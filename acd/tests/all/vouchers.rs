@@ -1,4 +1,4 @@
-//! People whom the OpenID provider lets in.
+//! IdP assertions: users admitted by the OpenID provider.
 
 use acd::command::{ConfigCommand, DutyCommand, IdentityCommand, NewSession};
 use acd::event::Event;
@@ -12,7 +12,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// The word of the provider from now on, for longer than it is taken for.
+/// Returns an IdP assertion whose expiry exceeds the maximum that the cluster accepts.
 fn vouch(s: &Scene, who: &str, roles: &[Role]) -> IdentityCommand {
     let until = LogTime(s.now).plus(Millis::hours(1));
     let (roles, limits) = (Roles::of(roles), Vec::new());
@@ -29,13 +29,13 @@ fn sign_in(s: &Scene) -> DutyCommand {
     DutyCommand::SignIn { way: label("Example ID from 10.0.0.5"), session: Some(session) }
 }
 
-/// Whose the session is at this moment.
+/// Returns the current owner of the session.
 fn owner(s: &Scene) -> Option<&PrincipalId> {
     s.centre.owner_of(&session(), LogTime(s.now)).map(|(owner, _)| owner)
 }
 
 #[test]
-fn a_session_by_the_provider_is_good_for_a_minute_after_each_of_its_words() {
+fn sso_session_lasts_a_minute_after_each_assertion() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     assert_eq!(s.refused("petro", sign_in(&s)).code(), "unknown", "nobody vouches for him");
@@ -48,20 +48,20 @@ fn a_session_by_the_provider_is_good_for_a_minute_after_each_of_its_words() {
     assert_eq!(owner(&s), Some(&principal("petro")));
     s.pass(Millis::seconds(20));
     assert_eq!(owner(&s), None, "he may be disabled since");
-    // The computer has slept, and the provider still lets him in.
+    // His computer wakes from sleep, and the provider still admits him.
     s.must("node-1", vouch(&s, "petro", &[]));
     assert_eq!(owner(&s), Some(&principal("petro")));
 }
 
 #[test]
-fn somebody_has_the_roles_of_their_groups_while_the_provider_vouches_for_them() {
+fn group_roles_last_while_assertion_is_valid() {
     let mut s = Scene::new();
     let put = || ConfigCommand::PutSkill { skill: skill("x"), name: label("x"), expected: None };
     assert_eq!(s.refused("vira", put()).code(), "not-permitted");
     s.must("node-1", vouch(&s, "vira", &[Role::Supervisor, Role::Viewer]));
     s.must("vira", sign_in(&s));
     s.must("vira", put());
-    // She has left a group since.
+    // She has since left a group.
     s.must("node-1", vouch(&s, "vira", &[Role::Viewer]));
     assert!(s.events.contains(&Event::Identity { principal: principal("vira"), revoked: true }));
     assert_eq!(s.refused("vira", put()).code(), "not-permitted");
@@ -78,7 +78,7 @@ fn somebody_has_the_roles_of_their_groups_while_the_provider_vouches_for_them() 
 }
 
 #[test]
-fn the_provider_speaks_for_people_whom_the_centre_knows_and_no_others() {
+fn assertions_are_accepted_only_for_eligible_users() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let unknown = Rejection::Unknown { kind: "principal", id: "vira".into() };
@@ -96,7 +96,7 @@ fn the_provider_speaks_for_people_whom_the_centre_knows_and_no_others() {
 }
 
 #[test]
-fn the_word_of_the_provider_has_no_more_names_in_its_limits_than_all_groups_may_have() {
+fn assertion_scope_size_is_bounded() {
     let mut s = Scene::new();
     let teams = (0..limits::SCOPE_NAMES_MAX).map(|n| team(&format!("team-{n}"))).collect();
     let roles = Roles::of(&[Role::Viewer]);

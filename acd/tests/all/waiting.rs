@@ -1,4 +1,4 @@
-//! Those who wait: how long, where they go when they may not wait any longer, and callbacks.
+//! Waiting contacts: maximum wait, overflow and callbacks.
 
 use acd::channel::Channel;
 use acd::command::{ConfigCommand, ContactCommand, Enqueue};
@@ -10,12 +10,12 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// A queue whose contacts wait a minute at most.
+/// Returns a queue with a maximum wait of one minute.
 fn impatient(overflow: Overflow) -> QueueConfig {
     QueueConfig { wait_max: seconds(60), overflow, ..queue_config("billing") }
 }
 
-/// A queue with room for one.
+/// Returns a queue with a maximum length of one.
 fn narrow(overflow: Overflow) -> QueueConfig {
     QueueConfig { length_max: 1, overflow, ..queue_config("billing") }
 }
@@ -27,7 +27,7 @@ fn callback_at(id: &str, at: u64) -> Enqueue {
 // -- Abandons -------------------------------------------------------------------------------------
 
 #[test]
-fn a_customer_may_leave_at_any_moment_before_the_answer() {
+fn customer_can_abandon_at_any_stage_before_answer() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("queued", "billing", "kyiv");
@@ -50,7 +50,7 @@ fn a_customer_may_leave_at_any_moment_before_the_answer() {
 // -- Maximum wait ---------------------------------------------------------------------------------
 
 #[test]
-fn who_waits_too_long_is_turned_away() {
+fn contact_is_rejected_after_maximum_wait() {
     let mut s = Scene::new();
     s.put_queue(impatient(Overflow::Reject));
     s.call("c1", "billing", "kyiv");
@@ -61,7 +61,7 @@ fn who_waits_too_long_is_turned_away() {
 }
 
 #[test]
-fn a_maximum_wait_that_falls_into_an_offer_waits_for_its_end() {
+fn maximum_wait_is_deferred_during_offer() {
     let mut s = Scene::new();
     s.put_queue(impatient(Overflow::Reject));
     s.call("declined", "billing", "kyiv");
@@ -79,7 +79,7 @@ fn a_maximum_wait_that_falls_into_an_offer_waits_for_its_end() {
 }
 
 #[test]
-fn who_waits_too_long_overflows_to_another_queue_with_the_arrival() {
+fn overflow_to_another_queue_keeps_arrival_time() {
     let mut s = Scene::new();
     s.put_queue(queue_config("general"));
     s.put_queue(impatient(Overflow::Queue(queue("general"))));
@@ -98,7 +98,7 @@ fn who_waits_too_long_overflows_to_another_queue_with_the_arrival() {
 }
 
 #[test]
-fn who_waits_too_long_becomes_a_callback_in_the_same_place() {
+fn overflow_to_callback_keeps_queue_position() {
     let mut s = Scene::new();
     s.put_queue(impatient(Overflow::Callback));
     s.call("c1", "billing", "kyiv");
@@ -113,7 +113,7 @@ fn who_waits_too_long_becomes_a_callback_in_the_same_place() {
 // -- Full and closed queues -----------------------------------------------------------------------
 
 #[test]
-fn a_full_queue_turns_away_overflows_or_calls_back() {
+fn full_queue_rejects_overflows_or_calls_back() {
     for (overflow, state) in [
         (Overflow::Reject, "closed"),
         (Overflow::Queue(queue("general")), "queued"),
@@ -139,7 +139,7 @@ fn a_full_queue_turns_away_overflows_or_calls_back() {
 }
 
 #[test]
-fn a_contact_that_returns_is_let_in_although_the_queue_is_full() {
+fn transferred_contact_bypasses_queue_length_limit() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 2, ..queue_config("billing") });
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -153,7 +153,7 @@ fn a_contact_that_returns_is_let_in_although_the_queue_is_full() {
 }
 
 #[test]
-fn a_closed_queue_does_with_arrivals_what_it_says() {
+fn closed_queue_applies_its_overflow_policy() {
     for closed in [Overflow::Reject, Overflow::Queue(queue("general")), Overflow::Callback] {
         let mut s = Scene::new();
         s.put_queue(queue_config("general"));
@@ -175,7 +175,7 @@ fn a_closed_queue_does_with_arrivals_what_it_says() {
 // -- Callbacks ------------------------------------------------------------------------------------
 
 #[test]
-fn a_requested_callback_keeps_its_place() {
+fn requested_callback_keeps_queue_position() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -191,7 +191,7 @@ fn a_requested_callback_keeps_its_place() {
 }
 
 #[test]
-fn a_callback_asked_for_during_an_offer_takes_the_offer_back() {
+fn callback_request_withdraws_pending_offer() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -203,7 +203,7 @@ fn a_callback_asked_for_during_an_offer_takes_the_offer_back() {
 }
 
 #[test]
-fn a_scheduled_callback_waits_from_its_time_on() {
+fn scheduled_callback_starts_waiting_when_due() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -217,7 +217,7 @@ fn a_scheduled_callback_waits_from_its_time_on() {
 }
 
 #[test]
-fn a_customer_may_cancel_a_scheduled_callback() {
+fn customer_can_cancel_scheduled_callback() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.enqueue(callback_at("c1", s.now + 600_000), "kyiv");
@@ -228,7 +228,7 @@ fn a_customer_may_cancel_a_scheduled_callback() {
 // -- Supervisors ----------------------------------------------------------------------------------
 
 #[test]
-fn a_supervisor_moves_a_waiting_contact_and_it_keeps_its_arrival() {
+fn moved_contact_keeps_arrival_time() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.put_queue(queue_config("loans"));
@@ -241,7 +241,7 @@ fn a_supervisor_moves_a_waiting_contact_and_it_keeps_its_arrival() {
 }
 
 #[test]
-fn a_supervisor_removes_a_contact_that_nobody_will_take() {
+fn supervisor_can_remove_waiting_contact() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -250,7 +250,7 @@ fn a_supervisor_removes_a_contact_that_nobody_will_take() {
 }
 
 #[test]
-fn callbacks_for_tomorrow_do_not_fill_the_queue_of_today() {
+fn scheduled_callbacks_do_not_count_towards_queue_length() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 1, ..queue_config("billing") });
     for n in 0..3 {
@@ -264,7 +264,7 @@ fn callbacks_for_tomorrow_do_not_fill_the_queue_of_today() {
 }
 
 #[test]
-fn a_contact_whose_front_end_never_connects_it_stops_ringing_agents() {
+fn contact_that_never_bridges_stops_being_offered() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for n in 0..5 {

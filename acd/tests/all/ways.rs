@@ -1,4 +1,5 @@
-//! Ways of contacts. Of a long one, the state keeps the last moments, and passages in the records have those before them.
+//! Contact histories. The state keeps only the latest events of a long history; earlier events are
+//! recorded as history chunks.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,8 @@ use crate::outgoing;
 use crate::reports::{by_id, report, tallies};
 use crate::scene::*;
 
-/// Anna in Kyiv for billing, and Borys in Lviv for sales, who wrap up after each conversation.
+/// Creates a scene with Anna in Kyiv on billing and Borys in Lviv on sales. Both queues have
+/// wrap-up.
 fn two_queues() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "sales"] {
@@ -28,12 +30,12 @@ fn two_queues() -> Scene {
     }
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.staff("borys", "lviv", &[("sales", 1)]);
-    // What is closed in the moment of the upgrade is older than tallies.
+    // Contacts closed at the instant of the upgrade predate the interval statistics.
     s.pass(seconds(1));
     s
 }
 
-/// Goes on with the state as it comes back from a snapshot.
+/// Replaces the state with a copy restored from a snapshot.
 pub fn restore(s: &mut Scene) {
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
@@ -57,7 +59,7 @@ fn passages<'a>(s: &'a Scene, id: &str) -> Vec<&'a Passage> {
     all.filter(|(contact, _)| contact.as_str() == id).map(|(_, passage)| passage).collect()
 }
 
-/// The way of a closed contact from its arrival on, which is longer than its own record can tell.
+/// Reassembles the full history of a closed contact from its history chunks and its record.
 fn whole_way(s: &Scene, id: &str) -> Vec<Moment> {
     let record = s.record(id);
     let mut way: Vec<Moment> = Vec::new();
@@ -72,13 +74,14 @@ fn whole_way(s: &Scene, id: &str) -> Vec<Moment> {
     way
 }
 
-/// What is recorded of contacts one by one.
+/// Returns the per-contact records and their amendments.
 fn of_contacts(s: &Scene) -> Vec<Record> {
     let is_one = |record: &&Record| matches!(record, Record::Contact(_) | Record::Amendment(_));
     s.records.iter().filter(is_one).cloned().collect()
 }
 
-/// Reports of the records and of what was added up on the way have the numbers of the boards.
+/// Asserts that reports from both the records and the interval statistics match the dashboard
+/// counters.
 fn check_reports(s: &Scene, queues: &[&str]) {
     for records in [tallies(s), of_contacts(s)] {
         let rows = by_id(&report(s, &records, Subject::Queue, None));
@@ -93,7 +96,7 @@ fn check_reports(s: &Scene, queues: &[&str]) {
 }
 
 #[test]
-fn the_records_tell_each_moment_of_a_long_way_in_its_order() {
+fn records_hold_every_event_of_long_history_in_order() {
     const HOLDS: u64 = 100;
 
     let mut s = two_queues();
@@ -112,12 +115,12 @@ fn the_records_tell_each_moment_of_a_long_way_in_its_order() {
     expected.extend([Plain::HungUp, Plain::WrapUp].map(plain));
     let way = whole_way(&s, "c1").into_iter().map(|moment| moment.what);
     assert_eq!(way.collect::<Vec<_>>(), expected);
-    // A record for each of them would cost more than it tells.
+    // Events are batched, since one record per event would be too expensive.
     assert!(passages(&s, "c1").len() <= expected.len() / limits::PASSAGE_MOMENTS);
 }
 
 #[test]
-fn each_of_two_conversations_with_many_holds_has_its_whole_length() {
+fn conversations_with_many_holds_keep_full_duration() {
     let mut s = two_queues();
     s.call("c1", "billing", "kyiv");
     s.decline("c1");
@@ -140,7 +143,7 @@ fn each_of_two_conversations_with_many_holds_has_its_whole_length() {
 }
 
 #[test]
-fn a_contact_counts_whole_and_is_behind_each_number_although_it_was_passed_on_for_hours() {
+fn contact_transferred_for_hours_is_fully_counted() {
     const COUNTERS: [Counter; 5] = [
         |sums| sums.contacts.offered,
         |sums| sums.contacts.answered,
@@ -213,13 +216,13 @@ fn a_contact_counts_whole_and_is_behind_each_number_although_it_was_passed_on_fo
             }
         }
     }
-    // So lists by queue and by agent have it, whatever the last moments are.
+    // Lists by queue and by agent therefore include the contact, regardless of its latest events.
     assert_eq!(record.queues(), [&queue("billing"), &queue("sales")]);
     assert_eq!(record.agents(), [&agent("anna"), &agent("borys")]);
 }
 
 #[test]
-fn agents_who_wrap_up_while_others_talk_have_all_of_it_in_reports() {
+fn wrap_up_after_transfer_is_fully_reported() {
     let mut s = two_queues();
     s.call("c1", "billing", "dnipro");
     s.connect("c1");
@@ -229,7 +232,7 @@ fn agents_who_wrap_up_while_others_talk_have_all_of_it_in_reports() {
             s.transfer("c1", to_queue(next));
             s.connect("c1");
             s.pass(seconds(5));
-            // Some of these times, she wraps up since before the last passage.
+            // In some of these rounds, the wrap-up began before the latest history chunk.
             if round % 4 == 0 {
                 restore(&mut s);
             }
@@ -246,7 +249,7 @@ fn agents_who_wrap_up_while_others_talk_have_all_of_it_in_reports() {
 }
 
 #[test]
-fn a_callback_counts_once_although_there_was_no_line_for_an_hour() {
+fn callback_counts_once_despite_hour_without_trunk() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { cool_down: seconds(0), ..queue_config("billing") });
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));
@@ -271,7 +274,7 @@ fn a_callback_counts_once_although_there_was_no_line_for_an_hour() {
 }
 
 #[test]
-fn a_long_call_of_an_agent_is_no_customers_until_it_is_passed_on() {
+fn long_outbound_call_counts_as_outbound_until_transferred() {
     let mut s = outgoing::scene();
     s.put_queue(queue_config("cards"));
     s.staff("vira", "lviv", &[("cards", 1)]);
@@ -289,7 +292,7 @@ fn a_long_call_of_an_agent_is_no_customers_until_it_is_passed_on() {
 }
 
 #[test]
-fn a_long_question_to_a_colleague_is_in_no_report() {
+fn long_consultation_is_excluded_from_reports() {
     let mut s = two_queues();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -305,7 +308,7 @@ fn a_long_question_to_a_colleague_is_in_no_report() {
 }
 
 #[test]
-fn a_long_conversation_that_began_before_there_were_ways_is_an_answered_one() {
+fn long_conversation_predating_histories_counts_as_answered() {
     let mut s = Scene::of_rules(2);
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -320,7 +323,7 @@ fn a_long_conversation_that_began_before_there_were_ways_is_an_answered_one() {
 }
 
 #[test]
-fn a_passage_that_is_recorded_days_later_is_late() {
+fn history_chunk_recorded_days_later_is_late() {
     let mut s = two_queues();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -336,8 +339,8 @@ fn a_passage_that_is_recorded_days_later_is_late() {
 }
 
 #[test]
-fn a_record_with_its_whole_way_is_small() {
-    // On disk it is packed and takes half of that.
+fn record_with_full_history_is_small() {
+    // Compression halves this on disk.
     const BYTES_MAX: usize = 580;
 
     let mut s = Scene::new();
@@ -351,7 +354,7 @@ fn a_record_with_its_whole_way_is_small() {
     let attributes = Attributes::default().behind("note", &"x".repeat(244)).unwrap();
     assert!((256..260).contains(&attributes.as_bytes().len()));
     s.enqueue(Enqueue { attributes, ..call(id, "support") }, "kyiv");
-    s.pass(seconds(20)); // Anna lets it ring.
+    s.pass(seconds(20)); // Anna misses the offer.
     s.connect(id);
     s.pass(seconds(180));
     s.transfer(id, to_queue("sales"));

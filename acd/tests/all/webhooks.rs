@@ -1,4 +1,4 @@
-//! Webhooks: who may send their events, and from where another gateway goes on.
+//! Webhooks: delivery leases and failover between gateways.
 
 use acd::command::{Command, ConfigCommand};
 use acd::ids::Revision;
@@ -12,7 +12,8 @@ fn put(config: WebhookConfig) -> ConfigCommand {
     ConfigCommand::PutWebhook { config, secret: Some(webhook_secret()), expected: None }
 }
 
-/// `None`: the gateway begins.
+/// Returns a progress report from `sender`. `index` is `None` when the gateway first acquires the
+/// webhook.
 fn report(sender: &str, index: Option<u64>) -> ConfigCommand {
     let progress =
         index.map(|index| WebhookProgress { epoch: 1, index, ..WebhookProgress::default() });
@@ -24,7 +25,7 @@ fn crm(s: &Scene) -> &Webhook {
 }
 
 #[test]
-fn a_receiver_gets_what_happens_from_when_it_is_there() {
+fn delivery_starts_at_webhook_creation() {
     let mut s = Scene::new();
     s.must("olena", put(webhook("crm")));
     let WebhookProgress { epoch, index, upto, .. } = crm(&s).progress.clone();
@@ -32,13 +33,13 @@ fn a_receiver_gets_what_happens_from_when_it_is_there() {
 }
 
 #[test]
-fn one_gateway_at_a_time_has_a_webhook_and_the_next_goes_on_where_it_was() {
+fn lease_is_exclusive_and_successor_resumes_at_cursor() {
     let mut s = Scene::new();
     s.must("olena", put(webhook("crm")));
     s.must("desk", report("web-kyiv 1", None));
     s.must("desk", report("web-kyiv 1", Some(41)));
     assert_eq!(s.refused("desk", report("web-lviv 2", None)).code(), "in-use");
-    // Who says so again keeps it.
+    // Reporting progress renews the lease.
     s.pass(seconds(15));
     s.must("desk", report("web-kyiv 1", Some(42)));
     s.pass(seconds(15));
@@ -47,14 +48,14 @@ fn one_gateway_at_a_time_has_a_webhook_and_the_next_goes_on_where_it_was() {
     s.must("desk", report("web-lviv 2", None));
     assert_eq!(crm(&s).progress.index, 42);
     s.must("desk", report("web-lviv 2", Some(50)));
-    // The first one was only cut off.
+    // The first gateway was only partitioned.
     s.pass(limits::WEBHOOK_RESERVED_FOR);
     assert_eq!(s.refused("desk", report("web-kyiv 1", Some(43))).code(), "unknown");
     assert_eq!(crm(&s).progress.index, 50);
 }
 
 #[test]
-fn a_change_keeps_the_place_and_the_secret_and_calls_on_a_receiver_again_that_was_gone() {
+fn update_keeps_cursor_and_secret_and_resumes_delivery() {
     let mut s = Scene::new();
     s.must("olena", put(webhook("crm")));
     s.must("desk", report("web-kyiv 1", None));
@@ -69,7 +70,7 @@ fn a_change_keeps_the_place_and_the_secret_and_calls_on_a_receiver_again_that_wa
 }
 
 #[test]
-fn the_audit_trail_has_neither_what_signs_the_events_nor_where_exactly_they_go() {
+fn audit_log_redacts_webhook_secret_and_url() {
     let mut s = Scene::new();
     s.must("olena", put(webhook("crm")));
     s.must("desk", report("web-kyiv 1", None));
@@ -97,7 +98,7 @@ fn the_audit_trail_has_neither_what_signs_the_events_nor_where_exactly_they_go()
 }
 
 #[test]
-fn what_cannot_be_sent_is_refused() {
+fn invalid_webhook_config_is_rejected() {
     let mut s = Scene::new();
     let without =
         ConfigCommand::PutWebhook { config: webhook("crm"), secret: None, expected: None };

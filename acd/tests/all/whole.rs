@@ -1,4 +1,4 @@
-//! Objects that are put with all their fields at once.
+//! Whole-object puts, which set all fields of an object at once.
 
 use acd::codec::{decode_submission, encode_submission};
 use acd::command::{Command, Put, Submission};
@@ -45,13 +45,13 @@ fn scene() -> Scene {
     s
 }
 
-/// What is configured of the queue `billing`.
+/// Returns the callback, recording and screen pop rules of the `billing` queue.
 fn found(s: &Scene) -> (CallbackRules, Option<RecordingRules>, CardRules) {
     let queue = s.centre.queue(&queue("billing")).unwrap();
     (queue.callbacks, queue.recording, queue.card.clone())
 }
 
-/// One of each kind, in an order in which each refers only to those before it.
+/// Returns one object of each kind, in dependency order.
 fn one_of_each() -> Vec<Object> {
     let office = CalendarId::new("office").unwrap();
     let covers_until = LogTime(MORNING).plus(Millis::days(400));
@@ -101,7 +101,7 @@ fn inverse(s: &Scene) -> Command {
 }
 
 #[test]
-fn an_object_is_put_with_all_its_fields_in_one_revision() {
+fn put_sets_all_fields_in_one_revision() {
     let mut s = Scene::new();
     let before = wholes(&s);
     let mut inverses = Vec::new();
@@ -120,7 +120,7 @@ fn an_object_is_put_with_all_its_fields_in_one_revision() {
 }
 
 #[test]
-fn who_may_change_a_queue_does_not_say_which_crm_gets_to_know_of_customers() {
+fn supervisor_cannot_set_crm_of_queue() {
     let mut s = scene();
     s.grant("vira", &[Role::Supervisor], None);
     let named = |card| Put::new(WholeQueue { card, ..queue_config("billing").into() });
@@ -133,7 +133,7 @@ fn who_may_change_a_queue_does_not_say_which_crm_gets_to_know_of_customers() {
 }
 
 #[test]
-fn what_is_wrong_in_a_part_leaves_the_whole_as_it_was() {
+fn invalid_field_rejects_whole_put() {
     let mut s = scene();
     let recording = Some(RecordingRules { share: 101, keep: Millis::days(90) });
     let wrong = WholeQueue { recording, ..queue_config("billing").into() };
@@ -145,7 +145,7 @@ fn what_is_wrong_in_a_part_leaves_the_whole_as_it_was() {
 }
 
 #[test]
-fn released_commands_leave_the_fields_alone_that_they_never_had() {
+fn legacy_commands_preserve_newer_fields() {
     let mut s = scene();
     s.put_queue(queue_config("billing"));
     s.put_agent(roster_entry("anna", "kyiv", &[]));
@@ -154,7 +154,7 @@ fn released_commands_leave_the_fields_alone_that_they_never_had() {
 }
 
 #[test]
-fn whole_objects_that_were_deleted_come_back_as_wholes() {
+fn undoing_delete_restores_whole_object() {
     let mut s = Scene::new();
     for object in one_of_each() {
         s.must("olena", Put::new(object));
@@ -173,7 +173,7 @@ fn whole_objects_that_were_deleted_come_back_as_wholes() {
 }
 
 #[test]
-fn a_whole_object_says_for_which_rules_it_is() {
+fn put_must_state_its_feature_level() {
     let put =
         |rules| Submission::new(principal("olena"), Put { rules, ..Put::new(billing()) }.into());
     let read = |rules| decode_submission(&encode_submission(&put(rules)));
@@ -182,7 +182,7 @@ fn a_whole_object_says_for_which_rules_it_is() {
 }
 
 #[test]
-fn rules_that_the_cluster_does_not_have_yet_are_refused_by_every_program() {
+fn put_above_cluster_feature_level_is_rejected() {
     let mut old = Scene::of_rules(3);
     let put = |rules| Put { rules, ..Put::new(billing()) };
     assert_eq!(old.refused("olena", put(0)), Rejection::NeedsUpgrade { now: 3, needs: 4 });

@@ -1,4 +1,4 @@
-//! Calls that agents make are no contacts of customers.
+//! Outbound calls made by agents are not counted as inbound contacts.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,10 @@ use crate::outgoing;
 use crate::scene::*;
 
 #[test]
-fn calls_that_agents_make_have_the_numbers_of_the_boards_and_are_no_contacts_of_customers() {
+fn outbound_calls_match_dashboard_and_are_counted_separately() {
     let mut s = outgoing::scene();
     s.put_queue(queue_config("cards"));
-    // What is closed in the moment of the upgrade is older than tallies.
+    // Contacts closed at the instant of the upgrade predate the interval statistics.
     s.pass(seconds(1));
     s.must("anna", outgoing::calling("anna", "busy"));
     fail(&mut s, "busy", BridgeFailure::CustomerBusy);
@@ -31,7 +31,7 @@ fn calls_that_agents_make_have_the_numbers_of_the_boards_and_are_no_contacts_of_
     s.hang_up("talked", "kyiv");
     s.pass(seconds(15));
     s.complete("talked");
-    // The customer gives up in the next queue: after Anna's wrap-up, and before its end.
+    // The customer abandons in the next queue: once after Anna's wrap-up ends, and once before.
     s.must("anna", outgoing::calling("anna", "waited"));
     s.bridge("waited");
     s.pass(seconds(30));
@@ -61,7 +61,7 @@ fn calls_that_agents_make_have_the_numbers_of_the_boards_and_are_no_contacts_of_
         let row = |records: &[Record]| by_id(&report(&s, records, subject, None))[id].clone();
         let (of_tallies, of_records) = (row(&tallies(&s)), row(&records));
         assert_eq!(of_tallies.outgoing, counted, "{id}");
-        // A wrap-up that ends after its contact is not in the record.
+        // The record omits a wrap-up that ends after the contact has closed.
         let in_records = OutgoingCounters { handling_ms: 97_000, ..counted };
         assert_eq!(of_records.outgoing, in_records, "{id}");
         assert_eq!((of_tallies.contacts.answered, of_tallies.contacts.handled), (0, 0), "{id}");
@@ -83,7 +83,7 @@ fn calls_that_agents_make_have_the_numbers_of_the_boards_and_are_no_contacts_of_
 }
 
 #[test]
-fn the_call_of_an_agent_is_no_customers_also_if_the_customer_is_called_back_later() {
+fn outbound_call_stays_outbound_after_callback() {
     let mut s = outgoing::scene();
     s.put_queue(queue_config("cards"));
     s.must("anna", outgoing::calling("anna", "out"));

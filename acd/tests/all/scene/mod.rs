@@ -1,5 +1,6 @@
-//! A contact centre for tests: three cities, a few words to act in it, and every invariant
-//! checked after every command, in long stories after every eighth.
+//! Test fixture: a three-site contact centre with helper methods.
+//!
+//! All invariants are checked after every command, or after every eighth command in long scenarios.
 
 use acd::Centre;
 use acd::agent::Presence;
@@ -49,7 +50,7 @@ pub fn contact(id: &str) -> ContactId {
 pub fn phone(name: &str, city: &str) -> Phone {
     Phone { name: PhoneName::new(name).unwrap(), site: site(city) }
 }
-/// A reason of breaks that is no work.
+/// Returns a break reason that does not count as work.
 pub fn break_of(id: &str) -> Choice {
     Choice {
         list: ChoiceList::Breaks,
@@ -61,7 +62,7 @@ pub fn break_of(id: &str) -> Choice {
         queues: Vec::new(),
     }
 }
-/// A webhook that gets everything.
+/// Returns a webhook subscribed to all events.
 pub fn webhook(id: &str) -> WebhookConfig {
     WebhookConfig {
         id: WebhookId::new(id).unwrap(),
@@ -71,7 +72,7 @@ pub fn webhook(id: &str) -> WebhookConfig {
         addresses: Vec::new(),
     }
 }
-/// What signs its events.
+/// Returns the signing secret of the test webhook.
 pub fn webhook_secret() -> WebhookSecret {
     WebhookSecret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap()
 }
@@ -106,39 +107,40 @@ pub fn requires(list: &[(&str, u32)]) -> Requirements {
     list.iter().map(each).collect::<Vec<_>>().into()
 }
 
-/// An agent of a city who serves these queues.
+/// Returns the configuration of an agent at site `home` who serves the given queues.
 pub fn roster_entry(id: &str, home: &str, queues: &[(&str, u32)]) -> AgentConfig {
     let assigned = |(q, g): &(&str, u32)| Assignment { queue: queue(q), grade: grade(*g) };
     let queues = queues.iter().map(assigned).collect();
     AgentConfig { queues, ..AgentConfig::new(agent(id), label(id), site(home)) }
 }
 
-/// A queue with the defaults and its id as name.
+/// Returns a default queue configuration whose name is its id.
 pub fn queue_config(id: &str) -> QueueConfig {
     QueueConfig::new(queue(id), label(id))
 }
 
-/// An enqueue of a call with the defaults.
+/// Returns a default enqueue request for a voice call.
 pub fn call(id: &str, to: &str) -> Enqueue {
     Enqueue::new(contact(id), queue(to), Channel::Voice)
 }
 
-/// An e-mail, a chat …
+/// Returns an enqueue request for another channel, such as e-mail or chat.
 pub fn other(channel: Channel, id: &str, to: &str) -> Enqueue {
     Enqueue { channel, ..call(id, to) }
 }
 
-/// Every channel there is.
+/// Returns the set of all channels.
 pub fn all_channels() -> Channels {
     Channels::of(&Channel::ALL)
 }
 
-/// A step that begins this late.
+/// Returns a routing step that starts after `after` seconds.
 pub fn step_at(after: u64) -> Step {
     Step { after: seconds(after), ..Step::default() }
 }
 
-/// Drains a city: deadline in 60 s, expiry in 600 s, nothing called back, nothing cut.
+/// Returns a command that drains a site with a 60 s deadline and a 600 s expiry, without callbacks
+/// or disconnects.
 pub fn drain(city: &str) -> SiteCommand {
     SiteCommand::Drain {
         site: site(city),
@@ -150,7 +152,7 @@ pub fn drain(city: &str) -> SiteCommand {
     }
 }
 
-/// The loss of a city for 20 seconds.
+/// Returns a drill plan that simulates the loss of a site for 20 s.
 pub fn drill_of(city: &str) -> DrillPlan {
     DrillPlan {
         scenario: Scenario::SiteLoss { site: site(city) },
@@ -161,17 +163,18 @@ pub fn drill_of(city: &str) -> DrillPlan {
     }
 }
 
-/// To a queue.
+/// Returns a transfer target for a queue.
 pub fn to_queue(id: &str) -> TransferTarget {
     TransferTarget::Queue(queue(id))
 }
 
-/// To an agent.
+/// Returns a transfer target for an agent.
 pub fn to_agent(id: &str) -> TransferTarget {
     TransferTarget::Agent(agent(id))
 }
 
-/// The entries after which every invariant is checked each time. That takes much longer than the commands.
+/// Number of initial entries that are each followed by a full invariant check, which is much slower
+/// than the commands.
 const CHECKED_EACH: u64 = 100;
 
 /// A contact centre and its clock.
@@ -179,28 +182,29 @@ pub struct Scene {
     pub centre: Centre,
     pub now: u64,
     pub index: u64,
-    /// Everything that happened.
+    /// All emitted events.
     pub events: Vec<Event>,
-    /// Everything that was asked, by stamp, to be replayed.
+    /// All submissions by timestamp, for replay.
     pub log: Vec<(LogTime, Vec<Submission>)>,
-    /// Everything that is recorded.
+    /// All records produced.
     pub records: Vec<Record>,
 }
 
 impl Scene {
-    /// A centre that is not initialised yet.
+    /// Creates an uninitialised centre.
     pub fn blank() -> Self {
         let (events, log, records) = (Vec::new(), Vec::new(), Vec::new());
         Self { centre: Centre::new(), now: MORNING, index: 0, events, log, records }
     }
 
-    /// Cities kyiv (node 1), lviv (node 2), dnipro (node 3); one ingress each (`edge-kyiv` …),
-    /// the operator `olena` with every role that people have, the gateway `desk`; no queues.
+    /// Creates a centre without queues, with the sites kyiv (node 1), lviv (node 2) and dnipro
+    /// (node 3), one ingress per site (`edge-kyiv` etc.), the operator `olena` with all human
+    /// roles, and the gateway `desk`.
     pub fn new() -> Self {
         Self::of_rules(acd::limits::CLUSTER_VERSION_MAX)
     }
 
-    /// A cluster that goes by certain rules.
+    /// Creates a centre at the given feature level.
     pub fn of_rules(rules: u32) -> Self {
         let mut scene = Self::blank();
         scene.must(
@@ -235,7 +239,7 @@ impl Scene {
         self.must("olena", command);
     }
 
-    /// Applies a command in an entry of its own, now, and checks the invariants.
+    /// Applies a command in its own log entry at the current time and checks the invariants.
     pub fn try_as(&mut self, who: &str, command: impl Into<Command>) -> Result<Reply, Rejection> {
         self.submit(Submission::new(principal(who), command.into()))
     }
@@ -263,7 +267,7 @@ impl Scene {
         answers
     }
 
-    /// The same, and it must be carried out.
+    /// Applies a command and panics if it is rejected.
     pub fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
         let command = command.into();
         match self.try_as(who, command.clone()) {
@@ -272,12 +276,13 @@ impl Scene {
         }
     }
 
-    /// The hash of the state but for the audit trail, to which every act of administration adds, whatever comes of it.
+    /// Returns the state hash excluding the audit log, which even rejected administrative actions
+    /// extend.
     pub fn state_hash(&self) -> u128 {
         self.centre.state_hash().wrapping_sub(self.centre.trail().hash())
     }
 
-    /// A command that must be refused without a trace.
+    /// Applies a command and asserts that it is rejected without changing the state.
     pub fn refused(&mut self, who: &str, command: impl Into<Command>) -> Rejection {
         self.must("node-1", ClusterCommand::Tick);
         let before = self.state_hash();
@@ -286,7 +291,7 @@ impl Scene {
         rejection
     }
 
-    /// Lets time pass; deadlines fire when they are due, as the leader's ticks make them.
+    /// Advances time, ticking at each deadline as the leader would.
     pub fn pass(&mut self, time: Millis) {
         let end = self.now + time.0;
         while let Some(next) = self.centre.next_deadline().filter(|next| next.0 <= end) {
@@ -297,7 +302,7 @@ impl Scene {
         self.must("node-1", ClusterCommand::Tick);
     }
 
-    /// Retires a node; fewer voters will do.
+    /// Retires a node, allowing the number of voters to shrink.
     pub fn retire(&mut self, node: NodeId) {
         self.must("olena", SiteCommand::RetireNode { node, fewer: true, expected: None });
     }
@@ -335,7 +340,7 @@ impl Scene {
         self.must("node-1", SiteCommand::CaughtUp { site: site(city) });
     }
 
-    /// Drains a city: deadline in 60 s, expiry in 600 s, nothing called back, nothing cut.
+    /// Drains a site with a 60 s deadline and a 600 s expiry, without callbacks or disconnects.
     pub fn drain(&mut self, city: &str) {
         self.must("olena", drain(city));
     }
@@ -350,7 +355,7 @@ impl Scene {
         self.must("node-1", ContactCommand::Detach { ingress, node });
     }
 
-    /// A re-attached ingress says what it still has.
+    /// Reports the contacts that a reattached ingress still holds.
     pub fn reattach(&mut self, ingress: &str, contacts: &[&str]) -> Vec<Verdict> {
         let held = |id: &&str| HeldContact { contact: contact(id), token: None };
         let contacts = contacts.iter().map(held).collect();
@@ -362,7 +367,7 @@ impl Scene {
 
     // -- Agents -------------------------------------------------------------------------------------
 
-    /// The node of a city in [`Scene::new`].
+    /// Returns the node of a site created by [`Scene::new`].
     pub fn node_of(city: &str) -> NodeId {
         NodeId(match city {
             "kyiv" => 1,
@@ -400,7 +405,7 @@ impl Scene {
         self.must(id, command);
     }
 
-    /// The agent's node reports the connection lost.
+    /// Reports the agent's connection as lost, as the agent's node would.
     pub fn lose_session(&mut self, id: &str) {
         let command = AgentCommand::SessionLost { agent: agent(id), epoch: self.epoch(id) };
         self.must("node-1", command);
@@ -410,12 +415,12 @@ impl Scene {
         &self.centre.agent(&agent(id)).unwrap().presence
     }
 
-    /// Puts an agent on the roster, logs in and gets ready.
+    /// Adds an agent to the roster, logs the agent in and sets the agent ready.
     pub fn staff(&mut self, id: &str, city: &str, queues: &[(&str, u32)]) {
         self.hire(roster_entry(id, city, queues));
     }
 
-    /// The same with any roster entry; the agent works at home.
+    /// Like `staff`, but takes a full configuration. The agent logs in at their home site.
     pub fn hire(&mut self, config: AgentConfig) {
         let (id, city) = (config.id.to_string(), config.home_site.to_string());
         self.put_agent(config);
@@ -425,7 +430,7 @@ impl Scene {
 
     // -- Contacts -----------------------------------------------------------------------------------
 
-    /// A call arrives at a city.
+    /// Enqueues a call at a site.
     pub fn call(&mut self, id: &str, to: &str, city: &str) {
         self.enqueue(call(id, to), city);
     }
@@ -446,7 +451,7 @@ impl Scene {
         self.centre.contact(&contact(id)).map_or("closed", |c| c.stage.word())
     }
 
-    /// The agent a contact is with.
+    /// Returns the agent engaged with a contact.
     pub fn with(&self, id: &str) -> Option<String> {
         let with = self.centre.contact(&contact(id))?.stage.engagement()?;
         Some(self.centre.tables().agent(with.agent).id().to_string())
@@ -500,13 +505,13 @@ impl Scene {
         self.work(id, |contact, token| WorkCommand::Consult { contact, token, consult, to });
     }
 
-    /// Accepted and bridged.
+    /// Accepts and bridges a contact.
     pub fn connect(&mut self, id: &str) {
         self.accept(id);
         self.bridge(id);
     }
 
-    /// Accepted, of a channel that needs no bridging.
+    /// Accepts a contact on a channel that needs no bridging.
     pub fn connect_chat(&mut self, id: &str) {
         self.accept(id);
         assert_eq!(self.state(id), "connected");
@@ -525,7 +530,7 @@ impl Scene {
         });
     }
 
-    /// Ends the wrap-up of a contact that the agent has passed on.
+    /// Ends the wrap-up of a contact that the agent has transferred.
     pub fn complete_passed_on(&mut self, who: &str, id: &str) {
         let passed_on = &self.centre.agent(&agent(who)).unwrap().passed_on;
         let token = passed_on.iter().find(|p| p.contact.as_str() == id).expect("passed on").token;
@@ -533,9 +538,9 @@ impl Scene {
         self.must(who, WorkCommand::Complete { contact, token, disposition, resolved });
     }
 
-    // -- What happened --------------------------------------------------------------------------------
+    // -- Event history ----------------------------------------------------------------------------
 
-    /// Everything that happened to a contact.
+    /// Returns all events of a contact.
     pub fn history(&self, id: &str) -> Vec<&ContactEvent> {
         let mut history = Vec::new();
         for event in &self.events {
@@ -547,7 +552,7 @@ impl Scene {
         history
     }
 
-    /// How the offers of a contact that came to nothing ended, in order.
+    /// Returns the outcomes of a contact's unsuccessful offers, in order.
     pub fn offer_ends(&self, id: &str) -> Vec<OfferEnd> {
         let end = |what: &ContactEvent| match what {
             ContactEvent::OfferEnded { end, .. } => Some(*end),
@@ -556,7 +561,7 @@ impl Scene {
         self.history(id).into_iter().filter_map(end).collect()
     }
 
-    /// Who was offered a contact, in order.
+    /// Returns the agents to whom a contact was offered, in order.
     pub fn offered_to(&self, id: &str) -> Vec<String> {
         let to = |what: &ContactEvent| match what {
             ContactEvent::Offered { agent, .. } => Some(agent.to_string()),
@@ -565,7 +570,7 @@ impl Scene {
         self.history(id).into_iter().filter_map(to).collect()
     }
 
-    /// Why the contact's last offer went where it went.
+    /// Returns the routing reason of the contact's last offer.
     pub fn reason(&self, id: &str) -> OfferReason {
         let reason = |what: &ContactEvent| match what {
             ContactEvent::Offered { reason, .. } => Some(*reason),
@@ -574,7 +579,7 @@ impl Scene {
         self.history(id).into_iter().filter_map(reason).next_back().expect("it was offered")
     }
 
-    /// Acts of administration, as audited.
+    /// Returns all audit entries.
     pub fn audit(&self) -> Vec<&AuditRecord> {
         let all = self.events.iter().filter_map(|event| match event {
             Event::Audit(record) => Some(&**record),
@@ -583,7 +588,7 @@ impl Scene {
         all.collect()
     }
 
-    /// Everything that happened to an agent.
+    /// Returns all events of an agent.
     pub fn agent_history(&self, id: &str) -> Vec<&AgentEvent> {
         let mut history = Vec::new();
         for event in &self.events {

@@ -1,4 +1,4 @@
-//! A restored centre goes on as if nothing had been.
+//! A restored centre behaves exactly like the original.
 
 use acd::Centre;
 use acd::command::{ClusterCommand, Command, ContactCommand, Submission, WorkCommand};
@@ -13,7 +13,7 @@ use super::{asked, bytes_of, everything, requests, restored};
 use crate::chance::Chance;
 use crate::scene::*;
 
-/// A centre and its twin that was restored: both are told the same from there on.
+/// A centre and its restored copy, which both receive the same commands.
 struct Twins {
     scene: Scene,
     twin: Centre,
@@ -57,9 +57,9 @@ impl Twins {
 }
 
 #[test]
-fn a_restored_centre_goes_on_exactly_as_the_other() {
+fn restored_centre_behaves_like_original() {
     let mut met = std::collections::BTreeSet::new();
-    // Every stage, presence and state of a site is to be met at the moment of a snapshot.
+    // Run until the snapshots have covered every contact stage, agent presence and site state.
     for seed in 0..400 {
         if seed >= 4 && met.len() == 8 + 4 + 6 {
             break;
@@ -77,7 +77,7 @@ fn a_restored_centre_goes_on_exactly_as_the_other() {
             met.extend(tables.contacts().map(|contact| contact.stage.word()));
             met.extend(tables.agents().map(|agent| agent.presence.word()));
             met.extend(tables.sites().map(|site| site.state.word()));
-            // The slots of the twin have no holes, those of the other have.
+            // The copy's slots are compact, whereas the original's have holes.
             let mut twins = Twins::of(s);
             for _ in 0..60 {
                 twins.scene.now += chance.pause();
@@ -90,9 +90,9 @@ fn a_restored_centre_goes_on_exactly_as_the_other() {
     assert_eq!(met.len(), 8 + 4 + 6, "{met:?}");
 }
 
-/// Neither notices that they share memory.
+/// Structural sharing between a clone and its original must not be observable.
 #[test]
-fn a_clone_goes_on_exactly_as_the_original() {
+fn clone_behaves_like_original() {
     for seed in 0..5 {
         let mut chance = Chance::new(seed);
         let mut s = chance.scene();
@@ -110,7 +110,7 @@ fn a_clone_goes_on_exactly_as_the_original() {
 }
 
 #[test]
-fn everything_goes_on_until_everybody_is_served_or_given_up() {
+fn restored_centre_matches_original_through_all_deadlines() {
     let mut twins = Twins::of(everything());
     while let Some(next) = twins.scene.centre.next_deadline() {
         twins.scene.now = twins.scene.now.max(next.0);
@@ -121,7 +121,7 @@ fn everything_goes_on_until_everybody_is_served_or_given_up() {
 }
 
 #[test]
-fn deadlines_that_are_due_and_have_not_fired_fire_in_the_same_order() {
+fn overdue_deadlines_fire_in_same_order_after_restore() {
     let mut s = Scene::new();
     let mut config = queue_config("billing");
     config.steps.push(Step { after: seconds(10), head_start: seconds(1), ..Step::default() });
@@ -136,12 +136,12 @@ fn deadlines_that_are_due_and_have_not_fired_fire_in_the_same_order() {
     for n in 0..2_500 {
         let mut enqueue = call(&format!("c{n}"), "billing");
         if n % 5 == 0 {
-            // Some would wait for an agent who is not there: given up at once.
+            // Some contacts prefer an offline agent; that preference is dropped immediately.
             (enqueue.preferred, enqueue.preferred_wait) = (Some(agent("anna")), Some(seconds(15)));
         }
         apply(&mut s, "edge-kyiv", ContactCommand::Enqueue(enqueue).into());
     }
-    // Steps are due for all, and fire for the first thousand.
+    // A step is due for every contact, but fires only for the first 1,000.
     s.now += 10_000;
     apply(&mut s, "node-1", ClusterCommand::Tick.into());
     let at = |s: &Centre, n: usize| s.contact(&contact(&format!("c{n}"))).map(|c| c.step);
@@ -151,8 +151,8 @@ fn deadlines_that_are_due_and_have_not_fired_fire_in_the_same_order() {
     assert!(twin.next_deadline().unwrap() <= twin.now());
 
     let mut twins = Twins::of(s);
-    // A command on one of those left over fires its deadline first; then waiting ends for all,
-    // while steps are still due.
+    // A command on a remaining contact first fires that contact's deadline. Then the maximum wait
+    // expires for all contacts while steps are still due.
     let hang_up = ContactCommand::HangUp { contact: contact("c2400") }.into();
     twins.submit(Submission::new(principal("edge-kyiv"), hang_up)).unwrap();
     twins.scene.now += 10_000;
@@ -168,7 +168,7 @@ fn deadlines_that_are_due_and_have_not_fired_fire_in_the_same_order() {
 }
 
 #[test]
-fn who_waits_for_one_agent_only_goes_on_waiting_for_that_agent() {
+fn preferred_agent_wait_survives_restore() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[]);
@@ -177,16 +177,16 @@ fn who_waits_for_one_agent_only_goes_on_waiting_for_that_agent() {
         let submission = Submission::new(principal(who), command);
         s.centre.apply(s.index, LogTime(s.now), submission, &mut s.events).unwrap();
     };
-    // Anna serves no queue, but was named. One call she has, for twelve hundred she is to be
-    // waited for.
+    // Anna serves no queue but is the preferred agent. She takes one call, and 1,200 more wait for
+    // her.
     for n in 0..1_201 {
         let mut enqueue = call(&format!("c{n}"), "billing");
         (enqueue.preferred, enqueue.preferred_wait) = (Some(agent("anna")), Some(seconds(10)));
         apply(&mut s, "edge-kyiv", ContactCommand::Enqueue(enqueue).into());
     }
     s.connect("c0");
-    // All wishes are over, but only a thousand were looked at: a fresh look would give up the
-    // others too.
+    // All preferences have expired, but only 1,000 were processed. Re-evaluating them on restore
+    // would wrongly drop the rest.
     s.now += 10_000;
     apply(&mut s, "node-1", ClusterCommand::Tick.into());
     let wish =
@@ -194,7 +194,7 @@ fn who_waits_for_one_agent_only_goes_on_waiting_for_that_agent() {
     assert!(wish(&s.centre, 1_000).is_none() && wish(&s.centre, 1_001).is_some());
     let twin = restored(&s.centre);
     assert!(wish(&twin, 1_000).is_none() && wish(&twin, 1_001).is_some());
-    // Anna gets rid of her call, in the same entry in which the last wishes are given up.
+    // Anna completes her call in the same entry that drops the remaining preferences.
     let mut twins = Twins::of(s);
     let (contact, token) = (contact("c0"), twins.scene.token("c0"));
     let end = WorkCommand::Complete { contact, token, disposition: None, resolved: None };
@@ -205,11 +205,11 @@ fn who_waits_for_one_agent_only_goes_on_waiting_for_that_agent() {
 }
 
 #[test]
-fn what_was_answered_is_answered_the_same_again() {
+fn deduplication_survives_restore() {
     let mut s = everything();
     s.hang_up("near1", "lviv");
     let mut twins = Twins::of(s);
-    // A request is answered as it was the first time; the same id for anything else is refused.
+    // A retry gets the original reply; reusing the id for another command is rejected.
     for (n, command) in requests().into_iter().enumerate() {
         _ = twins.submit(asked(n as u128, command));
     }
@@ -221,7 +221,7 @@ fn what_was_answered_is_answered_the_same_again() {
     );
     let reused = twins.submit(asked(0, requests().remove(1))).unwrap_err();
     assert_eq!(reused, Rejection::RequestReused);
-    // A closed contact is told so; its id is not free yet.
+    // A closed contact is still remembered, so its id cannot be reused yet.
     let edge = |id: &str, command: ContactCommand| Submission::new(principal(id), command.into());
     let hang_up = ContactCommand::HangUp { contact: contact("near1") };
     assert_eq!(twins.submit(edge("edge-lviv", hang_up)), Ok(Reply::Done));
@@ -232,7 +232,7 @@ fn what_was_answered_is_answered_the_same_again() {
     let other = ContactCommand::Enqueue(call("near1", "calls"));
     let other = twins.submit(edge("edge-lviv", other)).unwrap_err();
     assert_eq!(other, Rejection::ContactIdReused { contact: contact("near1") });
-    // Later it is forgotten on both sides at once.
+    // Both copies expire the request at the same time.
     for _ in 0..12 {
         twins.scene.now += 60_000;
         twins.tick();
@@ -243,7 +243,7 @@ fn what_was_answered_is_answered_the_same_again() {
 }
 
 #[test]
-fn a_replica_that_differed_says_so_after_a_restore_too() {
+fn divergence_is_reported_after_restore() {
     let mut s = Scene::new();
     s.must("node-1", ClusterCommand::Checkpoint { about: 0, votes: Vec::new() });
     let about = s.index;

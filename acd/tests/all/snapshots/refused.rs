@@ -1,4 +1,4 @@
-//! Bytes that are no snapshot, or not all of one, are refused with what is wrong.
+//! Invalid or truncated snapshots are rejected with a descriptive error.
 
 use std::sync::LazyLock;
 
@@ -14,14 +14,14 @@ use crate::scene::*;
 fn refused(bytes: &[u8]) -> String {
     match Centre::restore(bytes) {
         Err(Rejection::BadSnapshot { what }) => what.into(),
-        // Said before it is known whether the rest is a snapshot.
+        // Reported before the rest of the snapshot is validated.
         Err(other @ Rejection::RulesUnknown { .. }) => other.to_string(),
         Err(other) => panic!("{other:?}"),
         Ok(_) => panic!("a snapshot that is not one was restored"),
     }
 }
 
-/// A call, and one that is over.
+/// Creates a small scene with one live and one closed call.
 fn little() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -32,11 +32,11 @@ fn little() -> Scene {
     s
 }
 
-/// A snapshot of everything that can be.
+/// A snapshot that contains every kind of state.
 static EVERYTHING: LazyLock<Vec<u8>> = LazyLock::new(|| bytes_of(&everything().centre));
 
 #[test]
-fn a_snapshot_that_is_cut_short_is_refused_wherever_it_is_cut() {
+fn truncated_snapshot_is_rejected() {
     for (bytes, step) in [(&bytes_of(&little().centre), 1), (&*EVERYTHING, 13)] {
         for length in (0..bytes.len()).step_by(step) {
             refused(&bytes[..length]);
@@ -46,7 +46,7 @@ fn a_snapshot_that_is_cut_short_is_refused_wherever_it_is_cut() {
 }
 
 #[test]
-fn a_snapshot_with_more_behind_it_is_refused() {
+fn snapshot_with_trailing_bytes_is_rejected() {
     let whole = &EVERYTHING[..];
     for more in [&[0][..], &[0x80], &[1, 2], whole] {
         refused(&[whole, more].concat());
@@ -54,8 +54,8 @@ fn a_snapshot_with_more_behind_it_is_refused() {
 }
 
 #[test]
-fn a_snapshot_with_any_one_bit_flipped_is_refused() {
-    // Seven bits on is every bit of a byte in turn.
+fn snapshot_with_flipped_bit_is_rejected() {
+    // A stride of seven bits visits every bit position in turn.
     for (mut bytes, step) in [(bytes_of(&little().centre), 7), (EVERYTHING.to_vec(), 101)] {
         for bit in (0..bytes.len() * 8).step_by(step) {
             bytes[bit / 8] ^= 1 << (bit % 8);
@@ -66,18 +66,18 @@ fn a_snapshot_with_any_one_bit_flipped_is_refused() {
 }
 
 #[test]
-fn bytes_by_chance_are_refused() {
+fn random_bytes_are_rejected() {
     let mut chance = Chance::new(1);
     for length in 0..3_000 {
         let bytes: Vec<u8> = (0..length).map(|_| chance.below(256) as u8).collect();
         refused(&bytes);
     }
-    // A length that would fill the memory.
+    // A length prefix that would exhaust memory.
     assert_eq!(refused(&[0xff; 64]), "item 1: longer than 131072 bytes");
     refused(&[0xff, 0xff, 0xff, 0xff, 0x0f]);
 }
 
-/// The items of a snapshot.
+/// Decodes a snapshot into its items.
 fn items(bytes: &[u8]) -> Vec<v1::SnapshotItem> {
     let mut rest = bytes;
     let mut items = Vec::new();
@@ -87,7 +87,8 @@ fn items(bytes: &[u8]) -> Vec<v1::SnapshotItem> {
     items
 }
 
-/// What is said of a snapshot whose items were changed, although its trailer is right.
+/// Returns the error for a snapshot whose items were modified by `change` but whose trailer is
+/// valid.
 fn refusal(change: impl FnOnce(&mut Vec<v1::SnapshotItem>)) -> String {
     use v1::snapshot_item::Item;
     let mut items = items(&EVERYTHING);
@@ -107,7 +108,7 @@ fn refusal(change: impl FnOnce(&mut Vec<v1::SnapshotItem>)) -> String {
 }
 
 #[test]
-fn another_version_is_refused_with_the_one_that_is_known() {
+fn unknown_format_version_error_names_supported_version() {
     use v1::snapshot_item::Item;
     let said = refusal(|items| {
         items[0].item = Some(Item::Header(v1::SnapshotHeader { format_version: 2 }));
@@ -116,9 +117,9 @@ fn another_version_is_refused_with_the_one_that_is_known() {
 }
 
 #[test]
-fn what_is_wrong_is_said_with_the_item_it_is_in() {
+fn error_names_the_invalid_item() {
     use v1::snapshot_item::Item;
-    /// The first item of a kind, to be changed.
+    /// Modifies the first item of the given kind and returns the resulting error.
     macro_rules! first {
         ($kind:ident, $stored:ident => $change:expr) => {
             refusal(|items| {
@@ -160,7 +161,7 @@ fn what_is_wrong_is_said_with_the_item_it_is_in() {
         items[at].item = items[at - 1].item.clone();
     });
     says(swapped, "twice");
-    // What no single item shows, the hash does.
+    // The state hash catches changes that per-item validation misses.
     let other = first!(Contact, c => c.failed_offers += 1);
     assert_eq!(other, "the state read has another hash than the state written");
     let lost = refusal(|items| {
