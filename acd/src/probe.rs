@@ -1,4 +1,4 @@
-//! Decisions by themselves, without carrying them out: for benchmarks.
+//! Computes routing decisions without applying them, for benchmarks.
 
 use crate::agent::Agent;
 use crate::centre::Centre;
@@ -8,26 +8,27 @@ use crate::ids::{AgentId, ContactId};
 use crate::table::Slot;
 
 impl Centre {
-    /// A contact, to be probed.
+    /// Returns the slot of a contact to probe.
     #[doc(hidden)]
     pub fn probe_contact(&self, id: &ContactId) -> Option<Slot<Contact>> {
         self.contacts.find(id.as_str())
     }
 
-    /// An agent, to be probed.
+    /// Returns the slot of an agent to probe.
     #[doc(hidden)]
     pub fn probe_agent(&self, id: &AgentId) -> Option<Slot<Agent>> {
         self.agents.find(id.as_str())
     }
 
-    /// The agent whom a contact with the demand of this one would get now.
+    /// Returns the agent that a contact with the same demand as `contact` would be matched with
+    /// now.
     #[doc(hidden)]
     pub fn probe_best_agent(&self, contact: Slot<Contact>) -> Option<Slot<Agent>> {
         let key = self.demand_key(self.contacts.get(contact));
         self.matcher.probe_best_agent(&key, contact, self.view())
     }
 
-    /// The contact that an agent would get who got rid of one of this medium now.
+    /// Returns the contact that `agent` would be offered if capacity for `medium` were freed now.
     #[doc(hidden)]
     pub fn probe_best_contact(&self, agent: Slot<Agent>, medium: Medium) -> Option<Slot<Contact>> {
         let media = Media::of(&[medium]);

@@ -1,4 +1,4 @@
-//! A queue: where contacts of one purpose wait.
+//! Queue state: configuration, closure and counters.
 
 use alloc::{boxed::Box, sync::Arc, vec::Vec};
 
@@ -12,19 +12,19 @@ use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// Closed at once, whatever the calendar says.
+/// A manual closure, which overrides the calendar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Closure {
-    /// Time at which it opens again by itself.
+    /// Time at which the queue reopens automatically.
     pub until: LogTime,
 }
 
-/// Credit of a site in a queue that spreads by shares.
+/// A site's credit in a queue that distributes contacts by shares.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SiteCredit {
     /// Id of the site.
     pub site: SiteId,
-    /// Contacts by which it is behind (above zero) or ahead of its share.
+    /// Number of contacts by which the site is behind (positive) or ahead of (negative) its share.
     pub credit: i64,
 }
 
@@ -33,40 +33,39 @@ pub struct SiteCredit {
 pub struct Queue {
     /// The configuration.
     pub config: Arc<QueueConfig>,
-    /// Hash of it, so that counting in a queue does not read all of it.
+    /// Cached hash of `config`, so that updating a counter does not rehash the configuration.
     pub(crate) config_hash: u64,
-    /// Number drawn when the queue was created; it orders queues.
+    /// Sequence number assigned at creation; defines the order of queues.
     pub seq: Seq,
     /// Revision of the configuration and closure.
     pub revision: Revision,
-    /// Closed at once.
+    /// The manual closure, if any.
     pub closure: Option<Closure>,
-    /// For [`SitePolicy::Shares`]: by site id.
+    /// Credits for `SitePolicy::Shares`, ordered by site id.
     pub credits: Vec<SiteCredit>,
-    /// For [`SitePolicy::FreeCapacity`]: the site that is used now.
+    /// The site currently selected by `SitePolicy::FreeCapacity`.
     pub current_site: Option<SiteId>,
-    /// Rules by which its customers are called back.
+    /// Callback rules.
     pub callbacks: CallbackRules,
-    /// Rules by which its conversations are recorded; none: none are.
+    /// Recording rules, or `None` if conversations are not recorded.
     pub recording: Option<RecordingRules>,
-    /// The page and the answers that a CRM has for its customers.
+    /// Screen pop rules: the CRM page and lookup for the queue's customers.
     pub card: CardRules,
-    /// The latest fields of the configuration.
+    /// Configuration fields added in later releases.
     pub options: QueueOptions,
-    /// Counters of the running interval, the one before, and the day.
+    /// Counters for the current interval, the previous interval and the day.
     pub metrics: Block<QueueCounters>,
-    /// Counters of the customers whom agents called on its behalf; none: never one.
+    /// Counters of outbound calls made on behalf of the queue, or `None` if there has never been
+    /// one.
     pub outgoing: Option<Box<Block<OutgoingCounters>>>,
 
-    /// Customers who have not been answered from it. Follows from the contacts: neither hashed
-    /// nor stored.
+    /// Number of unanswered contacts. Derived from the contacts, so neither hashed nor stored.
     pub(crate) length: u32,
-    /// All contacts that refer to it.
+    /// Number of contacts that refer to the queue.
     pub(crate) contacts: u32,
 }
 
 impl Queue {
-    /// A new queue.
     pub(crate) fn new(config: QueueConfig, seq: Seq) -> Self {
         Self {
             config_hash: config_hash(&config),
@@ -98,12 +97,12 @@ impl Queue {
         self.revision.0 += 1;
     }
 
-    /// The queue's id, from its configuration.
+    /// Returns the queue's id.
     pub fn id(&self) -> &QueueId {
         &self.config.id
     }
 
-    /// All that is configured of it.
+    /// Returns the queue's complete configuration.
     pub(crate) fn whole(&self) -> WholeQueue {
         WholeQueue {
             config: (*self.config).clone(),
@@ -114,7 +113,7 @@ impl Queue {
         }
     }
 
-    /// Number of customers who have not been answered from it.
+    /// Returns the number of unanswered contacts in the queue.
     pub fn length(&self) -> u32 {
         self.length
     }
@@ -200,7 +199,7 @@ pub(crate) fn config_hash(config: &QueueConfig) -> u64 {
 impl Entity for Queue {
     type Names<'a> = ();
     const KIND: u8 = 3;
-    /// Each contact changes its queue several times.
+    /// Each contact modifies its queue several times.
     const UNHASHED_MAX: usize = 512;
 
     fn key(&self) -> &str {
@@ -236,7 +235,8 @@ impl Entity for Queue {
             out.str(s.as_str());
         });
         metrics.digest(out);
-        // Last of all, and nothing where nobody set any: as before there was such a thing.
+        // These fields are hashed last and omitted when unset, so that hashes stay compatible with
+        // releases that lack them.
         if *callbacks != CallbackRules::default() {
             let CallbackRules { attempts, pause } = callbacks;
             out.u8(*attempts).u64(pause.0);

@@ -1,5 +1,5 @@
-//! Records outlive the state: one for each contact that is closed, for each state of an agent, for each act of
-//! administration; what becomes known of contacts beside their own; and what all of it adds up to.
+//! Records that outlive the state: closed contacts, agent states, audit entries, amendments to
+//! contact records and interval statistics.
 
 use alloc::borrow::Cow;
 use alloc::boxed::Box;
@@ -22,7 +22,7 @@ use crate::time::{LogTime, Millis};
 use crate::trail::AuditLink;
 use crate::way::{Happened, Moment, Part, Passage, Passages};
 
-/// Reason for which a contact was not let in.
+/// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum TurnedAway {
@@ -36,120 +36,123 @@ pub enum TurnedAway {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Outcome {
-    /// An agent handled it.
+    /// An agent handled the contact.
     Handled = 0,
-    /// The customer left before it was answered.
+    /// The customer abandoned the contact before it was answered.
     Abandoned = 1,
-    /// It waited too long and was turned away.
+    /// Rejected after exceeding the maximum wait.
     WaitedTooLong = 2,
-    /// It was turned away on arrival: the queue was closed.
+    /// Rejected on arrival because the queue was closed.
     TurnedAwayClosed = 3,
-    /// It was turned away on arrival: the queue was full.
+    /// Rejected on arrival because the queue was full.
     TurnedAwayFull = 4,
-    /// A closure turned away those who waited.
+    /// Rejected while waiting, when a closure flushed the queue.
     Flushed = 5,
-    /// Its ingress did not come back in time.
+    /// The contact's ingress did not reconnect in time.
     LostIngress = 6,
-    /// Its agent or ingress was gone for too long in the middle of the conversation.
+    /// The agent or ingress was unreachable for too long during the conversation.
     Orphaned = 7,
-    /// A supervisor removed it.
+    /// Removed by a supervisor.
     Removed = 8,
-    /// The contact it was a consultation for ended first.
+    /// A consultation whose parent contact ended first.
     ConsultOver = 9,
-    /// A drain with force cut it.
+    /// Terminated by a forced drain.
     Cut = 10,
-    /// The customer was called back as often as the queue says, and could not be reached; or an agent called them, and
-    /// it came to nothing before their telephone could be answered.
+    /// The queue's callback attempts were exhausted, or an outbound call failed before the customer
+    /// could answer.
     Unreached = 11,
-    /// The customer did not want to be called back any more, or was erased.
+    /// The customer cancelled the callback or was erased.
     Withdrawn = 12,
-    /// An agent called the customer, who did not answer.
+    /// An outbound call was not answered.
     NoAnswer = 13,
-    /// An agent called the customer, who was busy.
+    /// An outbound call reached a busy number.
     Busy = 14,
-    /// An agent called a number that is wrong.
+    /// An outbound call was made to a wrong number.
     WrongNumber = 15,
-    /// An agent passed the customer on to a number outside.
+    /// An agent transferred the customer to an external number.
     PassedOut = 16,
 }
 
-/// Everything a report needs of a closed contact.
+/// The detail record of a closed contact, with everything that reports need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContactRecord {
-    /// Id from the ingress.
+    /// Id assigned by the ingress.
     pub contact: ContactId,
-    /// Number drawn at its arrival.
+    /// Sequence number assigned on arrival.
     pub seq: Seq,
-    /// Its kind at the end.
+    /// The contact's final channel.
     pub channel: Channel,
     /// Priority, as enqueued.
     pub priority: Priority,
-    /// The front end that enqueued it, its owner.
+    /// The ingress that enqueued and owns the contact.
     pub ingress: PrincipalId,
-    /// The site where its media was.
+    /// The site that hosted the contact's media.
     pub site: SiteId,
-    /// The queue it was in last.
+    /// The contact's last queue.
     pub queue: QueueId,
-    /// The agent it was with last.
+    /// The contact's last agent.
     pub agent: Option<AgentId>,
-    /// The site that agent worked at.
+    /// The last agent's site.
     pub agent_site: Option<SiteId>,
-    /// The offer it was with that agent by.
+    /// Token of the offer to the last agent.
     pub token: Option<OfferToken>,
-    /// Outcome: handled, abandoned …
+    /// How the contact ended.
     pub outcome: Outcome,
-    /// Time of its arrival.
+    /// Arrival time.
     pub arrived: LogTime,
-    /// Time at which it entered its last queue.
+    /// Time at which the contact entered its last queue.
     pub entered_queue: LogTime,
     /// Time of the last answer.
     pub answered: Option<LogTime>,
-    /// Time of its end.
+    /// Time at which the contact was closed.
     pub closed: LogTime,
-    /// Conversation without hold, over all agents.
+    /// Talk time across all agents, excluding hold.
     pub talk: Millis,
-    /// Hold, over all agents.
+    /// Hold time across all agents.
     pub hold: Millis,
-    /// Wrap-up, over all agents. That of an agent who passed it on and still wraps up counts until it was closed; the
-    /// [`Tally`] has all of it.
+    /// Wrap-up time across all agents. For an agent still wrapping up after a transfer, this counts
+    /// only until the contact closed; the [`Tally`] has the full duration.
     pub wrap_up: Millis,
     /// Number of transfers by agents.
     pub transfers: u8,
-    /// Offers that came to nothing.
+    /// Number of failed offers.
     pub failed_offers: u32,
-    /// Subject of the conversation, as the last agent noted it who said anything of it.
+    /// The disposition most recently set by an agent.
     pub disposition: Option<Label>,
-    /// Whether the customer was helped, as the last agent sees it who said so.
+    /// Whether the contact was resolved, according to the last agent who set this flag.
     pub resolved: Option<bool>,
     /// Reference to the recording.
     pub recording: Option<Label>,
-    /// The contact it was a consultation for.
+    /// The parent contact, if this is a consultation.
     pub consult_of: Option<ContactId>,
-    /// Attributes, as enqueued, with the numbers that the centre [completes](crate::config::NumberPlan).
+    /// Attributes as enqueued, with phone numbers completed by the [number
+    /// plan](crate::config::NumberPlan).
     pub attributes: Attributes,
-    /// The part before `way`, which is in [passages](Passage). None: there is none.
+    /// The history before `way`, which is stored in [history chunks](Passage). `None` if `way` is
+    /// the whole history.
     pub passages: Option<Box<Passages>>,
-    /// What happened to it, in its order. Empty: it waited in its queue until it was closed; or it is older than
-    /// version 3 of the rules.
+    /// The contact's history, in order. Empty if the contact only waited in its queue until it was
+    /// closed, or if the record predates feature level 3.
     pub way: Vec<Moment>,
-    /// Notes of its agents.
+    /// Agents' notes.
     pub notes: Option<Notes>,
-    /// Its first channel and site; none: those that it had at the end.
+    /// The initial channel and site, or `None` if they equal the final values.
     pub origin: Option<Origin>,
-    /// The service targets that it was counted by when it was closed, one for each of its [queues](Self::queues). Empty:
-    /// it is older than version 3 of the rules.
+    /// The service level targets in force at closing, one for each of the contact's
+    /// [queues](Self::queues). Empty if the record predates feature level 3.
     pub targets: Vec<ServiceTarget>,
-    /// Further names of the customer, each as an attribute `customer`: for a consultation those of whom it is about, otherwise
-    /// those for which the attributes had no room. Empty: there are none, or it is older than version 3 of the rules.
+    /// Additional customer identifiers, each as a `customer` attribute. For a consultation, these
+    /// identify the customer under discussion; otherwise they are the identifiers that did not fit
+    /// in `attributes`. Empty if there are none or the record predates feature level 3.
     pub about: Attributes,
 }
 
 impl ContactRecord {
-    /// The service target that it was counted by in a queue; none: the record does not tell.
+    /// Returns the service level target that applied in `queue`, or `None` if it was not recorded.
     pub fn target(&self, queue: &QueueId) -> Option<ServiceTarget> {
         match self.targets[..] {
             [] => None,
-            // Most contacts were in one queue.
+            // Fast path: most contacts visit only one queue.
             [only] => (self.queue == *queue).then_some(only),
             _ => {
                 let at = self.queues().iter().position(|other| *other == queue)?;
@@ -158,67 +161,70 @@ impl ContactRecord {
         }
     }
 
-    /// The last part of its way.
+    /// Returns the last part of the history.
     fn part(&self) -> Part<'_> {
         Part::of(self.passages.as_deref(), &self.way)
     }
 
-    /// Whether it was in no other queue than the last one, as most are.
+    /// Returns whether the contact visited only its last queue, which is the common case.
     pub(crate) fn was_in_one_queue(&self) -> bool {
         self.passages.is_none() && queues_on(&self.way).all(|queue| *queue == self.queue)
     }
 
-    /// The queues it was in, each once, in the order in which it came to them.
+    /// Returns the distinct queues that the contact visited, in order.
     pub fn queues(&self) -> Vec<&QueueId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.queues);
         each_once(passed.chain(self.part().queues()).chain([&self.queue]))
     }
 
-    /// The sites that count it, each once: where its media was, and where its agents worked.
+    /// Returns the distinct sites that count the contact: those of its media and those of its
+    /// agents.
     pub fn sites(&self) -> Vec<&SiteId> {
         let came_to = self.origin.iter().map(|origin| &origin.site).chain([&self.site]);
         let passed = self.passages.iter().flat_map(|passages| &passages.sites);
         each_once(came_to.chain(passed).chain(self.part().sites()).chain(&self.agent_site))
     }
 
-    /// The [names](customers) of its customer, and [further](Self::about) ones.
+    /// Returns the customer's [identifiers](customers), including [additional](Self::about) ones.
     pub fn customers(&self) -> Vec<String> {
         somebody(&self.names())
     }
 
-    /// The same, and each as it was written. Earlier releases erased customers by that.
+    /// Returns the customer's identifiers in both canonical and original form. Earlier releases
+    /// erased customers by the original form.
     pub fn customers_as_written(&self) -> Vec<String> {
         self.erasure_names(limits::CLUSTER_VERSION_MAX)
     }
 
-    /// The names whose hashes an erasure matches at a feature level.
+    /// Returns the identifiers whose hashes an erasure matches at feature level `level`.
     pub(crate) fn erasure_names(&self, level: u32) -> Vec<String> {
         erasure_names(self.names(), level)
     }
 
-    /// What its customer is called, as it was written.
+    /// Returns the customer's identifiers in their original form.
     fn names(&self) -> Vec<String> {
         as_written(self.channel, &self.attributes, Some(&self.about))
     }
 
-    /// The [name](customer) by which its customer is told from others.
+    /// Returns the customer's [primary identifier](customer).
     pub fn customer(&self) -> Option<String> {
         customer(self.channel, &self.attributes)
     }
 
-    /// The agents to whom it was offered in vain after its [passages](Self::passages), each once, in their order.
+    /// Returns the distinct agents with a failed offer after the [history chunks](Self::passages),
+    /// in order.
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
         each_once(self.part().offered_in_vain())
     }
 
-    /// The agents who answered it, or had it last, each once, in their order.
+    /// Returns the distinct agents who answered the contact or had it last, in order.
     pub fn agents(&self) -> Vec<&AgentId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.agents);
         each_once(passed.chain(self.part().agents()).chain(&self.agent))
     }
 }
 
-/// The sites where agents worked to whom a contact was offered.
+/// Returns the sites of the agents to whom the contact was offered in a history.
 pub fn sites_on(way: &[Moment]) -> impl Iterator<Item = &SiteId> {
     way.iter().filter_map(|moment| match &moment.what {
         Happened::Offered { site, .. } => Some(site),
@@ -226,7 +232,7 @@ pub fn sites_on(way: &[Moment]) -> impl Iterator<Item = &SiteId> {
     })
 }
 
-/// The queues that a contact came to on its way.
+/// Returns the queues that the contact entered in a history.
 pub fn queues_on(way: &[Moment]) -> impl Iterator<Item = &QueueId> {
     way.iter().filter_map(|moment| match &moment.what {
         Happened::Enqueued(queue)
@@ -236,24 +242,27 @@ pub fn queues_on(way: &[Moment]) -> impl Iterator<Item = &QueueId> {
     })
 }
 
-/// The agents who answered a contact on its way. For programs that read records.
+/// Returns the agents who answered the contact in a history. Intended for clients that read
+/// records.
 pub fn agents_on(way: &[Moment]) -> impl Iterator<Item = &AgentId> {
     Part::of(None, way).agents()
 }
 
-/// By what the customer of a contact is known: the attributes `customer` and `from`, `to` if an agent called them, and
-/// `callback`, the number that they left. Each is in its [canonical] form.
+/// Returns the identifiers of a contact's customer, in [canonical] form.
+///
+/// These are the attributes `customer`, `from` (`to` for outbound calls) and `callback`.
 pub fn customers(channel: Channel, attributes: &Attributes) -> Vec<String> {
     somebody(&as_written(channel, attributes, None))
 }
 
-/// The names among these that are somebody's, in their [canonical] form.
+/// Returns the identifiers that are not withheld, in [canonical] form.
 pub(crate) fn somebody(written: &[String]) -> Vec<String> {
     let names = written.iter().filter(|name| !is_withheld(name));
     each_once(names.map(|name| canonical(name).into_owned()))
 }
 
-/// Every form of these names that an erasure may have hashed: plain, as written, and from feature level 5 canonical.
+/// Returns every form of the identifiers that an erasure may have hashed: plain, original and, from
+/// feature level 5, canonical.
 pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
     let canonical = if level >= crate::rules::LEVEL_5 { somebody(&written) } else { Vec::new() };
     let names = written.iter().filter(|name| !is_withheld(name));
@@ -261,7 +270,8 @@ pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
     each_once(plain.into_iter().chain(written).chain(canonical))
 }
 
-/// The names of a contact's customer as they were written, with [further](ContactRecord::about) ones.
+/// Returns the identifiers of a contact's customer in their original form, including
+/// [additional](ContactRecord::about) ones.
 pub(crate) fn as_written(
     channel: Channel,
     attributes: &Attributes,
@@ -275,7 +285,7 @@ fn names(channel: Channel, attributes: &Attributes) -> impl Iterator<Item = &str
     named(channel, attributes).map(|(_, value)| value)
 }
 
-/// The same, each behind its attribute.
+/// Returns the customer's identifiers as pairs of attribute name and value.
 fn named(channel: Channel, attributes: &Attributes) -> impl Iterator<Item = (&str, &str)> {
     let is_name = move |name: &str| match name {
         "customer" | "callback" => true,
@@ -286,8 +296,10 @@ fn named(channel: Channel, attributes: &Attributes) -> impl Iterator<Item = (&st
     attributes.items(is_name).filter(|(_, value)| can_name(value))
 }
 
-/// The names of a contact's customer that no other customer has: a number that is withheld is everybody's. Whoever left a
-/// number for a callback is called there, and others may have the one from which they called, as in a company.
+/// Returns the identifiers that are unique to a contact's customer.
+///
+/// Withheld numbers are excluded. For a callback only the callback number counts, because the
+/// originating number may be shared, for example within a company.
 pub(crate) fn own_names(
     channel: Channel,
     attributes: &Attributes,
@@ -303,19 +315,22 @@ pub(crate) fn own_names(
     named(channel, attributes).filter(is_own).map(|(_, value)| plain(value))
 }
 
-/// Whether an address has neither a digit nor an `@`. People and telephone systems write such words in any language instead of a
-/// number, and many customers have the same.
+/// Returns whether an address has neither a digit nor an `@`. People and PBXs put such
+/// placeholders, in any language, in place of a number, so many customers share them.
 fn is_word(address: &str) -> bool {
     address.bytes().all(|byte| !byte.is_ascii_digit() && byte != b'@')
 }
 
-/// Whether a text can name a customer. Longer ones than [`limits::CUSTOMER_BYTES_MAX`] are no names of anybody.
+/// Returns whether `text` is a valid customer identifier: 1 to [`limits::CUSTOMER_BYTES_MAX`]
+/// bytes, without NUL.
 pub(crate) fn can_name(text: &str) -> bool {
     (1..=limits::CUSTOMER_BYTES_MAX).contains(&text.len()) && !text.contains('\0')
 }
 
-/// By what the customer of a contact is told from others: the attribute `customer`, or else the number or the address, or the
-/// number that they left, in its [canonical] form. None: nothing is known, as of who withholds the number.
+/// Returns the primary identifier of a contact's customer, in [canonical] form.
+///
+/// Prefers the `customer` attribute, then the number or address, then the callback number. Returns
+/// `None` for an anonymous customer, such as one who withholds the number.
 pub fn customer(channel: Channel, attributes: &Attributes) -> Option<String> {
     let number = if channel == Channel::Outgoing { "to" } else { "from" };
     let (mut customer, mut address, mut left) = (None, None, None);
@@ -343,34 +358,35 @@ pub(crate) fn each_once<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> 
     once
 }
 
-/// One act of administration, whatever came of it.
+/// An audit entry for one administrative command, whether applied or rejected.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AuditRecord {
-    /// Log time of the act.
+    /// Log time of the command.
     pub at: LogTime,
-    /// The principal who asked.
+    /// The principal who sent the command.
     pub principal: PrincipalId,
-    /// Under which request.
+    /// The request that carried the command.
     pub request: Option<Request>,
-    /// Reason, as they gave it.
+    /// The reason given by the principal.
     pub reason: Option<Label>,
-    /// The command that was asked.
+    /// The requested command.
     pub command: Command,
-    /// The refusal; none: it was carried out.
+    /// The rejection, or `None` if the command was applied.
     pub refused: Option<Rejection>,
-    /// The command that takes it back, where there is one.
+    /// The command that undoes this one, if any.
     pub inverse: Option<Box<Command>>,
-    /// How they had come in, and from where; none: nobody said so, or it is older than version 4 of the rules.
+    /// How and from where the principal authenticated. `None` if not reported, or if the entry
+    /// predates feature level 4.
     pub way: Option<Label>,
-    /// Its place in the trail; none: it is older than version 4 of the rules.
+    /// The entry's position in the audit log. `None` if the entry predates feature level 4.
     pub link: Option<AuditLink>,
-    /// The command that had made a webhook that it changes or removes, without its secrets; none: it is about something else,
-    /// or older than version 4 of the rules.
+    /// The command, without secrets, that defined the webhook being changed or removed. `None` for
+    /// other commands, or if the entry predates feature level 4.
     pub before: Option<Box<Command>>,
 }
 
 impl AuditRecord {
-    /// A command that was carried out, of which nothing else is known.
+    /// Creates an entry for an applied command, with all optional fields unset.
     pub fn new(at: LogTime, principal: PrincipalId, command: Command) -> Self {
         Self {
             at,
@@ -387,86 +403,86 @@ impl AuditRecord {
     }
 }
 
-/// What is kept of a contact beside its own record: what became known later, and the first parts of a long way.
+/// Data stored alongside a contact's record: late updates, and the early chunks of a long history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Amendment {
     /// Id of the contact.
     pub contact: ContactId,
-    /// The addition.
+    /// The added data.
     pub what: Amended,
 }
 
-/// Something that is kept of a contact beside its record.
+/// The content of an `Amendment`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Amended {
-    /// Satisfaction of the customer, 0–100.
+    /// Customer satisfaction score, 0–100.
     Csat(u8),
-    /// Subject of the conversation, as an agent noted it who had passed the customer on or whose wrap-up was over.
+    /// A disposition set by an agent after a transfer or after wrap-up ended.
     Disposition {
-        /// The subject.
+        /// The disposition code.
         disposition: Label,
-        /// Whether the customer was helped; none: the agent did not say.
+        /// Whether the contact was resolved, or `None` if the agent did not say.
         resolved: Option<bool>,
     },
-    /// Whether the customer was helped, as an agent noted it without a subject.
+    /// Whether the contact was resolved, set by an agent without a disposition.
     Resolved(bool),
-    /// The number outside to which an agent passed the customer on.
+    /// The external number to which an agent transferred the customer.
     PassedOut(PhoneNumber),
-    /// Reference to the recording, as a front end told it after the contact was closed.
+    /// A recording reference reported by an ingress after the contact closed.
     Recording(Label),
-    /// Notes that an agent wrote after it was closed, to be [added](Notes::and) to those that are there.
+    /// Notes written after the contact closed, to be [merged](Notes::and) with the existing notes.
     Notes(Notes),
-    /// A part of its way, recorded while it was live.
+    /// A history chunk recorded while the contact was live.
     Passage(Box<Passage>),
-    /// This agent, who had passed it on, wrapped up after it was closed.
+    /// An agent who had transferred the contact finished wrap-up after it closed.
     WrappedUp(AgentId),
 }
 
-/// State of an agent who is logged in.
+/// State of a logged-in agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AgentState {
-    /// Can be offered contacts, or has some.
+    /// Available for offers, or handling contacts.
     Ready,
-    /// Is not offered any.
+    /// Not available for offers.
     NotReady(NotReadyReason),
     /// The session was lost.
     Unreachable,
 }
 
-/// A state in which an agent was.
+/// A period that an agent spent in one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AgentRecord {
     /// Id of the agent.
     pub agent: AgentId,
-    /// The site the agent worked at.
+    /// The agent's site.
     pub site: SiteId,
     /// The state.
     pub state: AgentState,
-    /// Time at which it began.
+    /// Start of the period.
     pub began: LogTime,
-    /// Time at which it was over.
+    /// End of the period.
     pub ended: LogTime,
-    /// The principal who set it; none: the agent, or nobody.
+    /// The principal who set the state, or `None` if it was set by the agent or automatically.
     pub set_by: Option<PrincipalId>,
 }
 
-/// A record of any kind: what is stored of what happened.
+/// A stored record of any kind.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Record {
-    /// Of a contact that is closed.
+    /// A closed contact.
     Contact(Box<ContactRecord>),
-    /// Of an act of administration.
+    /// An audit entry.
     Audit(Box<AuditRecord>),
-    /// Of what became known of a contact beside its own record.
+    /// An amendment to a contact's record.
     Amendment(Box<Amendment>),
-    /// Of a state of an agent that is over.
+    /// A completed period in an agent state.
     Agent(Box<AgentRecord>),
-    /// Of what others add up to.
+    /// Interval statistics.
     Tally(Box<Tally>),
 }
 
 impl Record {
-    /// The contact whose record or amendment it is. None: it is something else.
+    /// Returns the contact's id if this is a contact record or an amendment.
     pub fn contact(&self) -> Option<&ContactId> {
         match self {
             Self::Contact(record) => Some(&record.contact),
@@ -475,7 +491,7 @@ impl Record {
         }
     }
 
-    /// The part of a contact's way that it is, with the id of the contact. None: it is something else.
+    /// Returns the contact's id and the chunk if this is a history chunk.
     pub fn passage(&self) -> Option<(&ContactId, &Passage)> {
         let Self::Amendment(amendment) = self else { return None };
         match &amendment.what {
@@ -485,18 +501,19 @@ impl Record {
     }
 }
 
-/// The records that an entry's events leave, in their order. `centre`: the state after the entry.
+/// Returns the records produced by the events of a log entry, in order. `centre` is the state after
+/// the entry.
 pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
     let mut records = Vec::new();
     for (at, event) in events.iter().enumerate() {
-        // The record of a contact has what was noted before it was closed.
+        // Updates made before the contact closed are already in its record.
         let is_late = |contact: &ContactId| !was_live(contact, &events[at..], centre);
         let (contact, what) = match event {
             Event::Contact { what: ContactEvent::Closed(record), .. } => {
-                // An agent knows that it is over, also without its front end.
+                // A handled contact is known to be over from its agent, even without its ingress.
                 let is_handled = record.outcome == Outcome::Handled;
                 if is_handled || centre.has_calls_of(&record.ingress) {
-                    // A copy, as programs may own the event and the record.
+                    // Cloned because callers may own both the event and the record.
                     records.push(Record::Contact(record.clone()));
                 }
                 continue;
@@ -547,11 +564,11 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
     records
 }
 
-/// Whether a contact was live before these events, the last ones of an entry that left `centre`. Its id may have been taken
-/// again since.
+/// Returns whether a contact was live before `events`, the tail of the entry that produced
+/// `centre`. The contact's id may have been reused since.
 fn was_live(id: &ContactId, events: &[Event], centre: &Centre) -> bool {
     let live = centre.contact(id);
-    // Most came before the entry, which may have thousands of events.
+    // Fast path: most contacts arrived before the entry, which may have thousands of events.
     if live.is_some_and(|contact| contact.arrived < centre.entry.previous) {
         return true;
     }

@@ -1,7 +1,8 @@
-//! Refusals of commands, by the contact centre and by nodes before the log. A refused command changes nothing.
+//! Command rejections, by the state machine or by a node before the command reaches the log. A
+//! rejected command changes nothing.
 //!
-//! One list has the code of each and its sentence with the names of its values. What others are told, translations and the
-//! reference of errors follow from it.
+//! A single list declares each rejection's code and message template. Client-facing errors,
+//! translations and the error reference are derived from that list.
 
 mod declared;
 
@@ -13,14 +14,14 @@ use crate::ids::{ContactId, DrillId, NodeId, Revision};
 use crate::roles::Roles;
 use crate::time::LogTime;
 
-/// Present state of a contact, told to a principal who thought otherwise.
+/// The current state of a contact, reported to a principal that sent a stale token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ContactNow {
-    /// It waits (or is scheduled, or stranded).
+    /// Waiting, scheduled or stranded.
     Waiting,
-    /// It is before an agent under another token.
+    /// Assigned to an agent under a different token.
     WithAgent,
-    /// It is closed.
+    /// Closed.
     Closed,
 }
 
@@ -35,111 +36,111 @@ impl fmt::Display for ContactNow {
 }
 
 refusals! {
-    /// Reason for which a command was refused.
+    /// Reason why a command was rejected.
     #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
     #[non_exhaustive]
     pub enum Rejection {
-        /// The bytes are not a command of a version this program knows.
+        /// The bytes do not decode to a command of a supported version.
         #[error("malformed: {what}")]
         Malformed {
-            /// Description of the fault.
+            /// Description of the error.
             what: String,
         } = "malformed",
-        /// Not a proper id.
+        /// An id is invalid.
         #[error("{text:?} is not a {kind} id")]
         InvalidId {
-            /// Kind of object, as `queue`.
+            /// Kind of object, such as `queue`.
             kind: &'static str,
-            /// The start of it.
+            /// The beginning of the invalid text.
             text: String,
         } = "invalid-id",
-        /// Not proper text.
+        /// A label is invalid.
         #[error("text must have 1 to 200 bytes and no control characters: {text:?}")]
         InvalidLabel {
-            /// The start of it.
+            /// The beginning of the invalid text.
             text: String,
         } = "invalid-label",
-        /// Not a proper address of a node.
+        /// A node address is invalid.
         #[error("{text:?} is not host:port")]
         InvalidAddress {
-            /// The start of it.
+            /// The beginning of the invalid text.
             text: String,
         } = "invalid-address",
-        /// Not proper attributes.
+        /// The attributes are invalid.
         #[error("attributes refused: {what}")]
         InvalidAttributes {
-            /// Description of the fault.
+            /// Description of the error.
             what: String,
         } = "invalid-attributes",
-        /// A number outside its bounds.
+        /// A value is out of range.
         #[error("{what} is {value}, must be {min} to {max}")]
         OutOfRange {
-            /// Name of the number.
+            /// Name of the value.
             what: &'static str,
-            /// The number that was given.
+            /// The given value.
             value: u64,
-            /// The least that is allowed.
+            /// The minimum allowed.
             min: u64,
-            /// The most that is allowed.
+            /// The maximum allowed.
             max: u64,
         } = "out-of-range",
-        /// A list names something twice.
+        /// A list contains a duplicate.
         #[error("{kind} {text} is named twice", kind = .what, text = .id)]
         NamedTwice {
-            /// Kind of thing.
+            /// Kind of item.
             what: &'static str,
-            /// Id that is there twice.
+            /// The duplicate id.
             id: String,
         } = "named-twice",
-        /// A name kept for the product's own use.
+        /// The name is reserved for internal use.
         #[error("{name} is reserved: names that start with node- belong to nodes")]
         ReservedName {
-            /// The name that was asked for.
+            /// The requested name.
             name: String,
         } = "reserved-name",
-        /// A configuration that contradicts itself.
+        /// The configuration is inconsistent.
         #[error("configuration refused: {what}")]
         InvalidConfig {
-            /// The rule that is broken.
+            /// The violated rule.
             what: &'static str,
         } = "invalid-config",
-        /// The audit trail needs a reason for this command.
+        /// The command requires a reason for the audit log.
         #[error("a reason is needed")]
         ReasonMissing = "reason-missing",
-        /// The principal has none of the roles it takes.
+        /// The principal has none of the required roles.
         #[error("{principal} may not do this; it takes one of the roles: {roles}", roles = .needed)]
         NotPermitted {
-            /// The principal who asked.
+            /// The requesting principal.
             principal: String,
-            /// One of these is enough.
+            /// The roles of which any one suffices.
             needed: Roles,
         } = "not-permitted",
-        /// The principal acts for somebody else.
+        /// The principal tried to act on behalf of another principal.
         #[error("{principal} may not act for {owner}")]
         NotYours {
-            /// The principal who asked.
+            /// The requesting principal.
             principal: String,
-            /// The principal it belongs to.
+            /// The owner of the object.
             owner: String,
         } = "not-yours",
-        /// The principal is limited, and this is beyond the limit.
+        /// The command is outside the principal's scope.
         #[error("this is beyond the teams, queues and cities of {principal}")]
         OutOfScope {
-            /// The principal who asked.
+            /// The requesting principal.
             principal: String,
         } = "out-of-scope",
-        /// The cluster exists already.
+        /// The cluster is already initialised.
         #[error("the cluster has been initialised")]
         AlreadyInitialised = "already-initialised",
-        /// The cluster does not exist yet.
+        /// The cluster is not initialised yet.
         #[error("the cluster has not been initialised")]
         NotInitialised = "not-initialised",
-        /// Something that is named does not exist.
+        /// A referenced object does not exist.
         #[error("there is no {kind} {id}")]
         Unknown {
-            /// Kind of thing.
+            /// Kind of object.
             kind: &'static str,
-            /// Id that is unknown.
+            /// The unknown id.
             id: String,
         } = "unknown",
         /// The object is not at the revision the command expects.
@@ -149,7 +150,7 @@ refusals! {
             id: String,
             /// Revision that the command expects.
             expected: Revision,
-            /// Revision that it has; 0: it does not exist.
+            /// The actual revision, or 0 if the object does not exist.
             actual: Revision,
         } = "stale-revision",
         /// The object is in use.
@@ -160,58 +161,58 @@ refusals! {
             /// Kind and id of the object that uses it.
             by: String,
         } = "in-use",
-        /// A limit on new arrivals.
+        /// A limit on the number of objects has been reached.
         #[error("no more than {max} {what}")]
         LimitReached {
-            /// Name of the things that are limited.
+            /// Name of the limited resource.
             what: &'static str,
-            /// The most there may be.
+            /// The maximum allowed.
             max: u64,
         } = "limit-reached",
         /// The contact id belongs to another contact.
         #[error("contact id {contact} is another contact's")]
         ContactIdReused {
-            /// Id that is taken.
+            /// The id already in use.
             contact: ContactId,
         } = "contact-id-reused",
-        /// The queue does not take this channel.
+        /// The queue does not accept this channel.
         #[error("queue {queue} does not take this channel")]
         ChannelNotTaken {
             /// Id of the queue.
             queue: String,
         } = "channel-not-taken",
-        /// The queue is closed, and turns away whoever comes.
+        /// The queue is closed and rejects new contacts.
         #[error("queue {queue} is closed")]
         QueueClosed {
             /// Id of the queue.
             queue: String,
         } = "queue-closed",
-        /// Nobody could ring a phone there.
+        /// The site has no connected connector to ring a phone.
         #[error("no connector of {site} is connected with the cluster")]
         NoConnector {
             /// Id of the site.
             site: String,
         } = "no-connector",
-        /// The contact says no site, and its ingress has none.
+        /// Neither the contact nor its ingress specifies a site.
         #[error("neither the contact nor its ingress names a site")]
         NoSite = "no-site",
-        /// The token is not that of the contact's present offer.
+        /// The token does not match the contact's current offer.
         #[error("contact {contact}: the offer is over; the contact {state}", state = .now)]
         StaleToken {
             /// Id of the contact.
             contact: ContactId,
-            /// Its present state.
+            /// The contact's current state.
             now: ContactNow,
         } = "stale-token",
-        /// The command does not fit the contact's state.
+        /// The command is not valid in the contact's current state.
         #[error("contact {contact} is {state}")]
         WrongState {
             /// Id of the contact.
             contact: ContactId,
-            /// The stage it is in, as a word.
+            /// Name of the current state.
             state: &'static str,
         } = "wrong-state",
-        /// The session is not the agent's present one.
+        /// The session is not the agent's current session.
         #[error("the session of {agent} is over")]
         StaleSession {
             /// Id of the agent.
@@ -223,119 +224,119 @@ refusals! {
             /// Id of the agent.
             agent: String,
         } = "agent-busy",
-        /// The customer is on the line already.
+        /// The customer is already on a call.
         #[error("the customer is on the line already, in contact {contact}")]
         CustomerBusy {
             /// Id of the contact.
             contact: ContactId,
         } = "customer-busy",
-        /// The site's state does not allow it.
+        /// The command is not valid in the site's current state.
         #[error("site {site} is {state}")]
         WrongSiteState {
             /// Id of the site.
             site: String,
-            /// The state it is in, as a word.
+            /// Name of the current state.
             state: &'static str,
         } = "wrong-site-state",
-        /// The cluster's version is raised by more than one step.
+        /// The feature level can be raised by only one step at a time.
         #[error("the cluster is at version {now}; it can be raised to {next}, not to {to}")]
         WrongVersion {
-            /// The cluster's version.
+            /// The current feature level.
             now: u32,
-            /// The one after it.
+            /// The next feature level.
             next: u32,
-            /// The one asked for.
+            /// The requested feature level.
             to: u32,
         } = "wrong-version",
-        /// The cluster's rules do not have this yet.
+        /// The command requires a higher feature level.
         #[error(
             "this needs version {needs} of the rules, and the cluster goes by version {now}; finish the \
              upgrade: `quorumcall cluster finalize-upgrade`"
         )]
         NeedsUpgrade {
-            /// The cluster's version.
+            /// The current feature level.
             now: u32,
-            /// The version that brings it.
+            /// The required feature level.
             needs: u32,
         } = "needs-upgrade",
-        /// The leader does not hand over.
+        /// The leader declined to transfer leadership.
         #[error("the leader stays: {why}")]
         LeaderStays {
             /// The leader's reason.
             why: Box<str>,
         } = "leader-stays",
-        /// Time would go back.
+        /// The command would move log time backwards.
         #[error("log time never goes back")]
         TimeGoesBack = "time-goes-back",
-        /// Clients do not own the time of this cluster.
+        /// Clients cannot set log time, because the cluster was not initialised for replay.
         #[error("this cluster was not initialised for replay; its leader owns log time")]
         NotAReplay = "not-a-replay",
-        /// A command that moves time does not lead its entry: a deadline made in an entry must not
-        /// fire in it.
+        /// A command that advances time is not the first in its entry. A deadline set in an entry
+        /// must not fire in the same entry.
         #[error("a command that moves time must lead its entry")]
         NotFirst = "not-first",
-        /// Nobody made such a token, or it is long over.
+        /// The token was never issued, or expired long ago.
         #[error("there is no such token; it may be of another cluster, or long over")]
         TokenUnknown = "token-unknown",
-        /// The token is over.
+        /// The token has expired.
         #[error("the token has expired")]
         TokenExpired {
-            /// Time at which it expired.
+            /// Expiry time.
             at: LogTime,
         } = "token-expired",
-        /// Another node has joined by the token.
+        /// Another node has already joined with the token.
         #[error("the token has been used: node {node} joined by it")]
         TokenUsed {
-            /// The node that joined by it.
+            /// The node that used the token.
             node: NodeId,
         } = "token-used",
-        /// The token was taken back.
+        /// The token was revoked.
         #[error("the token has been revoked")]
         TokenRevoked = "token-revoked",
-        /// There is a token with this secret.
+        /// A token with this secret already exists.
         #[error("there is a token with this secret already")]
         TokenKnown = "token-known",
-        /// Another node is found at this address.
+        /// Another node has this address.
         #[error("node {node} has this address; retire it first, or choose another")]
         AddressTaken {
-            /// The node that is found there.
+            /// The node that has the address.
             node: NodeId,
         } = "address-taken",
         /// The node is being retired.
         #[error("node {node} is being retired")]
         NodeLeaving {
-            /// The node that leaves.
+            /// The retiring node.
             node: NodeId,
         } = "node-leaving",
-        /// The node is not being retired, and is not removed.
+        /// The node cannot be removed because it is not being retired.
         #[error("node {node} is not being retired")]
         NodeStays {
-            /// The node that stays.
+            /// The node in question.
             node: NodeId,
         } = "node-stays",
-        /// Nobody would vote.
+        /// No voter would remain.
         #[error("nobody would be left to vote")]
         LastVoter = "last-voter",
-        /// Fewer nodes would vote.
+        /// The number of voters would decrease.
         #[error(
             "{count} nodes would vote instead of {now}; say that fewer will do if that is meant",
             count = .then
         )]
         FewerVoters {
-            /// Number of voters that are meant to be.
+            /// The intended number of voters.
             now: u64,
-            /// Number of voters that there would be.
+            /// The resulting number of voters.
             then: u64,
         } = "fewer-voters",
-        /// The node takes nobody in.
+        /// The node cannot admit new members.
         #[error("node {node} takes nobody in: {why}")]
         WrongNode {
-            /// The node that was named.
+            /// The specified node.
             node: NodeId,
-            /// Reason: its role, or that it leaves.
+            /// The reason: the node's role, or that it is leaving.
             why: &'static str,
         } = "wrong-node",
-        /// Certificates of nodes are not listed.
+        /// The name belongs to a node, and node certificates are not listed in the state.
         #[error(
             "{name} is a name of nodes: a node is who it is as long as it is a member; to revoke one, \
              remove it with `node remove`"
@@ -344,88 +345,89 @@ refusals! {
             /// The node's name.
             name: String,
         } = "node-identity",
-        /// No certificate of the principal is good any more.
+        /// The principal has no valid certificate left.
         #[error("the identity of {principal} was revoked")]
         IdentityRevoked {
-            /// The principal who asked.
+            /// The requesting principal.
             principal: String,
         } = "identity-revoked",
-        /// Nobody would be left who could give identities and roles.
+        /// No admin would remain to issue identities and grant roles.
         #[error(
             "no admin would be left with a certificate that is good; issue one to another admin first"
         )]
         LastAdmin = "last-admin",
-        /// A drill goes on.
+        /// A drill is already running.
         #[error("drill {drill} goes on; one at a time")]
         DrillRunning {
-            /// Number of the drill that goes on.
+            /// Id of the running drill.
             drill: DrillId,
         } = "drill-running",
-        /// The failure of the drill is over.
+        /// The drill's simulated failure has already ended.
         #[error("the failure of drill {drill} is over; its city comes back")]
         DrillOver {
-            /// Number of the drill.
+            /// Id of the drill.
             drill: DrillId,
         } = "drill-over",
-        /// A drill would become an outage.
+        /// The drill would cause a real outage.
         #[error("a drill of {site} would become an outage: {why}")]
         DrillUnsafe {
-            /// The city that would be cut off.
+            /// The site that would be partitioned.
             site: String,
-            /// The danger, in words.
+            /// Description of the risk.
             why: &'static str,
         } = "drill-unsafe",
-        /// A drill would leave more work than hands.
+        /// The drill would overload a queue.
         #[error("a drill would leave more work than hands: queue {queue}")]
         DrillOverload {
-            /// The first queue that is short of agents, by id.
+            /// Id of the first queue that would be understaffed.
             queue: String,
         } = "drill-overload",
-        /// The console from which the request comes may not change anything now.
+        /// The requesting console does not currently have write access (elevation).
         #[error(
             "nothing is changed: {why}. To change something for a while, say `:elevate 15m REASON` in the \
              console"
         )]
         NotElevated {
-            /// The reason, in words.
+            /// Human-readable reason.
             why: &'static str,
         } = "not-elevated",
-        /// The request is older than what is remembered.
+        /// The request is older than the deduplication window.
         #[error(
             "the request is too old to be told apart from a repeat; look up what is true and ask anew"
         )]
         RequestTooOld = "request-too-old",
-        /// The request claims to come from the future.
+        /// The request's timestamp is in the future.
         #[error("the request is issued in the future; check the clock")]
         RequestFromFuture = "request-from-future",
-        /// The same request id with another command.
+        /// The request id was already used for a different command.
         #[error("the request id belongs to another command")]
         RequestReused = "request-reused",
-        /// An agent's command names no session. Nodes say so, as all that follows up to `PhoneSilent`.
+        /// An agent command specifies no session. This and the following variants up to
+        /// `PhoneSilent` are produced by nodes.
         #[error("{why}")]
         SessionMissing {
-            /// What an agent says, and how.
+            /// Explanation of what an agent command must specify.
             why: &'static str,
         } = "session-missing",
-        /// Administration without a request: a repeat could not be told from it.
+        /// An administrative command has no request id, so retries could not be detected.
         #[error("{why}")]
         RequestMissing {
-            /// What a request is.
+            /// Explanation of the required request.
             why: &'static str,
         } = "request-missing",
-        /// Another method takes the command, or only nodes write it.
+        /// The command must be sent through another method, or may be written only by nodes.
         #[error("{why}")]
         WrongMethod {
-            /// Which method does, or who.
+            /// The correct method or sender.
             why: &'static str,
         } = "wrong-method",
-        /// A node does not know the next version of the rules, or may not know it.
+        /// A node does not support the next feature level, or its support is unknown.
         #[error("{why}")]
         UpgradeWaits {
-            /// The nodes, and what is known of each.
+            /// The affected nodes and the status of each.
             why: Box<str>,
         } = "upgrade-waits",
-        /// A city that is cut off does nothing but serve its own callers.
+        /// The site is partitioned and only serves its own callers.
         #[error(
             "{site} is cut off from the other cities, and only serves its own callers: ask again when it is back"
         )]
@@ -433,31 +435,31 @@ refusals! {
             /// Id of the site.
             site: String,
         } = "cut-off",
-        /// The city serves its callers as a part of the cluster again.
+        /// The site has left island mode and is part of the cluster again.
         #[error("{site} is no longer cut off: ask the cluster")]
         IslandOver {
             /// Id of the site.
             site: String,
         } = "island-over",
-        /// An island hands a part back before the one that is due.
+        /// An island tried to merge a part out of order.
         #[error("part {next} is the next that the island hands back")]
         PartMissing {
-            /// The part that is due.
+            /// The next expected part.
             next: u32,
         } = "part-missing",
         /// No node can sign certificates.
         #[error("no node keeps the key of the cluster's authority")]
         AuthorityElsewhere = "authority-elsewhere",
-        /// The node that should stay is none any more.
+        /// The node that was meant to stay is no longer a member.
         #[error(
             "node {node} is no member any more: it is removed in a moment, and its machine may join \
              anew with an empty folder"
         )]
         NodeDropped {
-            /// The node that was to stay.
+            /// The dropped node.
             node: NodeId,
         } = "node-dropped",
-        /// A contact that had ended is put in again.
+        /// A contact that has already ended was enqueued again.
         #[error(
             "contact {contact} is over. If this repeats a request, all is done; if the customer wants \
              something again, put that in under another id"
@@ -466,29 +468,29 @@ refusals! {
             /// Id of the contact.
             contact: ContactId,
         } = "contact-over",
-        /// Nobody can listen at a phone that does not ring.
+        /// The phone cannot be used for monitoring because it cannot be rung.
         #[error("{phone} does not ring: {why}")]
         PhoneSilent {
             /// The phone.
             phone: String,
-            /// The reason, in words.
+            /// Human-readable reason.
             why: &'static str,
         } = "phone-silent",
-        /// A snapshot of a cluster that goes by rules which this program does not know.
+        /// The snapshot is at a feature level that this binary does not support.
         #[error(
             "the cluster goes by version {version} of the rules, this program knows version {known}: \
              install the newer program"
         )]
         RulesUnknown {
-            /// The cluster's version.
+            /// The cluster's feature level.
             version: u32,
-            /// The latest version that the program knows.
+            /// The highest feature level that this binary supports.
             known: u32,
         } = "rules-unknown",
-        /// A snapshot that cannot be read.
+        /// The snapshot cannot be read.
         #[error("snapshot refused: {what}")]
         BadSnapshot {
-            /// Description of the fault.
+            /// Description of the error.
             what: Box<str>,
         } = "bad-snapshot",
     }
@@ -501,7 +503,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_tells_its_values_as_they_are() {
+    fn rejection_exposes_raw_template_values() {
         let told = |refusal: Rejection| {
             let values = refusal.values().into_iter();
             values.map(|(name, value)| alloc::format!("{name}={value}")).collect::<Vec<_>>()

@@ -1,4 +1,4 @@
-//! Answers to commands that were carried out.
+//! Replies to successfully applied commands.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use crate::time::{AttendedTime, LogTime};
 /// Stage of an agent's contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkState {
-    /// Before the agent, to be accepted by this time.
+    /// Offered to the agent, who must accept by this deadline.
     Offered(AttendedTime),
     /// Accepted, and being connected.
     Accepted,
@@ -18,94 +18,94 @@ pub enum WorkState {
     Connected,
     /// On hold during a conversation.
     Held,
-    /// Over for the customer, and being wrapped up.
+    /// Ended for the customer; the agent is in wrap-up.
     WrapUp,
 }
 
-/// One of an agent's contacts, as a new session is told.
+/// One of an agent's contacts, as reported to a new session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WorkItem {
     /// Id of the contact.
     pub contact: ContactId,
-    /// The offer it came by.
+    /// Token of the offer.
     pub token: OfferToken,
-    /// Stage it is in.
+    /// The contact's current stage.
     pub state: WorkState,
 }
 
-/// Answer to an ingress about a contact it still has.
+/// The status of a contact that an ingress still holds, as reported to that ingress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It has its place; keep the customer waiting.
+    /// The contact is queued; keep the customer waiting.
     Waiting,
-    /// It is with an agent under this offer.
+    /// The contact is with an agent under this offer.
     WithAgent(OfferToken),
-    /// It is closed; let the customer go, unless they talk with an agent.
+    /// The contact is closed; release the customer unless they are talking to an agent.
     Closed,
-    /// Nobody knows it (any more): put it in again, or let it go.
+    /// The contact is unknown; enqueue it again or release the customer.
     Unknown,
-    /// It belongs to another ingress.
+    /// The contact belongs to another ingress.
     NotYours,
 }
 
-/// Answers to commands that were carried out.
+/// The reply to a successfully applied command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// Done; there is nothing more to say.
+    /// Success, with no further data.
     Done,
-    /// The contact is in.
+    /// The contact was enqueued.
     Enqueued {
-        /// Its number: places with equal effective arrival are in this order.
+        /// Sequence number, which breaks ties between equal effective arrival times.
         seq: Seq,
-        /// Time of its arrival.
+        /// Arrival time.
         arrived: LogTime,
     },
-    /// The contact could not wait; it is closed already.
+    /// The contact was rejected on arrival and is already closed.
     TurnedAway {
-        /// Reason: closed or full.
+        /// Whether the queue was closed or full.
         why: TurnedAway,
     },
-    /// The offer is the agent's.
+    /// The agent accepted the offer.
     Accepted {
-        /// Whether the front end now connects the two, and will report it.
+        /// Whether the ingress will now bridge the agent and the customer and report the result.
         bridging: bool,
     },
-    /// The session is open; this is the agent's full state.
+    /// The session is open. Carries the agent's full state.
     LoggedIn {
-        /// The fence of the session.
+        /// The session's fencing token.
         epoch: SessionEpoch,
-        /// Offers and contacts, in the order they came.
+        /// Offers and contacts, in the order received.
         work: Vec<WorkItem>,
     },
     /// The object's new revision.
     Revised {
-        /// The revision from now on.
+        /// The new revision.
         revision: Revision,
     },
-    /// The new node's number.
+    /// A node was added.
     NodeAdded {
-        /// The number, never given twice.
+        /// The node's id, which is never reused.
         node: NodeId,
     },
-    /// A token to join by.
+    /// A join token was issued.
     TokenIssued {
-        /// Number of the token.
+        /// Id of the token.
         token: Seq,
-        /// From when on it is not good any more.
+        /// Expiry time.
         expires: LogTime,
     },
-    /// A drill has begun.
+    /// A drill has started.
     DrillStarted {
-        /// Number of the drill.
+        /// Id of the drill.
         drill: DrillId,
-        /// Latest end of the failure.
+        /// Latest end of the simulated failure.
         until: LogTime,
     },
-    /// The console may change something from here on.
+    /// The console was granted write access.
     Elevated(Elevation),
-    /// One verdict for each contact, in the order asked.
+    /// One verdict per contact, in request order.
     Verdicts(Vec<Verdict>),
-    /// Log time is now this.
+    /// The current log time.
     Time {
         /// Log time after the command.
         now: LogTime,
@@ -114,7 +114,7 @@ pub enum Reply {
     },
     /// The state hash at this index.
     Checkpoint {
-        /// The hash, the same on every replica.
+        /// The hash, which is identical on every replica.
         hash: u128,
     },
 }

@@ -1,6 +1,8 @@
-//! Roles: who may do what. They are state: a role that is taken away in one log entry is gone for the
-//! next command, on every replica. The roles `agent` and `node` are not given by hand: they follow from
-//! the roster and from membership, so neither outlives what it stands for.
+//! Role-based access control (RBAC).
+//!
+//! Roles are replicated state: a role revoked in one log entry is gone for the next command on
+//! every replica. The `agent` and `node` roles are not granted manually. They derive from the
+//! roster and from membership, so they cannot outlive either.
 
 use alloc::boxed::Box;
 use core::fmt;
@@ -15,25 +17,25 @@ use crate::scope::Scope;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Role {
-    /// Sees everything, changes nothing.
+    /// Has read-only access to everything.
     Viewer = 0,
-    /// Agents and queues.
+    /// Manages agents and queues.
     Supervisor = 1,
-    /// Sites, failover, drills.
+    /// Manages sites, failover and drills.
     Operator = 2,
-    /// Membership, identities, settings.
+    /// Manages membership, identities and settings.
     Admin = 3,
-    /// A node of the cluster. Comes with membership, not by hand.
+    /// A cluster node. Derived from membership, not granted manually.
     Node = 4,
-    /// Puts contacts in.
+    /// Enqueues contacts.
     Ingress = 5,
-    /// Takes contacts. Comes with the roster, not by hand.
+    /// Handles contacts. Derived from the roster, not granted manually.
     Agent = 6,
-    /// Speaks for many agents or ingresses: a desktop server.
+    /// Acts on behalf of many agents or ingresses, as a desktop server does.
     Gateway = 7,
     /// Listens to recordings.
     Listener = 8,
-    /// Sees what hangs on the wall: figures, and who is ready. Nothing of customers.
+    /// Reads wallboard data: statistics and agent availability, but no customer data.
     Wallboard = 9,
 }
 
@@ -52,7 +54,7 @@ impl Role {
         Self::Wallboard,
     ];
 
-    /// The word for it.
+    /// Returns the role's name.
     pub fn word(self) -> &'static str {
         match self {
             Self::Viewer => "viewer",
@@ -75,7 +77,7 @@ small_set!(
 );
 
 impl Roles {
-    /// Whether any of `needed` is held.
+    /// Returns whether the set contains any of `needed`.
     pub fn any_of(self, needed: Self) -> bool {
         self.0 & needed.0 != 0
     }
@@ -96,35 +98,38 @@ impl fmt::Display for Roles {
 pub struct Principal {
     /// The person or machine.
     pub id: PrincipalId,
-    /// The roles given by hand.
+    /// The explicitly granted roles.
     pub roles: Roles,
-    /// For an ingress: where its media is, unless the contact says.
+    /// For an ingress, the default media site of its contacts.
     pub site: Option<SiteId>,
-    /// Revision, one more with each change.
+    /// Revision, incremented on each change.
     pub revision: Revision,
-    /// Their limit, if they have one.
+    /// The principal's scope, if restricted.
     pub scope: Option<Box<Scope>>,
-    /// The latest fields.
+    /// Fields added in later releases.
     pub options: PrincipalOptions,
 }
 
-/// The roles of which one is enough to report what customers do.
+/// The roles that may report customer actions; any one suffices.
 pub(crate) const FOR_CUSTOMERS: Roles = Roles(1 << Role::Ingress as u8 | 1 << Role::Gateway as u8);
-/// The roles that only machines have. They come in by certificates and keys, not as people do.
+/// The roles reserved for machines, which authenticate with certificates and API keys instead of
+/// signing in.
 pub const OF_MACHINES: Roles = Roles(FOR_CUSTOMERS.0 | 1 << Role::Wallboard as u8);
-/// The roles of which one is enough for what agents do with a contact.
+/// The roles that may perform agent actions on a contact; any one suffices.
 pub(crate) const FOR_WORK: Roles = Roles(1 << Role::Agent as u8 | 1 << Role::Gateway as u8);
 
-/// The roles that have no limits: whoever gives them to others, and whoever acts for many.
+/// The roles that cannot be scoped, because they assign scopes or act on behalf of many principals.
 pub(crate) const UNLIMITED: Roles =
     Roles(1 << Role::Admin as u8 | 1 << Role::Gateway as u8 | 1 << Role::Node as u8);
 
-/// The roles of which one is enough for this command: [`Terms::roles`](crate::command::Terms::roles).
+/// Returns the roles that permit `command`; any one suffices. See
+/// [`Terms::roles`](crate::command::Terms::roles).
 pub fn needed(command: &Command) -> Roles {
     command.terms().roles
 }
 
-/// Like [`needed`], at a given feature level. Below level 5, the use of a wallboard's key is not a permitted sign-in.
+/// Like [`needed`], at a given feature level. Below level 5, a wallboard's API key is not permitted
+/// to sign in.
 pub fn needed_at(command: &Command, level: u32) -> Roles {
     let needed = needed(command);
     match command {
@@ -137,7 +142,7 @@ pub fn needed_at(command: &Command, level: u32) -> Roles {
     }
 }
 
-/// Whether this is administration: recorded in the audit trail, whatever comes of it.
+/// Returns whether `command` is administrative and therefore audited, whatever its outcome.
 pub fn is_administration(command: &Command) -> bool {
     command.terms().is_administration()
 }

@@ -1,5 +1,7 @@
-//! Roster entries as the state keeps them. Agents with the same queues, skills and capacity share one list of
-//! them, so that a hundred thousand agents take little more than their names.
+//! In-memory roster entries.
+//!
+//! Agents with the same queues, skills and capacity share one profile, so 100,000 agents take
+//! little more memory than their names.
 
 use alloc::{boxed::Box, collections::BTreeSet, sync::Arc, vec::Vec};
 use core::fmt;
@@ -11,7 +13,7 @@ use crate::config::{AgentConfig, Assignment, Capacity, SkillLevel};
 use crate::ids::{AgentId, SiteId, SkillId};
 use crate::text::Label;
 
-/// The fields that agents of one kind have in common.
+/// The fields shared by identically configured agents.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Profile {
     pub(crate) skills: Vec<(SkillId, SkillLevel)>,
@@ -19,16 +21,16 @@ pub(crate) struct Profile {
     pub(crate) capacity: Capacity,
 }
 
-/// All profiles that agents have, and some that nobody has any more. Each replica keeps its own.
+/// Interned profiles, including some that are no longer in use. Local to each replica.
 #[derive(Clone, Default)]
 pub(crate) struct Profiles {
     known: BTreeSet<Arc<Profile>>,
-    /// Number of profiles at which those that nobody has are dropped.
+    /// Size at which unused profiles are pruned.
     full: usize,
 }
 
 impl Profiles {
-    /// The least number of profiles at which it pays to look for those that nobody has.
+    /// Minimum size at which pruning is worthwhile.
     const FULL_MIN: usize = 64;
 
     fn share(&mut self, profile: Profile) -> Arc<Profile> {
@@ -45,11 +47,11 @@ impl Profiles {
     }
 }
 
-/// The roster entry of an agent.
+/// An agent's roster entry.
 ///
-/// It reads as the [`AgentConfig`] that was put on the roster. That is made when it is first asked for, and kept:
-/// whoever reads many agents asks each for its [`queues`](crate::agent::Agent::queues),
-/// [`skills`](crate::agent::Agent::skills) and the like instead.
+/// Dereferences to the original [`AgentConfig`], which is built on first use and then cached. Code
+/// that reads many agents should call [`queues`](crate::agent::Agent::queues),
+/// [`skills`](crate::agent::Agent::skills) and similar accessors instead.
 pub struct RosterEntry {
     pub(crate) id: AgentId,
     pub(crate) name: Label,
@@ -65,7 +67,7 @@ impl RosterEntry {
         Self { id, name, home_site, profile, whole: OnceBox::new() }
     }
 
-    /// A copy of the entry as it was put on the roster.
+    /// Returns a copy of the original configuration.
     pub fn to_config(&self) -> AgentConfig {
         let Profile { skills, queues, capacity } = &*self.profile;
         AgentConfig {
@@ -128,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn agents_of_one_kind_share_their_lists_and_read_as_they_were_configured() {
+    fn equal_agents_share_profile_and_keep_their_config() {
         let mut profiles = Profiles::default();
         let (one, two, other) =
             (entry(&mut profiles, 1, 5), entry(&mut profiles, 2, 5), entry(&mut profiles, 3, 6));
@@ -140,11 +142,11 @@ mod tests {
     }
 
     #[test]
-    fn profiles_that_nobody_has_are_dropped() {
+    fn unused_profiles_are_dropped() {
         let mut profiles = Profiles::default();
         let kept = entry(&mut profiles, 0, 10);
         for number in 0..10_000 {
-            // Of another capacity each, so that none is like another.
+            // Vary the capacity so that every profile is distinct.
             let mut config = kept.to_config();
             config.capacity.max = [number as u8, (number >> 8) as u8, 0, 1];
             drop(RosterEntry::new(config, &mut profiles));

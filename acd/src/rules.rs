@@ -1,65 +1,103 @@
-//! Versions of the rules: since when what exists, and who can go by them.
+//! Feature levels: what each level introduces, and when a cluster can be raised to the next one.
 //!
-//! Programs of two versions run side by side while a cluster is upgraded, and they must come to the
-//! same state. So all go by the version that the *state* names, however new they are; it is raised
-//! when every member's program knows the next one ([`ClusterCommand::RaiseVersion`]).
+//! Two releases run side by side during a rolling upgrade and must compute the same state. Every
+//! node therefore follows the feature level stored in the *state*, however new its binary is. The
+//! level is raised once every member supports the next one ([`ClusterCommand::RaiseVersion`]).
 //!
-//! A new version of the rules is made like this:
-//! - [`limits::CLUSTER_VERSION_MAX`](crate::limits::CLUSTER_VERSION_MAX) is one more.
-//! - A new command says in its row since when it exists ([`Terms`](crate::command::Terms)). Before that it is to everybody what it is to a
-//!   program that cannot read it: refused, without any trace (`Centre::execute`).
-//! - What a version changes of what `apply` does, of what is hashed, and of what stands in
-//!   snapshots and records hangs on `Centre::goes_by`.
-//! - A new *field* of an object says in its declaration since when it exists ([`config::options`](crate::config)).
-//! - A new command, or a new *field* of an older one, has a row in [`proto::older`]: until the cluster goes by the version that
-//!   brought it, everybody skips it, as an older program does. So it must mean nothing there.
+//! # Adding a feature level
 //!
-//! Versions so far, but for new fields:
-//! - 1: the first.
-//! - 2: a retirement can be taken back, and who is not being retired is not removed; certificates of
-//!   people and machines are listed and revoked; the cluster can begin anew with one node; drills;
-//!   who takes a backup is in the audit trail; consoles ask for an elevation before they change
-//!   anything; alarms stand until what is wrong is over; a city that goes out of service makes plans about
-//!   the others stale; the deadline of a drain leaves those alone who are being connected.
-//! - 3: a hang-up ends a call and not the wish to be called back; customers are called back while their
-//!   queue is open, and again if they do not answer; what a queue says of its closed hours holds however
-//!   somebody gets there; whoever was consulted takes the customer over at once; a consultation is no
-//!   customer in any count and needs no wrap-up, a transfer does; nobody with work is chosen before an equal
-//!   without; front ends say why a bridge failed; opinions of customers are in the records; the cluster keeps
-//!   the rules of opening hours and reporting days, and works them out by itself; agents have phones, which
-//!   front ends are told to ring, and may work with them alone; supervisors listen to conversations; agents call
-//!   customers, mute themselves, have conversations recorded, let a colleague into the conversation, and pass
-//!   customers on to numbers outside;
-//!   who has the role for it listens to recordings; agents choose breaks and dispositions from lists; records tell the
-//!   whole way of contacts, and the states of agents, and what they add up to by quarters of an hour; they are kept for as
-//!   long as the cluster says; a conversation that a front end carries goes on without the
-//!   agent's session, a call that was accepted stays with the agent's phone without it, a customer whom a front end had
-//!   connected before it was cut off neither waits nor is called again, and what is written goes to a colleague if the agent stays
-//!   away; another connector calls back the customers of one that stays away, but nobody whom that one may be calling:
-//!   it calls them itself soon after it is back, and another one does so if the connector at the agent's phone, or an
-//!   operator who declares the city lost, says that nobody talks with them; agents ask people outside about a customer, and
-//!   leave the customer to them; records of consultations name the customer whom they are about;
-//!   people who come in by SSH get sessions, which are good at every node; agents write notes on contacts, and promise
-//!   customers calls; people choose passwords by invitations, or sign in by an OpenID provider; queues name pages of a
-//!   CRM, and whom front ends ask about a customer, whose answer does not count when a contact is put in again; webhooks
-//!   are kept, and how far their events have been delivered; agents belong to teams,
-//!   and people and programs are limited to teams, queues and sites; a request of administration is the same one
-//!   whenever it was issued; customers are found by the attributes by which front ends name them.
-//! - 4: a customer who is on the line, or is being called, is not called back at the same time, nor called by another agent:
-//!   callbacks wait until they have hung up, also where a front end has them on a line without a contact; agents who share a phone get one call at a time; the phone of an agent whose
-//!   conversation was given up is in use until its connector says that it is free; nobody listens at a phone at which an
-//!   agent has a call, and front ends say whether a listener's phone rings; configured objects are put with all their
-//!   fields at once, and what is deleted can be put back like that; who waits in a queue does not enter it again when it is put as
-//!   it was; the session of an agent goes on until their contacts are over; an agent whose phone is in another call has not
-//!   declined one, and is ready again when that call is over; whoever wanted a break after a call has it if the call rings
-//!   in vain, too; the certificates of somebody who was removed are not those of the next one of that name; programs get no
-//!   passwords; screens on the wall have a role of their own; agents see earlier contacts of their own queues
-//!   alone; whoever comes while a queue is closed does not count in its service level; acts of administration say from where
-//!   they came, are a chain of hashes, and are joined by who reads what is recorded of customers; the state says who has the
-//!   trail kept for less long; nobody promises a customer a call for a time at which the queue is closed; nodes move to
-//!   other addresses; alarms say since when somebody has them, and have a note for the next shift; a city that is cut
-//!   off can serve its own callers, whose places the others keep until it hands them back; contacts have the numbers of
-//!   their customers in full if the centre says how they are dialled.
+//! - Increment [`limits::CLUSTER_VERSION_MAX`](crate::limits::CLUSTER_VERSION_MAX).
+//! - Declare the level of each new command in its [`Terms`](crate::command::Terms). Below that
+//!   level, all nodes reject the command as unknown and leave no trace, as an older binary would
+//!   (`Centre::execute`).
+//! - Gate every change to `apply`, the state hash, snapshots and records on `Centre::goes_by`.
+//! - Declare the level of each new *field* of an object in [`config::options`](crate::config).
+//! - List each new command, and each new *field* of an existing command, in `proto::older`. Below
+//!   its level, all nodes skip it as an older binary would, so it must have no effect there.
+//!
+//! # Levels
+//!
+//! New fields are not listed. Level 1 is the initial level.
+//!
+//! ## Level 2
+//!
+//! - Retirement of a node can be cancelled, and only retiring nodes can be removed.
+//! - Certificates of people and machines are listed and can be revoked.
+//! - The cluster can be recovered from a single node.
+//! - Drills are available, and backups are audited.
+//! - Consoles request write access (elevation) before making changes.
+//! - Alarms persist until their cause is resolved.
+//! - A site going out of service makes plans for other sites stale.
+//! - A drain's deadline does not affect contacts that are being connected.
+//!
+//! ## Level 3
+//!
+//! - A hang-up ends the call but not the callback request. Callbacks are made while their queue is
+//!   open, and retried if unanswered.
+//! - A queue's closed-hours policy applies however a contact enters the queue.
+//! - A consulted agent takes over the customer immediately. Consultations are excluded from all
+//!   customer counts and need no wrap-up; transfers need one.
+//! - An agent with work is never chosen ahead of an equal idle agent.
+//! - Ingresses report why a bridge failed.
+//! - Records include customer satisfaction scores.
+//! - The cluster stores and evaluates the rules for opening hours and reporting days.
+//! - Agents have phones, which ingresses are instructed to ring, and may work by phone alone.
+//! - Supervisors can monitor conversations, and principals with the required role can listen to
+//!   recordings.
+//! - Agents can make outbound calls, mute, record, conference in a colleague and transfer to
+//!   external numbers.
+//! - Agents choose break reasons and dispositions from lists.
+//! - Records contain full contact histories, agent states and 15-minute interval statistics, with
+//!   retention set by the cluster.
+//! - A conversation carried by an ingress survives the loss of the agent's session, and an accepted
+//!   call stays with the agent's phone. Written contacts go to a colleague if the agent does not
+//!   return.
+//! - A customer whom an ingress connected before it was partitioned is neither requeued nor called
+//!   again.
+//! - Another connector takes over the callbacks of a connector that stays down, except those that
+//!   the latter may be dialling. The original connector makes those soon after it returns. Another
+//!   makes them only if the connector of the agent's phone, or an operator declaring the site lost,
+//!   confirms that no call is in progress.
+//! - Agents can consult external parties and complete a transfer to them. Consultation records
+//!   identify the customer concerned.
+//! - SSH logins get sessions that are valid on every node.
+//! - Agents can write notes on contacts and promise callbacks.
+//! - People set passwords through invitations, or sign in through an OpenID provider.
+//! - Queues configure screen pops and a customer lookup for ingresses, whose result is ignored when
+//!   a contact is enqueued again.
+//! - Webhooks and their delivery cursors are stored.
+//! - Agents belong to teams. People and integrations can be scoped to teams, queues and sites.
+//! - The identity of an administrative request does not depend on its issue time.
+//! - Customers can be found by the attributes with which ingresses identify them.
+//!
+//! ## Level 4
+//!
+//! - A customer who is on a call or being dialled is not called back or called by another agent.
+//!   Callbacks wait for the hang-up, even if an ingress has the customer on a channel without a
+//!   contact.
+//! - Agents who share a phone get one call at a time. After a conversation is given up, the agent's
+//!   phone counts as in use until its connector reports it idle.
+//! - A phone on which an agent has a call cannot be used for monitoring, and ingresses report
+//!   whether a monitoring phone rings.
+//! - Configured objects are written with all their fields at once, and deleted objects can be
+//!   restored the same way. Rewriting a queue unchanged does not make its waiting contacts re-enter
+//!   it.
+//! - An agent's session lasts until their contacts have ended.
+//! - An agent whose phone is in another call has not declined the offer, and becomes ready again
+//!   when that call ends.
+//! - A break requested for after a call also starts if the call is missed (RONA).
+//! - Certificates of a removed principal are not valid for a later principal of the same name.
+//! - Integrations cannot have passwords, and wallboards have their own role.
+//! - Agents see earlier contacts only from their own queues.
+//! - Contacts that arrive while a queue is closed do not count in its service level.
+//! - Audit entries record their origin, form a hash chain and cover reads of customer records. The
+//!   state records who shortened audit log retention.
+//! - Callbacks cannot be promised for a time at which the queue is closed.
+//! - Nodes can change their address.
+//! - Alarms record when they were acknowledged and carry a note for the next shift.
+//! - A partitioned site can serve its own callers in island mode. The other sites keep those
+//!   callers' queue positions until the merge.
+//! - Customer numbers are stored in full if the centre has a number plan.
 
 use alloc::vec::Vec;
 
@@ -68,35 +106,35 @@ use crate::ids::NodeId;
 /// Feature level 5, which gates every change to replicated state since release 092e8bd4.
 pub const LEVEL_5: u32 = 5;
 
-/// The version of the rules that a member's program knows.
+/// The highest feature level that a member supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Knows {
-    /// Number of the member.
+    /// Id of the member.
     pub node: NodeId,
-    /// The latest version it knows; none: nothing was heard of it lately.
+    /// The highest supported level, or `None` if the member has not reported recently.
     pub rules: Option<u32>,
 }
 
 /// Progress of an upgrade.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Upgrade {
-    /// No member's program knows a later version than the cluster goes by.
+    /// No member supports a level above the cluster's.
     None,
-    /// Some know this one, and these members do not, or were not heard of.
+    /// Some members support the next level, while others do not or have not reported.
     Waits {
-        /// The version after the cluster's.
+        /// The next feature level.
         next: u32,
-        /// For whom it waits, by number.
+        /// The members that block the upgrade, ordered by id.
         waits_for: Vec<Knows>,
     },
-    /// All know this one: it can be finished.
+    /// All members support the next level, so the upgrade can be finalised.
     Ready {
-        /// The version after the cluster's.
+        /// The next feature level.
         next: u32,
     },
 }
 
-/// The progress of the upgrade of a cluster that goes by the rules of version `now`.
+/// Returns the upgrade status of a cluster at feature level `now`.
 pub fn upgrade(now: u32, members: &[Knows]) -> Upgrade {
     let next = now.saturating_add(1);
     let is_ready = |member: &&Knows| member.rules.is_some_and(|rules| rules >= next);
@@ -118,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_upgrade_can_be_finished_when_every_member_knows_the_next_rules() {
+    fn upgrade_is_ready_when_all_members_support_next_level() {
         let knows = |node, rules| Knows { node: NodeId(node), rules };
         let (old, new, silent) = (knows(1, Some(1)), knows(2, Some(2)), knows(3, None));
         assert_eq!(upgrade(1, &[]), Upgrade::None);

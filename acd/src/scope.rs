@@ -1,18 +1,21 @@
-//! Limits: the part of the contact centre that somebody sees, and steers for others.
+//! Scopes: the part of the contact centre that a principal may view and manage.
 //!
-//! Each name adds to it, and no name at all is everything:
+//! Scopes are additive, and an empty scope is unrestricted:
 //!
-//! | name | adds |
+//! | entry | grants |
 //! |---|---|
-//! | queue | the queue, its contacts, and the agents who serve it |
-//! | team | the agents in it, and the contacts that are with them |
-//! | site | the agents whose home it is, and the contacts that are with them; to read, also those that the site counts |
+//! | queue | the queue, its contacts and the agents who serve it |
+//! | team | the team's agents and their current contacts |
+//! | site | agents with that home site and their current contacts; for reading, also the contacts that the site counts |
 //!
-//! So do divisions in Genesys Cloud and groups in Zendesk: whoever gets one more sees more. A queue brings its agents, as
-//! `queue show` of Asterisk does: whoever answers for callers has to see who could take them. It does not bring what these
-//! agents have from other queues, which may be another company's customers. The home of an agent counts, and not where they
-//! are logged in: when their city fails, they work by way of another one, and their supervisor needs them most. Agents who are
-//! lent to other queues or cities for a while stay with those that they go back to, too.
+//! Divisions in Genesys Cloud and groups in Zendesk are additive in the same way. A queue includes
+//! its agents, like Asterisk's `queue show`, because a queue's supervisor must see who could take
+//! its callers. It does not include those agents' contacts from other queues, which may be another
+//! company's customers.
+//!
+//! An agent's home site counts, not the login site: when a site fails, its agents work through
+//! another site, and that is when their supervisor needs them most. Agents temporarily lent to
+//! other queues or sites also remain in the scope of those they will return to.
 
 use alloc::vec::Vec;
 
@@ -25,37 +28,38 @@ use crate::limits::SCOPE_NAMES_MAX;
 use crate::rejection::Rejection;
 use crate::roles::Roles;
 
-/// The limit of a principal. Empty: none, the principal sees and steers everything.
+/// The scope of a principal. An empty scope is unrestricted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scope {
-    /// Teams, by id, each once.
+    /// Team ids, sorted and unique.
     pub teams: Vec<TeamId>,
-    /// Queues, by id, each once. One that was deleted stays: the last name must not leave everything.
+    /// Queue ids, sorted and unique. Deleted queues stay listed, because removing the last entry
+    /// would make the scope unrestricted.
     pub queues: Vec<QueueId>,
-    /// Sites, by id, each once.
+    /// Site ids, sorted and unique.
     pub sites: Vec<SiteId>,
 }
 
-/// The limit of some roles.
+/// A scope that applies to a set of roles.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RoleLimit {
     /// The roles.
     pub roles: Roles,
-    /// Their limit.
+    /// The scope of those roles.
     pub scope: Scope,
 }
 
 impl Scope {
-    /// Whether there is no limit.
+    /// Returns `true` if the scope is unrestricted.
     pub fn is_everything(&self) -> bool {
         self.teams.is_empty() && self.queues.is_empty() && self.sites.is_empty()
     }
 
-    /// Brings the lists into their one order.
+    /// Sorts the lists into canonical order.
     ///
     /// # Errors
     ///
-    /// There are too many names, or one is there twice.
+    /// Fails if a list is too long or contains a duplicate.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         self.teams.sort();
         self.queues.sort();
@@ -69,7 +73,7 @@ impl Scope {
         Ok(self)
     }
 
-    /// Adds the names of another limit.
+    /// Adds the entries of `other`.
     pub(crate) fn include(&mut self, other: &Self) {
         let Self { teams, queues, sites } = other;
         include(&mut self.teams, teams);
@@ -77,41 +81,41 @@ impl Scope {
         include(&mut self.sites, sites);
     }
 
-    /// The number of names.
+    /// Returns the total number of entries.
     pub(crate) fn names(&self) -> usize {
         self.teams.len() + self.queues.len() + self.sites.len()
     }
 
-    /// Whether a queue is within it.
+    /// Returns whether `queue` is in scope.
     pub fn has_queue(&self, queue: &QueueId) -> bool {
         self.is_everything() || self.queues.binary_search(queue).is_ok()
     }
 
-    /// Whether the numbers of a site are within it.
+    /// Returns whether the statistics of `site` are in scope.
     pub fn has_site(&self, site: &SiteId) -> bool {
         self.is_everything() || self.sites.binary_search(site).is_ok()
     }
 
-    /// Whether an agent is within it with all that they do: by their team, or their home.
+    /// Returns whether `agent` and all their work are in scope, through their team or home site.
     pub fn leads(&self, agent: &Agent) -> bool {
         self.is_everything()
             || agent.home_sites().any(|site| self.sites.binary_search(site).is_ok())
             || agent.teams.iter().any(|team| self.teams.binary_search(team).is_ok())
     }
 
-    /// The same without regard to where the agent was lent for a while.
+    /// Like `leads`, but ignores temporary loans of the agent.
     pub fn leads_for_good(&self, agent: &Agent) -> bool {
         self.is_everything()
             || self.sites.binary_search(&agent.config.home_site).is_ok()
             || agent.teams.iter().any(|team| self.teams.binary_search(team).is_ok())
     }
 
-    /// Whether an agent is within it.
+    /// Returns whether `agent` is in scope.
     pub fn has_agent(&self, agent: &Agent) -> bool {
         self.leads(agent) || agent.all_queues().any(|served| self.has_queue(&served.queue))
     }
 
-    /// Whether a contact is within it that is in this queue, and with this agent.
+    /// Returns whether a contact in `queue` and assigned to `with` is in scope.
     pub fn has_contact(&self, queue: &QueueId, with: Option<&Agent>) -> bool {
         self.has_queue(queue) || with.is_some_and(|agent| self.leads(agent))
     }
@@ -130,7 +134,7 @@ impl Scope {
     }
 }
 
-/// Adds names to others, each once and in order.
+/// Merges `others` into `names`, keeping the list sorted and unique.
 fn include<T: Clone + Ord>(names: &mut Vec<T>, others: &[T]) {
     names.extend_from_slice(others);
     names.sort();

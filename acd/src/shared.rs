@@ -1,9 +1,11 @@
-//! Memory that forks share until it changes.
+//! Copy-on-write memory shared between forks of the state.
 
 use alloc::sync::Arc;
 
-/// The value, copied first if a fork has it, too. The same as [`Arc::make_mut`], but small enough to be inlined:
-/// a command asks for some ten of them. There must be no weak references.
+/// Returns a mutable reference to the value, cloning it first if a fork shares it.
+///
+/// Equivalent to [`Arc::make_mut`], but small enough to inline, which matters at about ten calls
+/// per command. There must be no weak references.
 #[inline]
 pub(crate) fn own<T: Clone>(shared: &mut Arc<T>) -> &mut T {
     if Arc::strong_count(shared) > 1 {

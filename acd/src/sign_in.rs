@@ -1,6 +1,7 @@
-//! Sessions of people who signed in without a certificate.
+//! Sign-in sessions of people without a certificate.
 //!
-//! A session is valid at every node until it ends. Its secret identifies the person; the state has only the secret's hash.
+//! A session is valid on every node until it ends. Its secret identifies the person; the state
+//! stores only the secret's hash.
 
 use crate::digest::Digest;
 use crate::ids::PrincipalId;
@@ -9,22 +10,23 @@ use crate::table::Entity;
 use crate::text::Label;
 use crate::time::LogTime;
 
-/// A session of a person.
+/// A person's sign-in session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignInSession {
-    /// The hash of its secret.
+    /// Hash of the session secret.
     pub key: PublicKey,
     /// The person.
     pub principal: PrincipalId,
-    /// The way and the address by which the person signed in.
+    /// The authentication method and source address of the sign-in.
     pub way: Label,
-    /// Beginning of the session.
+    /// Start of the session.
     pub began: LogTime,
-    /// From when on it is over, unless it is that of an agent who has a contact then.
+    /// Expiry time. An agent's session outlasts this while the agent has a contact.
     pub expires: LogTime,
-    /// The SSH key by which the person came in: without it the session is over, too.
+    /// The SSH key used to sign in. Removing the key ends the session.
     pub ssh_key: Option<PublicKey>,
-    /// Whether it is good only while the OpenID provider [vouches](crate::voucher) for the person.
+    /// Whether the session requires a current [IdP assertion](crate::voucher) from the OpenID
+    /// provider.
     pub vouched: bool,
 }
 

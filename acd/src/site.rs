@@ -1,4 +1,4 @@
-//! A site: a city, with its nodes.
+//! Site state: configuration, service state, drain and counters.
 
 use alloc::vec::Vec;
 
@@ -11,37 +11,37 @@ use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::Address;
 use crate::time::LogTime;
 
-/// A drain that goes on, or whose cordon still stands.
+/// A drain that is in progress or whose cordon is still in place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Drain {
-    /// Time at which offers there are taken back.
+    /// Time at which the site's open offers are withdrawn.
     pub deadline: LogTime,
-    /// Time at which the cordon is lifted by itself, if the site is well.
+    /// Time at which the cordon is lifted automatically, if the site is healthy.
     pub expiry: LogTime,
-    /// At the deadline: calls and chats that wait at this site are called back instead.
+    /// Whether calls and chats waiting at this site become callbacks at the deadline.
     pub callback: bool,
-    /// At the deadline: conversations are cut.
+    /// Whether conversations are terminated at the deadline.
     pub force: bool,
-    /// The deadline has passed, and was acted upon. A lost site has its deadline when it is back.
+    /// Whether the deadline has been processed. For a lost site, this happens when the site
+    /// returns.
     pub deadline_passed: bool,
-    /// The expiry has passed while the site was not well; people know.
+    /// Whether the expiry passed while the site was unhealthy, and operators were notified.
     pub expired: bool,
 }
 
 impl Drain {
-    /// Whether it is time for what happens at the deadline. An expiry that comes first takes it
-    /// away.
+    /// Returns whether the deadline is due for processing. An earlier expiry cancels the deadline.
     pub(crate) fn is_at_deadline(&self, now: LogTime) -> bool {
         !self.deadline_passed && self.deadline <= now && self.deadline <= self.expiry
     }
 }
 
-/// A site whose phones could not be reached from another one.
+/// A site whose phones were unreachable from another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CutOff {
     /// The site of the phones.
     pub site: SiteId,
-    /// Time at which it is tried again.
+    /// Time of the next retry.
     pub until: LogTime,
 }
 
@@ -50,37 +50,40 @@ pub struct CutOff {
 pub struct Site {
     /// The configuration.
     pub config: SiteConfig,
-    /// Number drawn when the site was created; it orders sites.
+    /// Sequence number assigned at creation; defines the order of sites.
     pub seq: Seq,
-    /// Revision of configuration and of what operators did to it.
+    /// Revision of the configuration and of operator actions on the site.
     pub revision: Revision,
-    /// Whether it is in service.
+    /// The service state.
     pub state: SiteState,
-    /// The leader has not heard of it for a moment, whatever state it is in: it is not in service
-    /// before it is heard of again.
+    /// Whether the leader has lost contact with the site, independent of `state`. The site cannot
+    /// be in service until it responds again.
     pub silent: bool,
-    /// The drain that goes on, or whose cordon still stands.
+    /// The drain that is in progress or whose cordon is still in place.
     pub drain: Option<Drain>,
-    /// Sites whose phones cannot be reached from here, by site: their agents get no callers from here.
+    /// Sites whose phones are unreachable from this site, ordered by id. Their agents are not
+    /// offered this site's callers.
     pub cut_off: Vec<CutOff>,
-    /// An operator has declared it lost: time at which nobody talks any more with the customers whom its connectors were
-    /// calling, if those are gone by then.
+    /// Set when an operator declares the site lost: the time after which calls placed by its
+    /// connectors are assumed to have ended, if those connectors are still down.
     pub calls_over: Option<LogTime>,
-    /// It is lost, and may serve its own callers: until when the cluster keeps their places. If it is being drained, the time of
-    /// that: it may not have heard of it.
+    /// While the site is lost and may be in island mode, the time until which the cluster keeps its
+    /// callers' queue positions. For a draining site, this is the time of the drain, which the site
+    /// may not have received.
     pub island_until: Option<LogTime>,
-    /// Counters of contacts answered by its agents, or ended unanswered with their media there.
+    /// Counters of contacts answered by the site's agents, or ended unanswered with their media at
+    /// the site.
     pub metrics: Block<QueueCounters>,
-    /// The latest fields.
+    /// Fields added in later releases.
     pub options: SiteOptions,
 
-    /// Contacts and offers that agents working there have. Follows from the contacts: neither
-    /// hashed nor stored.
+    /// Number of contacts and offers held by agents at this site. Derived from the contacts, so
+    /// neither hashed nor stored.
     pub(crate) engaged: u32,
 }
 
 impl Site {
-    /// A new site, in service.
+    /// Creates a site that is in service.
     pub(crate) fn new(config: SiteConfig, seq: Seq) -> Self {
         Self {
             config,
@@ -98,62 +101,66 @@ impl Site {
         }
     }
 
-    /// All that is configured of it.
+    /// Returns the site's complete configuration.
     pub(crate) fn whole(&self) -> WholeSite {
         WholeSite { config: self.config.clone(), options: self.options.clone() }
     }
 
-    /// The site's id, from its configuration.
+    /// Returns the site's id.
     pub fn id(&self) -> &SiteId {
         &self.config.id
     }
 
-    /// Contacts and offers that agents working there have.
+    /// Returns the number of contacts and offers held by agents at this site.
     pub fn engaged(&self) -> u32 {
         self.engaged
     }
 
-    /// Whether its nodes were switched off as planned: it had been drained, and nobody there has a contact. That is no
-    /// emergency, as the loss of a city is.
+    /// Returns whether the site was shut down as planned: it was drained and none of its agents has
+    /// a contact. Unlike an unplanned loss, this is not an emergency.
     pub fn is_off_as_planned(&self) -> bool {
         self.state == SiteState::Lost && self.drain.is_some() && self.engaged == 0
     }
 
-    /// Whether it may serve its own callers: while nobody hears of it, and until it is in service again, however long an operator
-    /// takes for that.
+    /// Returns whether the site may be in island mode. This holds while it is unreachable and until
+    /// it is back in service, however long an operator takes to return it.
     pub fn may_be_island(&self, now: LogTime) -> bool {
         let is_held = matches!(self.state, SiteState::Returning { .. });
         self.island_until.is_some_and(|until| is_held || now < until)
     }
 
-    /// Whether the site's agents are restricted to the site's own contacts at this feature level.
+    /// Returns whether, at feature level `level`, the site's agents are restricted to the site's
+    /// own contacts.
     pub(crate) fn is_local_only(&self, level: u32) -> bool {
         matches!(self.state, SiteState::Returning { .. }) && level >= crate::rules::LEVEL_5
     }
 
-    /// Whether the site's agents can get offers at this feature level, if only of the site's own contacts.
+    /// Returns whether, at feature level `level`, the site's agents can receive offers, at least of
+    /// the site's own contacts.
     pub(crate) fn takes_offers(&self, level: u32) -> bool {
         self.state.takes_offers() || (self.is_local_only(level) && !self.silent)
     }
 
-    /// Whether the site's agents count as on duty at this feature level. A suspect site's agents do.
+    /// Returns whether, at feature level `level`, the site's agents count as on duty. A suspect
+    /// site's agents do.
     pub(crate) fn is_staffed(&self, level: u32) -> bool {
         !self.state.is_out() || self.is_local_only(level)
     }
 
-    /// Whether its agents may work without the cluster, or have done so: also if an operator has given up its calls.
+    /// Returns whether the site's agents may be or may have been working in island mode, even if an
+    /// operator has given up the site's calls.
     pub(crate) fn may_have_served(&self, now: LogTime) -> bool {
         let is_lost = self.state == SiteState::Lost && self.options.island.is_some();
         is_lost || self.may_be_island(now)
     }
 
-    /// Sites whose phones cannot be reached from here, in the order of their ids.
+    /// Returns the sites whose phones are unreachable from this site, ordered by id.
     pub(crate) fn cut_off_sites(&self) -> Vec<SiteId> {
         self.cut_off.iter().map(|cut_off| cut_off.site.clone()).collect()
     }
 
-    /// The next time at which something of it is due: its return, the deadline and expiry of its drain, another attempt to
-    /// reach a site, or the end of its calls.
+    /// Returns the site's next deadline: its return, its drain's deadline or expiry, a retry of an
+    /// unreachable site, or `calls_over`.
     pub(crate) fn review(&self) -> Option<LogTime> {
         let returns = match self.state {
             SiteState::Returning { until } => until,
@@ -171,7 +178,8 @@ impl Site {
 impl Entity for Site {
     type Names<'a> = ();
     const KIND: u8 = 4;
-    /// Each contact changes its site several times. There are not as many as this.
+    /// Each contact modifies its site several times. This value exceeds the maximum number of
+    /// sites.
     const UNHASHED_MAX: usize = 512;
 
     fn key(&self) -> &str {
@@ -213,7 +221,8 @@ impl Entity for Site {
             }
         });
         metrics.digest(out);
-        // Last of all, and nothing where there is none: as before there was such a thing.
+        // These fields are hashed last and omitted when unset, so that hashes stay compatible with
+        // releases that lack them.
         for CutOff { site, until } in cut_off {
             out.str(site.as_str()).u64(until.0);
         }
@@ -229,23 +238,23 @@ impl Entity for Site {
     }
 }
 
-/// Role that a node is meant to have. Its part in Raft's membership follows.
+/// The intended role of a node. Raft membership converges on this role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum NodeRole {
-    /// Keeps everything and decides with the others.
+    /// Replicates the state and votes.
     Voter = 0,
-    /// Keeps everything and decides nothing.
+    /// Replicates the state but does not vote.
     Learner = 1,
-    /// Decides with the others and takes nobody in: no sessions, no streams of front ends.
+    /// Votes but serves no clients: no agent sessions or ingress streams.
     Witness = 2,
 }
 
 impl NodeRole {
-    /// All of them, in order.
+    /// All roles, in order.
     pub const ALL: [Self; 3] = [Self::Voter, Self::Learner, Self::Witness];
 
-    /// The word for it.
+    /// Returns the role's name.
     pub fn word(self) -> &'static str {
         match self {
             Self::Voter => "voter",
@@ -254,47 +263,49 @@ impl NodeRole {
         }
     }
 
-    /// Whether it is meant to vote.
+    /// Returns whether the role has a vote.
     pub fn votes(self) -> bool {
         self != Self::Learner
     }
 }
 
-/// Address and disk of a node that joined.
+/// The address and disk incarnation of a node that joined the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeHome {
-    /// `host:port` at which other nodes reach it.
+    /// The `host:port` at which peers reach the node.
     pub address: Address,
-    /// Random number of its disk, new each time the disk is set up.
+    /// Random id of the node's disk, regenerated whenever the disk is initialised.
     pub incarnation: u128,
-    /// Time at which it joined.
+    /// Time at which the node joined.
     pub joined: LogTime,
 }
 
 /// A node: one process at a site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
-    /// Its number, never given twice.
+    /// The node's id, which is never reused.
     pub id: NodeId,
-    /// The site it is at.
+    /// The node's site.
     pub site: Slot<Site>,
-    /// Role it is meant to have.
+    /// The intended role.
     pub role: NodeRole,
-    /// It is being retired: it takes nobody in, loses its vote, and is removed then.
+    /// Whether the node is being retired: it accepts no new clients, loses its vote and is then
+    /// removed.
     pub leaving: bool,
-    /// Address and disk; none: it founded the cluster.
+    /// Address and disk incarnation, or `None` for the bootstrap node.
     pub home: Option<NodeHome>,
-    /// The address that an operator has given it since.
+    /// The new address, if an operator has changed it.
     pub moved_to: Option<Address>,
 }
 
 impl Node {
-    /// `host:port` at which other nodes are meant to reach it; none: where it was founded, which only Raft's membership knows.
+    /// Returns the intended peer address as `host:port`. `None` means the bootstrap address, which
+    /// is stored only in the Raft membership.
     pub fn address(&self) -> Option<&Address> {
         self.moved_to.as_ref().or(self.home.as_ref().map(|home| &home.address))
     }
 
-    /// Its part of the state hash.
+    /// Adds the node to the state hash.
     pub(crate) fn digest(&self, sites: &dyn KeyHashes<Site>, out: &mut Digest) {
         let Self { id, site, role, leaving, home, moved_to } = self;
         out.u64(id.0).u64(sites.key_hash(*site)).u8(*role as u8).u8(u8::from(*leaving));
@@ -302,7 +313,7 @@ impl Node {
             let NodeHome { address, incarnation, joined } = home;
             out.str(address.as_str()).u128(*incarnation).u64(joined.0);
         });
-        // Nothing where there is none: as before there was such a thing.
+        // Omitted when unset, so that hashes stay compatible with releases that lack this field.
         if let Some(address) = moved_to {
             out.str(address.as_str());
         }

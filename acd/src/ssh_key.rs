@@ -1,9 +1,10 @@
-//! Keys of people and programs, which identify their owners.
+//! SSH keys and API keys, which identify their owners.
 //!
-//! A person has an SSH key. OpenSSH verifies it, and the state has its end. A program has a random secret, of which the state
-//! keeps the hash. Keys of a principal whose certificates were all revoked are refused, too.
+//! OpenSSH verifies a person's SSH key; the state holds its expiry. An API key is a random secret,
+//! of which the state stores only the hash. Keys are also rejected if all of their owner's
+//! certificates have been revoked.
 //!
-//! A key has the roles and the limit of its owner, because commands in the log name the principal alone.
+//! A key has its owner's roles and scope, because commands in the log name only the principal.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -19,7 +20,7 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::LogTime;
 
-/// The kinds of keys that OpenSSH knows and that are still safe.
+/// The OpenSSH key types that are still considered secure.
 const KINDS: [&str; 7] = [
     "ssh-ed25519",
     "ecdsa-sha2-nistp256",
@@ -30,23 +31,26 @@ const KINDS: [&str; 7] = [
     "sk-ecdsa-sha2-nistp256@openssh.com",
 ];
 
-/// The kind of a program's key. Behind it are the hex digits of the SHA-256 of its secret.
+/// The key type of an API key. It is followed by the SHA-256 of the secret, in hex.
 const PROGRAM: &str = "quorumcall-key";
-/// The kind of a session of a person. Behind it are the same digits of its secret.
+/// The key type of a sign-in session. It is followed by the SHA-256 of the secret, in hex.
 const SESSION: &str = "quorumcall-session";
-/// The kind of an invitation of a person. Behind it are the same digits of its secret.
+/// The key type of an invitation. It is followed by the SHA-256 of the secret, in hex.
 const INVITATION: &str = "quorumcall-invitation";
-/// Bytes of a SHA-256.
+/// Length of a SHA-256 hash.
 const HASH_BYTES: usize = 32;
 
-/// A public key as it is in a `.pub` file, without the comment: `ssh-ed25519 AAAA…`; or the hash of the secret of a program,
-/// a session or an invitation: `quorumcall-key 5f2b…`, `quorumcall-session 5f2b…`, `quorumcall-invitation 5f2b…`. Cloning is
-/// cheap.
+/// An SSH public key, or the hash of an API key, session or invitation secret.
+///
+/// An SSH key is written as in a `.pub` file, without the comment: `ssh-ed25519 AAAA…`. Hashes are
+/// written as `quorumcall-key 5f2b…`, `quorumcall-session 5f2b…` or `quorumcall-invitation 5f2b…`.
+/// Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PublicKey(EcoString);
 
 impl PublicKey {
-    /// Parses a key; another kind, or anything around it, is [`Rejection::Malformed`].
+    /// Parses a key. Returns [`Rejection::Malformed`] for an unsupported type or any surrounding
+    /// text.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let is_key = |(kind, key): (&str, &str)| {
             if [PROGRAM, SESSION, INVITATION].contains(&kind) {
@@ -55,7 +59,7 @@ impl PublicKey {
             }
             let digits = key.trim_end_matches('=');
             let is_digit = |b: u8| b.is_ascii_alphanumeric() || b == b'+' || b == b'/';
-            // All begin with the length of their kind.
+            // Every key starts with the length of its type name, which encodes as `AAAA`.
             KINDS.contains(&kind)
                 && key.len() % 4 == 0
                 && key.len() - digits.len() <= 2
@@ -71,17 +75,17 @@ impl PublicKey {
         }
     }
 
-    /// The key of the program whose secret has this SHA-256.
+    /// Creates an API key from the SHA-256 of its secret.
     pub fn of_program(hash: [u8; HASH_BYTES]) -> Self {
         Self::of_secret(PROGRAM, hash)
     }
 
-    /// The key of the session whose secret has this SHA-256.
+    /// Creates a session key from the SHA-256 of its secret.
     pub fn of_session(hash: [u8; HASH_BYTES]) -> Self {
         Self::of_secret(SESSION, hash)
     }
 
-    /// The key of the invitation whose secret has this SHA-256.
+    /// Creates an invitation key from the SHA-256 of its secret.
     pub fn of_invitation(hash: [u8; HASH_BYTES]) -> Self {
         Self::of_secret(INVITATION, hash)
     }
@@ -91,17 +95,18 @@ impl PublicKey {
         Self(format!("{kind} {digits}").into())
     }
 
-    /// Whether a program comes in by it.
+    /// Returns `true` if this is an API key.
     pub fn is_program(&self) -> bool {
         self.kind() == PROGRAM
     }
 
-    /// Whether it is that of a session.
+    /// Returns `true` if this is a session key.
     pub fn is_session(&self) -> bool {
         self.kind() == SESSION
     }
 
-    /// Whether it is that of an invitation. All others that are no program's and no session's are SSH keys.
+    /// Returns `true` if this is an invitation key. Any key that is not an API, session or
+    /// invitation key is an SSH key.
     pub fn is_invitation(&self) -> bool {
         self.kind() == INVITATION
     }
@@ -110,7 +115,7 @@ impl PublicKey {
         self.0.split_once(' ').map_or("", |(kind, _)| kind)
     }
 
-    /// Kind and key, with a space between them.
+    /// Returns the type and the key, separated by a space.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -122,29 +127,29 @@ impl fmt::Debug for PublicKey {
     }
 }
 
-/// The owner of a key.
+/// A registered key and its owner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SshKey {
     /// The key.
     pub key: PublicKey,
-    /// The principal who logs in with it.
+    /// The principal who logs in with the key.
     pub principal: PrincipalId,
-    /// Its name, chosen by its owner.
+    /// The name chosen by the owner.
     pub name: Label,
-    /// Time at which it was added.
+    /// Time at which the key was added.
     pub added: LogTime,
-    /// Until when it is good; none: until it is revoked.
+    /// Expiry time, or `None` if the key is valid until revoked.
     pub expires: Option<LogTime>,
 }
 
 impl SshKey {
-    /// Whether it is good at a time.
+    /// Returns whether the key is valid at `now`.
     pub fn is_good(&self, now: LogTime) -> bool {
         self.expires.is_none_or(|expires| now < expires)
     }
 
     fn hash(&self) -> u128 {
-        // No `..`: what is new must be hashed.
+        // No `..`, so that a new field cannot be left out of the hash.
         let Self { key, principal, name, added, expires } = self;
         let mut out = Digest::default();
         out.start(19);
@@ -156,31 +161,32 @@ impl SshKey {
     }
 }
 
-/// All keys, by themselves.
+/// All registered keys, indexed by public key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SshKeys {
     keys: BTreeMap<PublicKey, SshKey>,
-    /// Sum of their hashes: there may be many, and few are new.
+    /// Running sum of the entries' hashes, cached because there may be many keys and they rarely
+    /// change.
     sum: u128,
 }
 
 impl SshKeys {
-    /// The entry of a key.
+    /// Returns the entry for `key`.
     pub fn find(&self, key: &PublicKey) -> Option<&SshKey> {
         self.keys.get(key)
     }
 
-    /// By key.
+    /// Returns all entries, ordered by key.
     pub fn iter(&self) -> impl Iterator<Item = &SshKey> {
         self.keys.values()
     }
 
-    /// Number of keys.
+    /// Returns the number of keys.
     pub fn len(&self) -> usize {
         self.keys.len()
     }
 
-    /// Whether there is none.
+    /// Returns `true` if there are no keys.
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
@@ -197,7 +203,7 @@ impl SshKeys {
         Some(removed)
     }
 
-    /// Their part of the state hash: nothing without any.
+    /// Returns the contribution to the state hash, which is 0 if there are no keys.
     pub(crate) fn hash(&self) -> u128 {
         self.sum
     }
@@ -208,7 +214,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_taken_without_anything_around_it() {
+    fn key_with_surrounding_text_is_rejected() {
         let good =
             "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5";
         assert_eq!(PublicKey::new(good).unwrap().as_str(), good);
@@ -229,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn of_the_secret_of_a_program_a_session_or_an_invitation_there_is_the_hash() {
+    fn api_session_and_invitation_keys_hold_secret_hash() {
         let program = PublicKey::of_program([0x0f; 32]);
         assert_eq!(program.as_str(), format!("quorumcall-key {}", "0f".repeat(32)));
         assert!(program.is_program() && !program.is_session());
@@ -247,8 +253,8 @@ mod tests {
     }
 
     #[test]
-    fn a_key_in_hardware_is_taken_like_others() {
-        // As `ssh-keygen -t ed25519-sk` writes it: the kind, the key, and `ssh:`.
+    fn hardware_backed_key_is_accepted() {
+        // As written by `ssh-keygen -t ed25519-sk`: the type, the key and `ssh:`.
         let key = "sk-ssh-ed25519@openssh.com AAAAGnNrLXNzaC1lZDI1NTE5QG9wZW5zc2guY29tAAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5AAAABHNzaDo=";
         let key = PublicKey::new(key).unwrap();
         assert!(!key.is_program() && !key.is_session());

@@ -1,13 +1,13 @@
-//! The main tables: entities in numbered slots, found by id through a hash index.
+//! The main tables: entities in numbered slots, looked up by id through a hash index.
 //!
-//! - Slots are an optimisation of this replica. They differ between replicas after a restore, so
-//!   a slot never reaches a hash, an event or an order.
-//! - Slots live in pages behind `Arc`. `fork` copies the page pointers, less than a tenth
-//!   of a millisecond for 100,000 entities; a page that changes while a fork lives is copied first.
-//!   That is how a snapshot is written beside a running state machine.
-//! - Every write goes through `get_mut`, which notes the slot. After a command the timers
-//!   of the noted slots are brought in line. Where changes are frequent, they are hashed anew much
-//!   later, once for all that happened to them until then: see [`Entity::UNHASHED_MAX`].
+//! - Slots are a replica-local optimisation. They differ between replicas after a restore, so a
+//!   slot must never affect a hash, an event or an ordering.
+//! - Slots are stored in pages behind `Arc`. `fork` copies the page pointers, in under 0.1 ms for
+//!   100,000 entities, and pages are copied on write while a fork is alive. This lets a snapshot be
+//!   written while the state machine keeps running.
+//! - Every write goes through `get_mut`, which marks the slot as changed. After each command, the
+//!   timers of changed slots are updated. Entities that change often are rehashed lazily, once for
+//!   many changes: see [`Entity::UNHASHED_MAX`].
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::{sync::Arc, vec::Vec};
@@ -25,7 +25,7 @@ use crate::shared::own;
 /// two, and 100,000 contacts are 3,125 pointers to fork.
 const PAGE: usize = 32;
 
-/// The number of an entity's place in its table.
+/// The index of an entity in its table.
 pub struct Slot<T> {
     number: u32,
     of: PhantomData<fn() -> T>,
@@ -36,7 +36,7 @@ impl<T> Slot<T> {
         Self { number, of: PhantomData }
     }
 
-    /// For arrays that run beside a table.
+    /// Returns the slot as an index into an array parallel to the table.
     pub(crate) fn index(self) -> usize {
         self.number as usize
     }
@@ -75,45 +75,49 @@ impl<T> fmt::Debug for Slot<T> {
     }
 }
 
-/// Tells the hashes of ids, which entities put into their own hash instead of slots: a table, or a fork of it.
+/// Provides the id hashes that entities use in their own hash in place of slots. Implemented by
+/// tables and their forks.
 pub trait KeyHashes<T> {
-    /// The hash of an entity's id: the same on every replica.
+    /// Returns the hash of an entity's id, which is identical on every replica.
     fn key_hash(&self, slot: Slot<T>) -> u64;
 }
 
-/// Finds entities by id: a table, or the index of a fork.
+/// Looks up entities by id. Implemented by tables and by the index of a fork.
 pub(crate) trait Find<T> {
-    /// The slot of the entity with this id.
+    /// Returns the slot of the entity with id `key`.
     fn slot_of(&self, key: &str) -> Option<Slot<T>>;
 }
 
-/// Something that lives in a [`Table`].
+/// A value stored in a [`Table`].
 pub trait Entity: Clone {
-    /// Tables that are needed to turn slots of other tables into ids for the hash.
+    /// The tables needed to resolve slots of other tables to ids when hashing.
     type Names<'a>: Copy;
-    /// Tells the kinds apart in the state hash.
+    /// Domain tag of this entity type in the state hash.
     const KIND: u8;
-    /// Entities of a table that may wait to be hashed. The more, the more changes of an entity are hashed at
-    /// once. Whoever asks for the state hash pays: 0.2 µs for each that waits. So none does where changes are rare.
+    /// Maximum number of entities whose rehashing may be deferred.
+    ///
+    /// A higher value coalesces more changes, but adds 0.2 µs per deferred entity to each
+    /// computation of the state hash. Tables that rarely change use 0.
     const UNHASHED_MAX: usize = 0;
 
-    /// Id by which it is found.
+    /// Returns the entity's id.
     fn key(&self) -> &str;
 
-    /// Writes everything that two replicas must agree on, slots resolved.
+    /// Hashes everything that replicas must agree on, with slots resolved to ids.
     fn digest(&self, names: Self::Names<'_>, out: &mut Digest);
 }
 
-/// Entities of one page; none: the slot is free. An array, not a `Vec`: a command reads some forty entities, and none of
-/// these reads follows a second pointer or compares a length.
+/// A page of entities, with `None` for a free slot. This is an array rather than a `Vec` because a
+/// command reads about forty entities, and each read saves an indirection and a bounds check.
 type Page<T> = Arc<[Option<T>; PAGE]>;
 
-/// Data of a slot beside its entity: forks do without it.
+/// Per-slot metadata, which forks do not need.
 #[derive(Clone, Copy, Default)]
 struct Notes {
-    /// Hash of the id: what other entities put into their hash instead of the slot.
+    /// Hash of the id, which other entities hash in place of the slot.
     key_hash: u64,
-    /// Hash of the entity as counted in the sum, lower half first; 0: not counted. In halves it needs no padding.
+    /// The entity's hash as included in the sum, low half first, or 0 if not included. Split in
+    /// halves to avoid padding.
     counted: [u64; 2],
 }
 
@@ -132,14 +136,14 @@ impl Notes {
 pub struct Table<T: Entity> {
     pages: Vec<Page<T>>,
     free: Vec<u32>,
-    /// Slots by the hash of their id.
+    /// Slots, keyed by the hash of their entity's id.
     index: HashTable<u32>,
-    /// Slots that were written in this command; one of many may be here several times.
+    /// Slots written by the current command. May contain duplicates if many slots were written.
     changed: Vec<u32>,
-    /// Slots to hash anew, those that were written first in front.
+    /// Slots awaiting rehashing, oldest first.
     unhashed: VecDeque<u32>,
     is_unhashed: DenseBits,
-    /// By slot.
+    /// Indexed by slot.
     notes: Vec<Notes>,
     len: usize,
     /// Wrapping sum of the hashes of all entities.
@@ -163,35 +167,35 @@ impl<T: Entity> Default for Table<T> {
 }
 
 impl<T: Entity> Table<T> {
-    /// Makes room for `count` entities, so that the index does not grow (and pause) under load.
+    /// Reserves capacity for `count` entities, to avoid a pause for index growth under load.
     pub(crate) fn reserve(&mut self, count: usize) {
         let notes = &self.notes;
         self.index.reserve(count, |number| notes[*number as usize].key_hash);
     }
 
-    /// Number of entities.
+    /// Returns the number of entities.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there are none.
+    /// Returns `true` if the table is empty.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Finds by id.
+    /// Returns the slot of the entity with id `key`.
     pub fn find(&self, key: &str) -> Option<Slot<T>> {
         self.find_bytes(key.as_bytes())
     }
 
-    /// Finds by the bytes of an id. They may be any.
+    /// Like `find`, but accepts arbitrary bytes.
     pub(crate) fn find_bytes(&self, key: &[u8]) -> Option<Slot<T>> {
         let has_key = |value: &T| value.key().as_bytes() == key;
         let is_it = |number: &u32| self.value(*number).is_some_and(has_key);
         self.index.find(xxh3_64(key), is_it).map(|number| Slot::new(*number))
     }
 
-    /// Finds by id and reads.
+    /// Returns the entity with id `key`.
     pub fn by_key(&self, key: &str) -> Option<&T> {
         self.find(key).map(|slot| self.get(slot))
     }
@@ -206,11 +210,12 @@ impl<T: Entity> Table<T> {
         &mut own(&mut self.pages[number / PAGE])[number % PAGE]
     }
 
-    /// The entity in a slot.
+    /// Returns the entity in `slot`.
     ///
     /// # Panics
-    /// If the slot is empty: slots are only held by entities that are removed together with
-    /// what holds them.
+    ///
+    /// Panics if the slot is empty. This should not happen, because an entity is removed together
+    /// with the references to its slot.
     pub fn get(&self, slot: Slot<T>) -> &T {
         match self.value(slot.number) {
             Some(value) => value,
@@ -218,15 +223,16 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Reads, if the slot is still (or again) in use.
+    /// Returns the entity in `slot`, or `None` if the slot is free. The slot may have been reused.
     pub(crate) fn try_get(&self, slot: Slot<T>) -> Option<&T> {
         self.pages.get(slot.index() / PAGE)?[slot.index() % PAGE].as_ref()
     }
 
-    /// Writes; the entity is hashed anew later.
+    /// Returns the entity in `slot` mutably and marks it for rehashing.
     ///
     /// # Panics
-    /// As [`Table::get`].
+    ///
+    /// Panics if the slot is empty, like [`Table::get`].
     pub(crate) fn get_mut(&mut self, slot: Slot<T>) -> &mut T {
         self.note(slot.number);
         match self.value_mut(slot.number) {
@@ -235,7 +241,8 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// A command writes few entities, and most of them several times.
+    /// Marks a slot as changed. Checks only recent entries for duplicates, because a command writes
+    /// few entities, mostly repeatedly.
     fn note(&mut self, number: u32) {
         if !self.changed.iter().rev().take(4).any(|noted| *noted == number) {
             self.changed.push(number);
@@ -281,7 +288,8 @@ impl<T: Entity> Table<T> {
         value
     }
 
-    /// Ends a command: what it wrote is told, in no particular order, and waits to be hashed.
+    /// Ends a command: calls `each` for every changed slot, in arbitrary order, and queues the slot
+    /// for rehashing.
     #[inline]
     pub(crate) fn each_changed(&mut self, mut each: impl FnMut(Slot<T>, Option<&T>)) {
         while let Some(number) = self.changed.pop() {
@@ -292,13 +300,13 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Hashes what has waited longest, until no more than [`Entity::UNHASHED_MAX`] wait.
+    /// Rehashes the oldest pending entities until at most [`Entity::UNHASHED_MAX`] remain.
     pub(crate) fn hash_oldest(&mut self, names: T::Names<'_>, digest: &mut Digest) {
         while self.unhashed.len() > T::UNHASHED_MAX {
             let Some(number) = self.unhashed.pop_front() else { break };
             self.is_unhashed.remove(number);
             let Some(value) = self.value(number) else {
-                continue; // Removed after it was written; its hash left the sum then.
+                continue; // Removed since the write; its hash was subtracted on removal.
             };
             let hash = entity_hash(value, names, digest);
             let notes = &mut self.notes[number as usize];
@@ -307,12 +315,12 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Wrapping sum of all entities' hashes. Hashes what waits for it.
+    /// Returns the wrapping sum of all entities' hashes, hashing pending entities as needed.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         self.unhashed().sum(names, digest)
     }
 
-    /// The same for later: copies a pointer for each entity that waits to be hashed.
+    /// Captures the sum for later evaluation. Copies one pointer per pending entity.
     pub(crate) fn unhashed(&self) -> Unhashed<T> {
         let is_new = |number: &&u32| !self.is_unhashed.contains(**number);
         let mut changed: Vec<u32> = self.changed.iter().filter(is_new).copied().collect();
@@ -327,22 +335,22 @@ impl<T: Entity> Table<T> {
         Unhashed { waiting, others }
     }
 
-    /// The same, computed from nothing: finds corruption in entities that nobody touches.
+    /// Recomputes the sum from scratch, which detects corruption in unmodified entities.
     pub(crate) fn recompute_sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         self.iter().fold(0, |sum: u128, value| sum.wrapping_add(entity_hash(value, names, digest)))
     }
 
-    /// All slots in use, in no order that may matter to anybody.
+    /// Returns all occupied slots. Callers must not depend on the order.
     pub(crate) fn slots(&self) -> impl Iterator<Item = Slot<T>> {
         slots(&self.pages)
     }
 
-    /// All entities, in no order that may matter to anybody.
+    /// Returns all entities. Callers must not depend on the order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &T> {
         self.pages.iter().flat_map(|page| page.iter().flatten())
     }
 
-    /// The table as it is now, unchanged by what happens to it later.
+    /// Returns a copy-on-write snapshot of the table.
     pub(crate) fn fork(&self) -> Fork<T> {
         Fork { pages: self.pages.clone() }
     }
@@ -360,16 +368,16 @@ impl<T: Entity> Find<T> for Table<T> {
     }
 }
 
-/// The sum of a table's hashes at one moment, before all of it is worked out.
+/// A point-in-time sum of a table's hashes, with some entities still to be hashed.
 pub(crate) struct Unhashed<T: Entity> {
-    /// Pages and places there of entities that wait to be hashed. Some places are empty: what was there was removed.
+    /// Page and offset of each pending entity. The slot is empty if the entity was removed.
     waiting: Vec<(Page<T>, usize)>,
-    /// Wrapping sum of the hashes of all others.
+    /// Wrapping sum of the hashes of all other entities.
     others: u128,
 }
 
 impl<T: Entity> Unhashed<T> {
-    /// Wrapping sum of all entities' hashes.
+    /// Returns the wrapping sum of all entities' hashes.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         let waiting = self.waiting.iter().filter_map(|(page, place)| page[*place].as_ref());
         waiting.fold(self.others, |sum, value| sum.wrapping_add(entity_hash(value, names, digest)))
@@ -387,29 +395,29 @@ fn slots<T>(pages: &[Page<T>]) -> impl Iterator<Item = Slot<T>> {
     numbered.filter(|(_, value)| value.is_some()).map(|(n, _)| Slot::new(n as u32))
 }
 
-/// A table as it was at one moment.
+/// A point-in-time snapshot of a table.
 pub(crate) struct Fork<T: Entity> {
     pages: Vec<Page<T>>,
 }
 
 impl<T: Entity> Fork<T> {
-    /// All entities, in no order that may matter to anybody.
+    /// Returns all entities. Callers must not depend on the order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &T> {
         self.pages.iter().flat_map(|page| page.iter().flatten())
     }
 
-    /// All entities with the numbers of their slots, which rise.
+    /// Returns all entities with their slot numbers, in ascending order.
     pub(crate) fn numbered(&self) -> impl Iterator<Item = (usize, &T)> {
         let values = self.pages.iter().flat_map(|page| page.iter()).enumerate();
         values.filter_map(|(number, value)| Some((number, value.as_ref()?)))
     }
 
-    /// All slots in use, in no order that may matter to anybody.
+    /// Returns all occupied slots. Callers must not depend on the order.
     pub(crate) fn slots(&self) -> impl Iterator<Item = Slot<T>> {
         slots(&self.pages)
     }
 
-    /// One more than the largest slot, for arrays that run beside the table.
+    /// Returns an exclusive upper bound on slot numbers, for sizing parallel arrays.
     pub(crate) fn slots_max(&self) -> usize {
         self.pages.len() * PAGE
     }
@@ -422,7 +430,7 @@ impl<T: Entity> Fork<T> {
     }
 }
 
-/// The slots of a fork's entities by id. Forks have none: most readers look for nobody by id.
+/// An index from id to slot for a fork. Built on demand, because most readers do not look up by id.
 pub(crate) struct Index<'a, T>(BTreeMap<&'a str, Slot<T>>);
 
 impl<'a, T: Entity> Index<'a, T> {
@@ -469,10 +477,10 @@ mod tests {
         }
     }
 
-    /// Each command writes all in turns, so that it notes them several times. Places that become free are used
-    /// again by the next one.
+    /// Each command writes all entities round-robin, so that slots are marked several times. The
+    /// next command reuses the freed slots.
     #[test]
-    fn the_sum_is_that_of_all_there_are_whatever_is_written_and_removed() {
+    fn hash_sum_stays_correct_across_writes_and_removals() {
         let (mut table, mut digest) = (Table::default(), Digest::default());
         for command in 0..40 {
             for number in 0..50 {

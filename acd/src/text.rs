@@ -1,4 +1,4 @@
-//! Bounded text: labels that people read, notes of agents, addresses of nodes, attributes that only their owners read.
+//! Bounded text types: labels, agents' notes, node addresses and opaque contact attributes.
 
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
@@ -14,14 +14,15 @@ use crate::ids::excerpt;
 use crate::limits;
 use crate::rejection::Rejection;
 
-/// Text for people: a display name, a reason, a disposition, a recording reference. Any Unicode
-/// without control characters, 1–200 bytes. Cloning is cheap.
+/// Human-readable text, such as a display name, reason, disposition or recording reference.
+///
+/// Holds 1–200 bytes of Unicode without control characters. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Label(EcoString);
 
 impl Label {
-    /// Parses a label; empty, too long or with control characters is
-    /// [`Rejection::InvalidLabel`].
+    /// Parses a label. Returns [`Rejection::InvalidLabel`] if the text is empty, too long or
+    /// contains control characters.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let fits = !text.is_empty() && text.len() <= limits::LABEL_BYTES_MAX;
         if fits && !text.chars().any(char::is_control) {
@@ -31,7 +32,7 @@ impl Label {
         }
     }
 
-    /// The text.
+    /// Returns the label as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -49,14 +50,18 @@ impl fmt::Display for Label {
     }
 }
 
-/// What agents write on a contact: at most 2,000 bytes of any Unicode with line breaks, and no other
-/// control characters. Empty: nothing. Cloning is cheap.
+/// Agents' notes on a contact.
+///
+/// Holds up to 2,000 bytes of Unicode, with no control characters except line breaks. May be empty.
+/// Cloning is cheap.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Notes(EcoString);
 
 impl Notes {
-    /// Parses notes. A line break is `\n` from then on, also one that was written as `\r\n`. A longer text is
-    /// [`Rejection::OutOfRange`], one with other control characters [`Rejection::Malformed`].
+    /// Parses notes, normalising `\r\n` to `\n`.
+    ///
+    /// Returns [`Rejection::OutOfRange`] if the text is too long, or [`Rejection::Malformed`] if it
+    /// contains other control characters.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let text = text.replace("\r\n", "\n");
         if text.len() > limits::NOTES_BYTES_MAX {
@@ -70,19 +75,22 @@ impl Notes {
         Ok(Self(EcoString::from(text)))
     }
 
-    /// The text.
+    /// Returns the notes as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// None: nothing is written.
+    /// Returns the notes, or `None` if they are empty.
     pub fn written(self) -> Option<Self> {
         Some(self).filter(|notes| !notes.0.is_empty())
     }
 
-    /// These notes, and below them what is [new](Self::beyond) in those of an agent who may not have seen these. A line
-    /// that goes on there takes the place of its beginning, because agents send what they are still writing. Whoever
-    /// keeps the result checks its length.
+    /// Merges in the [new](Self::beyond) lines of `others`, whose author may not have seen these
+    /// notes.
+    ///
+    /// A line that extends an existing line replaces it, because agents send notes while still
+    /// typing. Other new lines are appended. The caller must check the length of the result before
+    /// storing it.
     pub fn and(&self, others: &Self) -> Self {
         let new: Vec<&str> = others.lines_beyond(self).collect();
         if new.is_empty() {
@@ -101,7 +109,8 @@ impl Notes {
         Self(EcoString::from(lines.join("\n")))
     }
 
-    /// The lines that other notes lack: none there is the same, or begins with it.
+    /// Returns the lines missing from `others`. A line is present if a line in `others` starts with
+    /// it.
     pub fn beyond(&self, others: &Self) -> Self {
         let lines: Vec<&str> = self.lines_beyond(others).collect();
         Self(EcoString::from(lines.join("\n")))
@@ -115,19 +124,18 @@ impl Notes {
 
 impl fmt::Debug for Notes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // They are about people: never in a log line.
+        // Notes contain personal data and must never be logged.
         write!(f, "Notes({} bytes)", self.0.len())
     }
 }
 
-/// Address at which others reach a node: `host:port`, printable ASCII, at most 259 bytes. Cloning is
-/// cheap.
+/// A node's peer address: `host:port` in at most 259 bytes of printable ASCII. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Address(EcoString);
 
 impl Address {
-    /// Parses an address; anything else than a host, a colon and a port from 1 to 65,535 is
-    /// [`Rejection::InvalidAddress`]. Whether there is such a host is not asked.
+    /// Parses an address without resolving the host. Returns [`Rejection::InvalidAddress`] unless
+    /// the text is a host, a colon and a port from 1 to 65,535.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let is_port = |port: &str| {
             let plain = port.bytes().all(|b| b.is_ascii_digit()) && !port.starts_with('0');
@@ -144,7 +152,7 @@ impl Address {
         }
     }
 
-    /// The text.
+    /// Returns the address as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -162,28 +170,31 @@ impl fmt::Display for Address {
     }
 }
 
-/// Whether an address, `host:port`, means the machine itself, on whichever machine it is used.
+/// Returns whether a `host:port` address is a loopback address.
 pub fn is_loopback(address: &str) -> bool {
     let host = address.rsplit_once(':').map_or(address, |(host, _)| host);
     let host = host.trim_start_matches('[').trim_end_matches(']');
     host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
 }
 
-/// The attributes of a contact as the ingress wrote them: an encoded
-/// `quorumcall.stored.v1.Attributes` message. Checked once for form and limits, then opaque: the
-/// state machine never routes by them. One copied blob, because a slice of the receive buffer
-/// would keep the whole batch alive.
+/// A contact's attributes as sent by the ingress: an encoded `quorumcall.stored.v1.Attributes`
+/// message.
+///
+/// The message is validated once and then treated as opaque; the state machine never routes by
+/// attributes. The bytes are copied because a slice of the receive buffer would keep the whole
+/// batch alive.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Attributes {
-    /// None: there are no bytes. Empty slices behind an `Arc` share one reference count, for which threads would wait.
+    /// `None` if empty, because empty `Arc` slices share one reference count on which threads would
+    /// contend.
     bytes: Option<Arc<[u8]>>,
-    /// Hash of the bytes, so that a change of the contact need not read them again.
+    /// Cached hash of the bytes, so that modifying the contact does not rehash them.
     hash: u64,
 }
 
 impl Attributes {
-    /// Checks and copies an encoded attributes message; anything else is
-    /// [`Rejection::InvalidAttributes`].
+    /// Validates and copies an encoded attributes message. Returns [`Rejection::InvalidAttributes`]
+    /// if it is invalid.
     pub fn new(bytes: &[u8]) -> Result<Self, Rejection> {
         if bytes.is_empty() {
             return Ok(Self::default());
@@ -196,11 +207,11 @@ impl Attributes {
         Ok(Self { bytes: Some(Arc::from(bytes)), hash: xxhash_rust::xxh3::xxh3_64(bytes) })
     }
 
-    /// The same behind one more attribute, which readers find first.
+    /// Returns a copy with one attribute prepended.
     ///
     /// # Errors
     ///
-    /// As [`Attributes::new`]: there may be too many of them by that.
+    /// Fails like `Attributes::new` if the result exceeds the limits.
     pub fn behind(&self, name: &str, value: &str) -> Result<Self, Rejection> {
         let first = v1::Attribute { name: name.into(), value: value.into() };
         let mut bytes = v1::Attributes { items: alloc::vec![first] }.encode_to_vec();
@@ -208,22 +219,23 @@ impl Attributes {
         Self::new(&bytes)
     }
 
-    /// The same before one more attribute, which readers find last.
+    /// Returns a copy with one attribute appended.
     ///
     /// # Errors
     ///
-    /// As [`Attributes::new`]: there may be too many of them by that.
+    /// Fails like `Attributes::new` if the result exceeds the limits.
     pub fn before(&self, name: &str, value: &str) -> Result<Self, Rejection> {
         let last = v1::Attribute { name: name.into(), value: value.into() };
         let last = v1::Attributes { items: alloc::vec![last] }.encode_to_vec();
         Self::new(&[self.as_bytes(), &*last].concat())
     }
 
-    /// The same with other values, where `change` has one for an attribute with such a name.
+    /// Returns a copy in which each attribute selected by `is_wanted` has the value returned by
+    /// `change`, if any.
     ///
     /// # Errors
     ///
-    /// As [`Attributes::new`]: they may be too long by that.
+    /// Fails like `Attributes::new` if the result exceeds the limits.
     pub(crate) fn with_changed(
         &self,
         is_wanted: impl Fn(&str) -> bool,
@@ -239,18 +251,18 @@ impl Attributes {
         Self::new(&v1::Attributes { items: items.collect() }.encode_to_vec())
     }
 
-    /// The value of an attribute: the first one, if it is there more than once.
+    /// Returns the value of the first attribute called `name`.
     pub fn value(&self, name: &str) -> Option<String> {
         self.items(|other| other == name).next().map(|(_, value)| value.into())
     }
 
-    /// The attributes with some names, each with its value, in their order. The values of others, which may be long,
-    /// are not read.
+    /// Returns the name-value pairs selected by `is_wanted`, in order. Other values, which may be
+    /// long, are skipped without being read.
     pub fn items(&self, is_wanted: impl Fn(&str) -> bool) -> impl Iterator<Item = (&str, &str)> {
         let mut rest = self.as_bytes();
         core::iter::from_fn(move || {
             loop {
-                // All of it was checked when it was parsed, so nothing fails but at the end.
+                // The bytes were validated on construction, so this fails only at the end of input.
                 let mut item = take_field(&mut rest, FIELD_1).ok()?;
                 let name = core::str::from_utf8(take_field(&mut item, FIELD_1).ok()?).ok()?;
                 if is_wanted(name) {
@@ -261,12 +273,12 @@ impl Attributes {
         })
     }
 
-    /// The encoded message.
+    /// Returns the encoded message.
     pub fn as_bytes(&self) -> &[u8] {
         self.bytes.as_deref().unwrap_or_default()
     }
 
-    /// Hash of the bytes.
+    /// Returns the hash of the encoded message.
     pub fn hash(&self) -> u64 {
         self.hash
     }
@@ -274,16 +286,16 @@ impl Attributes {
 
 impl fmt::Debug for Attributes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Attributes hold people's data: never in a log line.
+        // Attributes contain personal data and must never be logged.
         write!(f, "Attributes({} bytes)", self.as_bytes().len())
     }
 }
 
-// Keys of fields with a length.
+// Protobuf keys of length-delimited fields.
 const FIELD_1: u8 = 0x0a;
 const FIELD_2: u8 = 0x12;
 
-/// Walks `repeated Attribute { string name = 1; string value = 2; } = 1` without building it.
+/// Validates `repeated Attribute { string name = 1; string value = 2; } = 1` without allocating.
 fn check_attributes(mut rest: &[u8]) -> Result<(), &'static str> {
     let mut count = 0;
     while !rest.is_empty() {
@@ -307,7 +319,7 @@ fn check_attributes(mut rest: &[u8]) -> Result<(), &'static str> {
     Ok(())
 }
 
-/// Takes one length-delimited field with the given key off the front.
+/// Consumes one length-delimited field with the given key from the front of `rest`.
 fn take_field<'a>(rest: &mut &'a [u8], key: u8) -> Result<&'a [u8], &'static str> {
     const MALFORMED: &str = "not an encoded Attributes message";
     let (first, after_key) = rest.split_first().ok_or(MALFORMED)?;
@@ -348,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn what_prost_encodes_is_accepted() {
+    fn prost_encoded_attributes_are_accepted() {
         let long = "x".repeat(3_000);
         let bytes = encoded(&[("name", "Олена"), ("empty", ""), ("long", &long)]);
         assert_eq!(Attributes::new(&bytes).unwrap().as_bytes(), bytes);
@@ -356,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn attributes_are_read_as_they_were_written() {
+    fn attributes_round_trip() {
         let long = "x".repeat(300);
         let all = [("name", "Олена"), ("empty", ""), ("long", long.as_str()), ("name", "again")];
         let attributes = Attributes::new(&encoded(&all)).unwrap();
@@ -368,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn one_more_attribute_comes_first_or_last() {
+    fn attribute_can_be_prepended_or_appended() {
         let known = Attributes::new(&encoded(&[("name", "Олена"), ("to", "112")])).unwrap();
         let all = encoded(&[("to", "+380441234567"), ("name", "Олена"), ("to", "112")]);
         assert_eq!(known.behind("to", "+380441234567"), Attributes::new(&all));
@@ -380,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn single_values_are_changed_and_the_others_stay_in_their_order() {
+    fn changing_values_preserves_attribute_order() {
         let known = Attributes::new(&encoded(&[("a", "1"), ("b", "1"), ("a", "2")])).unwrap();
         let change = |value: &str| (value == "1").then(|| "one".to_string());
         let changed = known.with_changed(|name| name == "a", change);
@@ -391,7 +403,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_or_oversized_attributes_are_refused() {
+    fn malformed_or_oversized_attributes_are_rejected() {
         let many: Vec<(&str, &str)> = (0..33).map(|_| ("a", "b")).collect();
         let huge = "x".repeat(4_096);
         for bad in [
@@ -407,7 +419,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_is_a_host_and_a_port() {
+    fn address_requires_host_and_port() {
         let longest = alloc::format!("{}:65535", "h".repeat(253));
         for good in ["127.0.0.1:7101", "[fd00::1]:7400", "kyiv-1.example:1", longest.as_str()] {
             assert_eq!(Address::new(good).map(|a| a.as_str() == good), Ok(true), "{good}");
@@ -422,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn notes_have_lines() {
+    fn notes_allow_line_breaks() {
         let lines = Notes::new("Картку заблоковано.\r\nПередзвонити о 15:00\n").unwrap();
         assert_eq!(lines.as_str(), "Картку заблоковано.\nПередзвонити о 15:00\n");
         assert_eq!(Notes::new(""), Ok(Notes::default()));
@@ -433,7 +445,7 @@ mod tests {
     }
 
     #[test]
-    fn of_notes_that_two_agents_write_at_the_same_time_each_line_stands_once() {
+    fn concurrent_notes_merge_without_duplicate_lines() {
         let notes = |text: &str| Notes::new(text).unwrap();
         for (first, second, both) in [
             ("lost card", "", "lost card"),
@@ -449,7 +461,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_is_any_text_without_control_characters() {
+    fn label_rejects_control_characters() {
         assert!(Label::new("Київ, 3-й поверх").is_ok());
         for bad in ["", "a\u{1b}[2J", "a\nb", "x".repeat(201).as_str()] {
             assert!(Label::new(bad).is_err());
@@ -457,7 +469,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_of_each_machine_itself_is_known() {
+    fn loopback_addresses_are_recognised() {
         for own in ["127.0.0.1:7400", "127.8.0.1:1", "[::1]:7400", "localhost:7400"] {
             assert!(is_loopback(own), "{own}");
         }

@@ -1,39 +1,40 @@
-//! Log time. The stamp in a log entry is the only clock there is; it never goes back.
+//! Log time. The timestamp in each log entry is the state machine's only clock, and it is
+//! monotonic.
 //!
-//! There are two readings of it:
+//! Two clocks derive from it:
 //!
-//! - [`LogTime`]: the leader's wall time as written in the log. Waiting age, steps, cool-downs,
-//!   closures and schedules are measured on it.
-//! - [`AttendedTime`]: log time less the *gaps* in which no leader could have heard anybody.
-//!   Deadlines that ask something of people or front ends (answer this offer, bridge this call,
-//!   come back) are measured on it, so a leaderless half minute uses up nobody's time to answer.
+//! - `LogTime` is the leader's wall time as written to the log. It measures waiting time, steps,
+//!   cool-downs, closures and schedules.
+//! - `AttendedTime` is log time minus the *gaps* in which no leader was reachable. It measures
+//!   deadlines for agents and ingresses (answer an offer, bridge a call, reconnect), so that half a
+//!   minute without a leader does not use up an agent's time to answer.
 //!
-//! A gap moves one number, [`Clocks::gaps`], instead of every pending deadline.
+//! A gap updates the single value [`Clocks::gaps`] instead of every pending deadline.
 
 /// A duration in milliseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Millis(pub u64);
 
 impl Millis {
-    /// No time at all.
+    /// A duration of zero.
     pub const ZERO: Self = Self(0);
 
-    /// Whole seconds.
+    /// Creates a duration of `n` seconds.
     pub const fn seconds(n: u64) -> Self {
         Self(n * 1_000)
     }
 
-    /// Whole minutes.
+    /// Creates a duration of `n` minutes.
     pub const fn minutes(n: u64) -> Self {
         Self(n * 60_000)
     }
 
-    /// Whole hours.
+    /// Creates a duration of `n` hours.
     pub const fn hours(n: u64) -> Self {
         Self(n * 3_600_000)
     }
 
-    /// Whole days of 24 hours.
+    /// Creates a duration of `n` days of 24 hours.
     pub const fn days(n: u64) -> Self {
         Self::hours(n * 24)
     }
@@ -46,12 +47,12 @@ macro_rules! instant {
         pub struct $name(pub u64);
 
         impl $name {
-            /// This much later; stops at the end of time.
+            /// Adds `duration`, saturating on overflow.
             pub fn plus(self, duration: Millis) -> Self {
                 Self(self.0.saturating_add(duration.0))
             }
 
-            /// Time since `earlier`; zero if it is not earlier.
+            /// Returns the time elapsed since `earlier`, saturating at zero.
             pub fn since(self, earlier: Self) -> Millis {
                 Millis(self.0.saturating_sub(earlier.0))
             }
@@ -70,11 +71,11 @@ instant!(
     LogTime
 );
 instant!(
-    /// Log time less all gaps so far.
+    /// Log time minus all gaps so far.
     AttendedTime
 );
 
-/// Both readings of time at one point of the log.
+/// Log time and attended time at one point in the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Clocks {
     /// Log time of the entry that is being applied.
@@ -84,8 +85,8 @@ pub struct Clocks {
 }
 
 impl Clocks {
-    /// The second clock. Gaps are only ever added while `now` moves by at least as much, so it
-    /// does not go back either.
+    /// Returns the attended time. This is also monotonic, because a gap is only added when `now`
+    /// advances by at least as much.
     pub fn attended(&self) -> AttendedTime {
         AttendedTime(self.now.0.saturating_sub(self.gaps.0))
     }

@@ -1,15 +1,14 @@
-//! Deadlines: two indexed heaps, one for each clock, with at most one entry per entity each.
+//! Deadlines: two indexed heaps, one per clock, each with at most one entry per entity.
 //!
-//! An entity says when it wants to be looked at next (a pure function of its fields); after each
-//! command the entries of the entities that changed are brought in line. Nothing else sets or
-//! cancels a timer, so none can be forgotten, and a restored replica has the same ones.
+//! An entity's next deadline is a pure function of its fields. After each command, the entries of
+//! the changed entities are updated. No other code sets or cancels a timer, so none can be
+//! forgotten and a restored replica has the same timers.
 //!
-//! Most deadlines are moved to a later time, or are gone, long before they are due. So an entry stays where it is
-//! as long as it is not late, and is corrected when it comes to the front ("lazy deletion"): the first entry is
-//! always right.
+//! Most deadlines are postponed or cancelled long before they are due. Such entries stay in place
+//! and are corrected when they reach the root (lazy deletion), so the root is always accurate.
 //!
-//! Cost: an earlier deadline, and one that comes to the front, O(log n) in a 4-ary heap of 24-byte entries; any
-//! other change O(1).
+//! Moving a deadline earlier and correcting the root are O(log n) in a 4-ary heap of 24-byte
+//! entries. All other changes are O(1).
 
 use alloc::vec::Vec;
 
@@ -35,8 +34,8 @@ const ARITY: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Entry {
     due: u64,
-    /// Owner and number of the entity from the log, the same on every replica, unlike its slot: no number drawn needs
-    /// the uppermost byte.
+    /// Tie-breaker: the owner in the top byte, which no sequence number uses, followed by the
+    /// entity's sequence number. Unlike the slot, this is identical on every replica.
     tie: u64,
     slot: u32,
     owner: Owner,
@@ -47,19 +46,19 @@ impl Entry {
         Self { due, tie: (owner as u64) << 56 | seq.0, slot, owner }
     }
 
-    /// In one number, which is compared at once.
+    /// Returns the sort key as a single integer, for fast comparison.
     fn rank(&self) -> u128 {
         u128::from(self.due) << 64 | u128::from(self.tie)
     }
 }
 
-/// The deadline of a slot as it was set last.
+/// The current deadline of a slot.
 #[derive(Clone, Copy)]
 struct Deadline {
-    /// [`NEVER`]: there is none.
+    /// `NEVER` if the slot has no deadline.
     due: u64,
     seq: Seq,
-    /// Position of the slot's entry, which is not later than this.
+    /// Heap position of the slot's entry, which is never later than `due`.
     at: u32,
 }
 
@@ -68,7 +67,7 @@ const VACANT: Deadline = Deadline { due: NEVER, seq: Seq(0), at: NOWHERE };
 #[derive(Clone, Default)]
 struct Heap {
     entries: Vec<Entry>,
-    /// By owner and slot.
+    /// Indexed by owner and slot.
     deadlines: [Vec<Deadline>; OWNERS],
 }
 
@@ -78,7 +77,7 @@ impl Heap {
         (deadline.due != NEVER).then_some(deadline.due)
     }
 
-    /// Brings a deadline in line. Inlined: of those that are set after a command, most are as they were.
+    /// Updates a deadline. Inlined because most deadlines are unchanged after a command.
     #[inline]
     fn set(&mut self, owner: Owner, slot: u32, seq: Seq, due: Option<u64>) {
         let known = self.deadlines[owner as usize].get(slot as usize).unwrap_or(&VACANT);
@@ -88,7 +87,7 @@ impl Heap {
         }
     }
 
-    /// Apart from [`Self::set`], which would not be inlined with it.
+    /// The slow path of [`Self::set`], kept separate so that the fast path is inlined.
     #[inline(never)]
     fn change(&mut self, owner: Owner, slot: u32, seq: Seq, due: u64) {
         let deadlines = &mut self.deadlines[owner as usize];
@@ -108,7 +107,7 @@ impl Heap {
         }
     }
 
-    /// Lets the first entry be that of the first deadline.
+    /// Corrects stale entries until the root holds the earliest deadline.
     fn correct_first(&mut self) {
         while let Some(first) = self.entries.first() {
             let Entry { owner, slot, .. } = *first;
@@ -130,8 +129,7 @@ impl Heap {
         }
     }
 
-    /// Moves an entry from its place towards the front, to where it belongs. Those it passes move by one each, and it
-    /// is written once.
+    /// Sifts `entry` up from position `from`, writing it only once.
     fn rise(&mut self, from: usize, entry: Entry) {
         let (mut at, rank) = (from, entry.rank());
         while at > 0 {
@@ -145,7 +143,7 @@ impl Heap {
         self.put(at, entry);
     }
 
-    /// Puts an entry in the place of the first, and moves it away from the front.
+    /// Replaces the root with `entry` and sifts it down.
     fn sink(&mut self, entry: Entry) {
         let (mut at, rank) = (0, entry.rank());
         loop {
@@ -178,7 +176,7 @@ impl Heap {
 pub(crate) struct Due {
     pub(crate) owner: Owner,
     pub(crate) slot: u32,
-    /// Whether it is on the attended clock.
+    /// Whether the deadline is in attended time.
     pub(crate) attended: bool,
 }
 
@@ -190,7 +188,7 @@ pub(crate) struct Timers {
 }
 
 impl Timers {
-    /// Brings an entity's two entries in line.
+    /// Updates an entity's deadlines on both clocks.
     pub(crate) fn set(
         &mut self,
         owner: Owner,
@@ -203,9 +201,10 @@ impl Timers {
         self.attended.set(owner, slot, seq, deadline.map(|t| t.0));
     }
 
-    /// The first deadline that is due, and out of the heaps. Order: when it was due in log time;
-    /// the attended clock first; sites, queues, calendars, agents, contacts;
-    /// number.
+    /// Removes and returns the earliest due deadline.
+    ///
+    /// Deadlines are ordered by due time in log time, then attended before log time, then by
+    /// `Owner`, then by sequence number.
     pub(crate) fn pop_due(&mut self, clocks: Clocks) -> Option<Due> {
         let attended = self.next_attended(clocks).filter(|due| *due <= clocks.now);
         let log = self.next_log().filter(|due| *due <= clocks.now);
@@ -220,7 +219,7 @@ impl Timers {
         Some(Due { owner, slot, attended: from_attended })
     }
 
-    /// A deadline of this entity, if it is due, and out of the heap.
+    /// Removes and returns a due deadline of the given entity, if any.
     pub(crate) fn take_due(&mut self, owner: Owner, slot: u32, clocks: Clocks) -> Option<Due> {
         let due = |heap: &Heap, now: u64| heap.due(owner, slot).filter(|due| *due <= now);
         let attended = due(&self.attended, clocks.attended().0);
@@ -235,7 +234,7 @@ impl Timers {
         Some(Due { owner, slot, attended: from_attended })
     }
 
-    /// The next deadline, in log time.
+    /// Returns the next deadline, in log time.
     pub(crate) fn next(&self, clocks: Clocks) -> Option<LogTime> {
         match (self.next_attended(clocks), self.next_log()) {
             (Some(a), Some(l)) => Some(a.min(l)),
@@ -264,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn deadlines_fire_in_order_of_time_then_owner_then_number() {
+    fn deadlines_fire_by_time_then_owner_then_seq() {
         let mut t = Timers::default();
         t.set(Owner::Contact, 7, Seq(1), Some(LogTime(10)), None);
         t.set(Owner::Contact, 3, Seq(2), Some(LogTime(10)), None);
@@ -279,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gap_moves_attended_deadlines_and_no_others() {
+    fn gap_delays_only_attended_deadlines() {
         let mut t = Timers::default();
         t.set(Owner::Contact, 0, Seq(1), Some(LogTime(100)), Some(AttendedTime(50)));
         assert_eq!(t.next(at(0, 0)), Some(LogTime(50)));
@@ -289,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn moving_and_removing_keeps_the_heap_right() {
+    fn heap_stays_ordered_after_updates_and_removals() {
         let mut t = Timers::default();
         for slot in 0..200u32 {
             let due = LogTime(u64::from(slot) * 7919 % 1000);
@@ -313,9 +312,9 @@ mod tests {
         assert_eq!(count, 133);
     }
 
-    /// Against a list that is always in line.
+    /// Compares against an eagerly updated reference model.
     #[test]
-    fn whatever_is_set_and_taken_back_the_first_deadline_comes_first() {
+    fn earliest_deadline_fires_first_under_random_updates() {
         let mut random = 1u64;
         let mut below = |n: u64| {
             random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);

@@ -1,11 +1,11 @@
-//! Rules of opening hours and of reporting days, as people wrote them.
+//! The source rules for opening hours and reporting days.
 //!
-//! The state machine does not read them: time zone data differ between programs, a list of instants cannot.
-//! The leader works them out in good time, and writes what they come to.
+//! The state machine does not evaluate these rules, because time zone data can differ between
+//! binaries. The leader expands them in advance into lists of instants and writes those to the log.
 //!
-//! Programs of the last release put hours and days without knowing of rules. As long as what they put agrees with
-//! what is there, the rules hold. Otherwise somebody wants something else: the leader does not go on by the rules,
-//! and an alarm stands until somebody says which ones hold now.
+//! Clients of the previous release write hours and days without rules. The rules stay in force as
+//! long as such writes agree with the existing instants. Otherwise the leader stops extending them,
+//! and an alarm stays raised until an operator sets the rules again.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
@@ -15,12 +15,12 @@ use crate::ids::CalendarId;
 use crate::limits;
 use crate::rejection::Rejection;
 
-/// The rules as text. Cloning shares it.
+/// The text of the rules. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rules(Arc<str>);
 
 impl Rules {
-    /// Any text without control characters, 1 to [`limits::TIMETABLE_BYTES_MAX`] bytes.
+    /// Parses rules of 1 to [`limits::TIMETABLE_BYTES_MAX`] bytes without control characters.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let (value, max) = (text.len() as u64, limits::TIMETABLE_BYTES_MAX as u64);
         if value == 0 || value > max {
@@ -32,24 +32,26 @@ impl Rules {
         Ok(Self(Arc::from(text)))
     }
 
-    /// The text.
+    /// Returns the rules as a string slice.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 }
 
-/// Opening hours or reporting days that the leader extends, with their rules.
+/// The rules by which the leader extends a calendar's opening hours, or the reporting days.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timetable {
-    /// The calendar; none: the reporting days.
+    /// The calendar, or `None` for the reporting days.
     pub of: Option<CalendarId>,
     /// The rules.
     pub rules: Rules,
-    /// Other hours or days were put since, without rules: it does not go on.
+    /// Whether conflicting hours or days have since been written without rules, which stops the
+    /// extension.
     pub outdated: bool,
 }
 
-/// The rules from which the hours of a calendar, or of none the reporting days, go on. None: they do not.
+/// Returns the rules that extend calendar `of`, or the reporting days if `of` is `None`. Returns
+/// `None` if the rules are missing or outdated.
 pub(crate) fn rules_of(
     timetables: &BTreeMap<Option<CalendarId>, Timetable>,
     of: Option<CalendarId>,
@@ -59,7 +61,7 @@ pub(crate) fn rules_of(
 }
 
 impl Timetable {
-    /// Its part of the state hash.
+    /// Returns the contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         let Self { of, rules, outdated } = self;
         out.start(14);

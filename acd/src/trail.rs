@@ -1,13 +1,14 @@
-//! The chain of the audit trail.
+//! The hash chain of the audit log.
 //!
-//! Since version 4 of the rules each act has a number, and a hash of itself and of the act before. The state has the last link,
-//! which all nodes compare. So whoever takes an act off a disk, or changes one there, leaves a chain with a gap.
+//! From feature level 4, each audit entry has a sequence number and a hash that covers the entry
+//! and its predecessor. The state holds the last link, which all nodes compare, so deleting or
+//! modifying an entry on disk breaks the chain.
 //!
-//! The hash covers who asked for what, how they had come in, why, when, and whether it was refused. The words of a refusal and
-//! the command that takes an act back are not in it: the next release may choose others.
+//! The hash covers the principal, command, authentication origin, reason, time and rejection code.
+//! It excludes the rejection message and the undo command, which may change between releases.
 //!
-//! The acts are records, which are kept for as long as the settings say. Who has them kept for less long is in the state, and so
-//! outlives what they had deleted.
+//! Audit entries are records and are subject to the retention settings. Each reduction of their
+//! retention is stored in the state, so it outlives the entries that it deleted.
 
 use alloc::vec::Vec;
 use core::cmp::Ordering;
@@ -20,20 +21,21 @@ use crate::limits::SHORTENED_TRAILS_MAX;
 use crate::record::AuditRecord;
 use crate::time::{LogTime, Millis};
 
-/// The first version of the rules by which acts say from where they came, and are a chain.
+/// The first feature level at which audit entries record their origin and form a hash chain.
 pub const SINCE: u32 = 4;
 
-/// What the state has of the audit trail.
+/// The replicated state of the audit log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditTrail {
-    /// The last act; none: there was none since version 4 of the rules.
+    /// The last link, or `None` if there has been no entry since feature level 4.
     pub last: Option<AuditLink>,
-    /// Who has shortened it, the latest last: at most [`SHORTENED_TRAILS_MAX`] times.
+    /// The last [`SHORTENED_TRAILS_MAX`] reductions of retention, oldest first.
     pub shortened: Vec<ShortenedTrail>,
 }
 
 impl AuditTrail {
-    /// Adds an act. `before` and `now`: for how long acts were kept before it, and are kept since; none: for good.
+    /// Appends an entry to the chain. `before` and `now` are the retention periods before and after
+    /// the entry; `None` means unlimited.
     pub(crate) fn add(
         &mut self,
         act: &mut AuditRecord,
@@ -53,8 +55,8 @@ impl AuditTrail {
         }
     }
 
-    /// What it adds to the [state hash](crate::Centre::state_hash): nothing without any act, as the state of an older cluster
-    /// has the hash it always had.
+    /// Returns the contribution to the [state hash](crate::Centre::state_hash). This is 0 for an
+    /// empty chain, so that the hashes of older clusters are unchanged.
     pub fn hash(&self) -> u128 {
         let Self { last: Some(AuditLink { number, hash }), shortened } = self else { return 0 };
         let mut out = Digest::default();
@@ -69,38 +71,38 @@ impl AuditTrail {
     }
 }
 
-/// Acts of administration are kept for less long than before.
+/// A reduction of the audit log's retention period.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShortenedTrail {
-    /// Since when.
+    /// Time of the change.
     pub at: LogTime,
-    /// Who has set it.
+    /// The principal who made the change.
     pub principal: PrincipalId,
-    /// For how long they are kept since then.
+    /// The new retention period.
     pub kept: Millis,
-    /// For how long they were kept before; none: for good.
+    /// The previous retention period, or `None` if it was unlimited.
     pub before: Option<Millis>,
 }
 
-/// The place of an act in the audit trail.
+/// An entry's link in the audit log's hash chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AuditLink {
-    /// From 1 on, one more for each act.
+    /// Sequence number, starting at 1.
     pub number: u64,
-    /// The hash of the act and of all before it.
+    /// Hash of this entry and all its predecessors.
     pub hash: u128,
 }
 
 impl AuditLink {
-    /// The link of an act that follows another one; none: it is the first.
+    /// Computes the link for `act`. `before` is the previous link, or `None` for the first entry.
     pub fn after(before: Option<Self>, act: &AuditRecord) -> Self {
         let number = before.map_or(1, |before| before.number + 1);
         let before = before.map_or(0, |before| before.hash);
         Self { number, hash: proto::keyed_hash(before, &Self::covered_bytes(number, act)) }
     }
 
-    /// The bytes that the hash of entry `number` covers: the number and the time (8 bytes each, big-endian), the rejection
-    /// code, a zero byte, and the encoded submission.
+    /// Returns the bytes covered by the hash of entry `number`: the number and the time (8 bytes
+    /// each, big-endian), the rejection code, a zero byte, and the encoded submission.
     pub fn covered_bytes(number: u64, act: &AuditRecord) -> Vec<u8> {
         let asked = Submission {
             request: act.request,
@@ -112,38 +114,39 @@ impl AuditLink {
         let mut bytes = Vec::from(number.to_be_bytes());
         bytes.extend(act.at.0.to_be_bytes());
         bytes.extend_from_slice(refused.as_bytes());
-        // No code has it: it ends there.
+        // Terminator: no code contains a zero byte.
         bytes.push(0);
         bytes.extend(encode_submission(&asked));
         bytes
     }
 }
 
-/// What is wrong with a trail.
+/// An integrity violation in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Broken {
-    /// Acts are missing: from this number to that one.
+    /// The entries in this inclusive range of numbers are missing.
     Missing(u64, u64),
-    /// An act is not as it was written, or one before it.
+    /// This entry, or an earlier one, was modified.
     Changed(u64),
-    /// An act has the number of one that was taken before: the cluster began anew without its last acts, from a backup or
-    /// with one node.
+    /// An entry reuses an earlier number, because the cluster lost its last entries when it was
+    /// restored from a backup or recovered from one node.
     Again(u64),
 }
 
-/// Follows a trail, act by act, the oldest first.
+/// Verifies the hash chain entry by entry, oldest first.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Followed {
     last: Option<AuditLink>,
 }
 
 impl Followed {
-    /// Goes on behind an act that was taken before.
+    /// Creates a verifier that resumes after `last`.
     pub fn after(last: Option<AuditLink>) -> Self {
         Self { last }
     }
 
-    /// Takes the next act. What is wrong between it and the one before; none: nothing, or it is older than the chain.
+    /// Verifies the next entry against its predecessor. Returns `None` if the entry is valid or
+    /// predates the chain.
     pub fn take(&mut self, act: &AuditRecord) -> Option<Broken> {
         let link = act.link?;
         let before = self.last.replace(link);
@@ -152,7 +155,7 @@ impl Followed {
                 Some(Broken::Missing(before.number + 1, link.number - 1))
             }
             Some(before) if link.number <= before.number => Some(Broken::Again(link.number)),
-            // Nobody can tell of the first one that is read, unless it is the first of all.
+            // The first entry read cannot be verified unless it starts the chain.
             None if link.number > 1 => None,
             before => {
                 (AuditLink::after(before, act) != link).then_some(Broken::Changed(link.number))
@@ -160,7 +163,8 @@ impl Followed {
         }
     }
 
-    /// What is wrong at the end. `last`: the last link that the state had before the last acts were read.
+    /// Verifies the end of the chain against `last`, the state's last link as of before the final
+    /// entries were read.
     pub fn end(&self, last: AuditLink) -> Option<Broken> {
         let known = self.last?;
         match known.number.cmp(&last.number) {
@@ -170,7 +174,7 @@ impl Followed {
         }
     }
 
-    /// The last act that was taken.
+    /// Returns the link of the last entry processed.
     pub fn last(&self) -> Option<AuditLink> {
         self.last
     }

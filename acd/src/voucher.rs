@@ -1,15 +1,17 @@
-//! Confirmations by the OpenID provider that a person's account is still valid.
+//! IdP assertions: confirmations by the OpenID provider that a person's account is still valid.
 //!
-//! Sessions that began at the provider last only while it confirms the account. A node asks it again within a minute, and
-//! the state keeps until when the last confirmation holds. If the provider refuses, or no node asks in time, all these
-//! sessions of the person end at once. Until then the person also has the roles of their groups, however they sign in.
+//! Sessions started through the provider last only as long as it keeps confirming the account. A
+//! node revalidates within a minute, and the state stores the expiry of the last assertion. If the
+//! provider refuses, or no node revalidates in time, all of the person's provider sessions end
+//! immediately. Until then, the person also has the roles of their groups, however they sign in.
 //!
-//! A group can give its roles for a part of the centre only, as groups in Genesys Cloud do with divisions. Each role is
-//! good for what the groups that give it name together. So whoever joins another group may do more, and never less; and
-//! whoever reads everything by one group, and supervises a team by another, steers this team alone.
+//! A group can grant its roles for a limited scope, like groups with divisions in Genesys Cloud. A
+//! role's scope is the union of the scopes of the groups that grant it. Joining a group therefore
+//! never reduces a person's rights. A person who can view everything through one group, and
+//! supervises a team through another, manages only that team.
 //!
-//! Roles of groups are not part of the configuration. Keys, passwords and certificates are for people who are configured,
-//! and the last admin must be one of them.
+//! Group roles are not part of the configuration. Keys, passwords and certificates are only for
+//! configured principals, and the last admin must be one of those.
 
 use alloc::vec::Vec;
 use core::mem;
@@ -24,21 +26,22 @@ use crate::scope::{RoleLimit, Scope};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// The word of the provider for a person.
+/// An IdP assertion for a person.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Voucher {
     /// The person.
     pub principal: PrincipalId,
-    /// The roles of their groups.
+    /// The roles granted by the person's groups.
     pub roles: Roles,
-    /// Limits of some of these. A role that is in none of them has no limit.
+    /// Scopes of some of the roles. A role that appears in none is unrestricted.
     pub limits: Vec<RoleLimit>,
-    /// From when on it is not good any more.
+    /// Expiry time.
     pub until: LogTime,
 }
 
 impl Voucher {
-    /// The limit of the person for what needs one of the roles `needed`. None: there is no limit.
+    /// Returns the person's scope for an action that requires any of `needed`, or `None` if it is
+    /// unrestricted.
     pub(crate) fn limit_of(&self, needed: Roles) -> Option<Scope> {
         let (mut limited, mut scope) = (Roles::NONE, Scope::default());
         for limit in self.limits.iter().filter(|limit| limit.roles.any_of(needed)) {
@@ -51,7 +54,7 @@ impl Voucher {
     }
 }
 
-/// Checks the limits of a person, at most one for each group, and brings their names into order.
+/// Validates and normalises a person's role scopes, of which there is at most one per group.
 pub(crate) fn limits_in_order(mut limits: Vec<RoleLimit>) -> Result<Vec<RoleLimit>, Rejection> {
     limit("groups of a provider", limits.len(), GROUPS_MAX)?;
     for limit in &mut limits {

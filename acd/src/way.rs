@@ -1,10 +1,10 @@
 //! The history of a contact: its events with their times.
 //!
-//! The state has the last ones until the contact is closed, and then its record has them. Those before them go to the
-//! records while the contact lives, in [passages](Passage):
+//! The state holds the most recent events until the contact closes, when they move to its record.
+//! Earlier events are recorded in [history chunks](Passage) while the contact is live:
 //!
 //! ```text
-//! passage │ passage │ … │ up to 64 moments in the state or in the contact's own record
+//! chunk │ chunk │ … │ up to 64 events in the state or in the contact's own record
 //! ```
 
 mod passage;
@@ -20,7 +20,7 @@ use crate::ids::{AgentId, ContactId, QueueId, SiteId};
 use crate::limits;
 use crate::time::Millis;
 
-/// One thing that happened on the way of a contact.
+/// A timestamped event in a contact's history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
     /// Time since the contact arrived.
@@ -29,47 +29,49 @@ pub struct Moment {
     pub what: Happened,
 }
 
-/// An event on the way of a contact.
+/// An event in a contact's history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Happened {
-    /// It came into its first queue.
+    /// The contact entered its first queue.
     Enqueued(QueueId),
-    /// It went to another queue without an agent.
+    /// The contact overflowed to another queue.
     Overflowed {
-        /// The queue it went to.
+        /// The destination queue.
         to: QueueId,
         /// Reason for the move.
         cause: OverflowCause,
     },
-    /// The agent who had it passed it on to this queue, or stayed away from something written.
+    /// The agent transferred the contact to this queue, or did not return to a written contact.
     Transferred(QueueId),
-    /// It was offered to an agent.
+    /// The contact was offered to an agent.
     Offered {
         /// The agent.
         agent: AgentId,
-        /// The site the agent worked at.
+        /// The agent's site.
         site: SiteId,
     },
-    /// The offer, or the agent's part in it, came to nothing.
+    /// The offer, or the agent's part in it, failed.
     OfferEnded(OfferEnd),
-    /// A colleague was asked; this is the contact of that question.
+    /// The agent started a consultation with this contact id.
     Consulted(ContactId),
-    /// That colleague was let into the conversation.
+    /// The consulted colleague joined a conference.
     Conferred(ContactId),
-    /// This agent, who had passed it on, has wrapped up.
+    /// This agent finished wrap-up after a transfer.
     WrappedUp(AgentId),
-    /// The customer is to be called back; the reason, if they did not ask for it.
+    /// The contact became a callback. Carries the cause, unless the customer requested the
+    /// callback.
     BecameCallback(Option<OverflowCause>),
-    /// So many moments are missing here. It is told of passages that a node does not have.
+    /// This many events are missing here, because the node does not have their history chunks.
     LeftOut(u32),
-    /// The same in ways from before there were passages; reports need nothing of these moments but the time on hold.
+    /// Events elided from a history that predates history chunks. Reports need only their hold
+    /// time.
     Shortened {
-        /// Number of them.
+        /// Number of elided events.
         count: u32,
-        /// The time on hold among them.
+        /// Hold time within the elided events.
         hold: Millis,
     },
-    /// Something of which there is no more to say.
+    /// An event without further details.
     Plain(Plain),
 }
 
@@ -87,26 +89,26 @@ pub enum Plain {
     HungUp = 3,
     /// The agent ended the conversation.
     Ended = 4,
-    /// The agent passed the customer on to a number outside.
+    /// The agent transferred the customer to an external number.
     PassedOut = 5,
-    /// A call back was put off.
+    /// A callback was scheduled for later.
     Scheduled = 6,
-    /// Its front end was gone.
+    /// The ingress disconnected.
     Stranded = 7,
-    /// Its front end was back.
+    /// The ingress reconnected.
     Resumed = 8,
-    /// Its agent or front end was gone in the middle of the conversation.
+    /// The agent or ingress disconnected during the conversation.
     Orphaned = 9,
-    /// They were back.
+    /// The agent or ingress of an orphaned contact reconnected.
     Adopted = 10,
-    /// The agent who had it last began to wrap up.
+    /// The last agent started wrap-up.
     WrapUp = 11,
-    /// The time of a call back that was put off has come: it waits.
+    /// A scheduled callback became due and started waiting.
     Due = 12,
 }
 
 impl Happened {
-    /// The moment that an event adds to the way, if any.
+    /// Returns the history event for `event`, if any.
     pub(crate) fn of(event: &ContactEvent) -> Option<Self> {
         use ContactEvent as E;
         Some(match event {
@@ -115,7 +117,7 @@ impl Happened {
             E::Offered { agent, site, .. } => {
                 Self::Offered { agent: agent.clone(), site: site.clone() }
             }
-            // That it was passed on is said already.
+            // The transfer has its own history event.
             E::OfferEnded { end: OfferEnd::Transferred, .. } => return None,
             E::OfferEnded { end, .. } => Self::OfferEnded(*end),
             E::ConsultStarted { consult } => Self::Consulted(consult.clone()),
@@ -131,7 +133,7 @@ impl Happened {
             E::Resumed => Self::Plain(Plain::Resumed),
             E::Orphaned { .. } => Self::Plain(Plain::Orphaned),
             E::Adopted => Self::Plain(Plain::Adopted),
-            // It arrived, waits, or was closed: that stands in every record.
+            // Arrival, queueing and closing are implicit in every record.
             E::Enqueued { .. } | E::Queued { .. } | E::Closed(_) => return None,
             E::StepReached { .. } | E::PlaceChanged { .. } | E::Spilled => return None,
             E::PreferredGivenUp { .. } | E::Accepted { .. } | E::Muted { .. } => return None,
@@ -162,29 +164,29 @@ impl Happened {
     }
 }
 
-/// Moments of a contact that is answered at the first offer.
+/// Number of history events of a contact that is answered on the first offer.
 const MOST_HAVE: usize = 6;
 
-/// The way of a live contact so far. Empty until something happened to it beside waiting in its first queue.
+/// The history of a live contact. Empty while the contact has only waited in its first queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Way {
-    /// None: all of it is in `moments`.
+    /// `None` if `moments` is the whole history.
     passages: Option<Box<Passages>>,
     moments: Vec<Moment>,
 }
 
 impl Way {
-    /// A way that was stored.
+    /// Restores a history from its stored parts.
     pub(crate) fn of(passages: Option<Passages>, moments: Vec<Moment>) -> Self {
         Self { passages: passages.map(Box::new), moments }
     }
 
-    /// The part of it that is in the records. None: nothing is.
+    /// Returns a summary of the history chunks already recorded, if any.
     pub fn passages(&self) -> Option<&Passages> {
         self.passages.as_deref()
     }
 
-    /// The moments after that, in their order.
+    /// Returns the events after the recorded chunks, in order.
     pub fn moments(&self) -> &[Moment] {
         &self.moments
     }
@@ -193,19 +195,19 @@ impl Way {
         (self.passages, self.moments)
     }
 
-    /// The queues that the contact was in, some of them more than once.
+    /// Returns the queues that the contact visited, possibly with duplicates.
     pub fn queues(&self) -> impl Iterator<Item = &QueueId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.queues);
         passed.chain(self.part().queues())
     }
 
-    /// The agents who answered it, in the same way.
+    /// Returns the agents who answered the contact, possibly with duplicates.
     pub fn agents(&self) -> impl Iterator<Item = &AgentId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.agents);
         passed.chain(self.part().agents())
     }
 
-    /// The sites where agents worked to whom it was offered, in the same way.
+    /// Returns the sites of the agents to whom the contact was offered, possibly with duplicates.
     pub fn sites(&self) -> impl Iterator<Item = &SiteId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.sites);
         passed.chain(self.part().sites())
@@ -215,9 +217,11 @@ impl Way {
         Part::of(self.passages.as_deref(), &self.moments)
     }
 
-    /// Read only when somebody needs the hash of the contact: most are closed before.
+    /// Adds the history to the contact's hash. Computed on demand, because most contacts close
+    /// before they are hashed.
     pub(crate) fn digest(&self, out: &mut Digest) {
-        // Nothing where there is none: as before ways had passages.
+        // Omitted when unset, so that hashes stay compatible with releases that lack history
+        // chunks.
         if let Some(passages) = &self.passages {
             passages.digest(out);
         }
@@ -226,26 +230,27 @@ impl Way {
         }
     }
 
-    /// Whether there is no room for another moment: the first ones go to the records.
+    /// Returns whether the history is full, so that its oldest events must move to a chunk.
     pub(crate) fn is_full(&self) -> bool {
         self.moments.len() >= limits::MOMENTS_MAX
     }
 
-    /// Takes out the first moments of a full way.
+    /// Removes and returns the oldest events of a full history.
     pub(crate) fn take_first(&mut self) -> Vec<Moment> {
-        // Who wraps up after passing a contact on follows from the moment before.
+        // Keep a wrap-up with the preceding transfer, which identifies its agent.
         let is_wrap_up = |moment: &Moment| moment.what == Happened::Plain(Plain::WrapUp);
         let splits_wrap_up = self.moments.get(limits::PASSAGE_MOMENTS).is_some_and(is_wrap_up);
         let count = limits::PASSAGE_MOMENTS + usize::from(splits_wrap_up);
         self.moments.drain(..count).collect()
     }
 
-    /// Remembers what matters of a passage that was [taken out](Self::take_first).
+    /// Updates the summary with a chunk that was [removed](Self::take_first).
     pub(crate) fn note_passage(&mut self, passage: &Passage) {
         self.passages = Some(Box::new(Passages::with(self.passages.take(), passage)));
     }
 
-    /// Moves later moments back to `after`, so that the history stays in order when a backdated event follows them.
+    /// Clamps event times to at most `after`, so that the history stays ordered when a backdated
+    /// event follows.
     pub(crate) fn clamp_to(&mut self, after: Millis) {
         for moment in &mut self.moments {
             moment.after = moment.after.min(after);

@@ -1,7 +1,8 @@
-//! Webhooks: programs elsewhere that are told what happens, over HTTP.
+//! Webhooks: delivery of events to external receivers over HTTP.
 //!
-//! Gateways send the events. One of them at a time has a webhook: it says how far it has come, and another one goes on from
-//! there when it falls silent. So a receiver that was away gets everything, and an event twice at worst.
+//! Gateways deliver the events. One gateway at a time holds a webhook's lease and reports its
+//! cursor; if that gateway fails, another resumes from there. Delivery is at least once, so a
+//! receiver that was down gets every event, at worst twice.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -17,13 +18,15 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::LogTime;
 
-/// By what the events of a webhook are signed: `whsec_` and the base64 of 24–64 bytes, as Standard Webhooks has it. The state
-/// has the secret itself, because gateways sign with it. `Debug` does not print it.
+/// A webhook's signing secret: `whsec_` followed by 24–64 bytes in base64, as specified by Standard
+/// Webhooks.
+///
+/// The state stores the secret in clear because gateways sign with it. `Debug` redacts it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct WebhookSecret(EcoString);
 
 impl WebhookSecret {
-    /// Parses a secret; anything else is [`Rejection::Malformed`].
+    /// Parses a secret. Returns [`Rejection::Malformed`] if the format is invalid.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let is_base64 = |code: &str| {
             let digits = code.trim_end_matches('=');
@@ -41,7 +44,7 @@ impl WebhookSecret {
         }
     }
 
-    /// The secret itself, for those who sign.
+    /// Returns the secret in clear, for signing.
     pub fn reveal(&self) -> &str {
         &self.0
     }
@@ -53,23 +56,24 @@ impl fmt::Debug for WebhookSecret {
     }
 }
 
-/// A webhook as it is configured.
+/// A webhook's configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebhookConfig {
-    /// Its id.
+    /// Id of the webhook.
     pub id: WebhookId,
     /// The receiver of events.
     pub url: WebUrl,
-    /// Types of events or the first part of some, as `contact.closed` or `agent`; none: all.
+    /// Event types or their prefixes, such as `contact.closed` or `agent`. Empty means all events.
     pub events: Vec<EventName>,
-    /// Of contacts only those that are in one of these queues, or were; none: all.
+    /// Restricts contact events to contacts that are or were in these queues. Empty means all
+    /// queues.
     pub queues: Vec<QueueId>,
     /// Addresses in private networks to which events may be sent.
     pub addresses: Vec<IpAddr>,
 }
 
 impl WebhookConfig {
-    /// Puts lists in order, and checks them.
+    /// Checks the lists against their limits, then sorts and deduplicates them.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         limit("kinds of events of a webhook", self.events.len(), limits::WEBHOOK_EVENTS_MAX)?;
         limit("queues of a webhook", self.queues.len(), limits::WEBHOOK_QUEUES_MAX)?;
@@ -84,61 +88,63 @@ impl WebhookConfig {
     }
 }
 
-/// How far the events of a webhook have been delivered, as the gateway says that sends them.
+/// A webhook's delivery progress, as reported by the sending gateway.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WebhookProgress {
-    /// The life of the cluster that the index is of.
+    /// The cluster epoch to which `index` refers.
     pub epoch: u64,
-    /// The last entry of which all events, and all before, have been delivered or given up.
+    /// The log index up to which all events have been delivered or dropped.
     pub index: u64,
-    /// Log time up to which they have.
+    /// The log time up to which all events have been delivered or dropped.
     pub upto: LogTime,
-    /// Events that were read and are not delivered yet.
+    /// Number of events read but not yet delivered.
     pub waiting: u32,
-    /// Reason for which the last delivery failed; none: it did not.
+    /// The error of the last delivery, if it failed.
     pub failure: Option<Label>,
-    /// The receiver wants nothing any more. A change of the webhook begins anew.
+    /// Whether the receiver has asked for no further events. Changing the webhook restarts
+    /// delivery.
     pub gone: bool,
-    /// The last revision of the webhook of which a test event was sent.
+    /// The last webhook revision for which a test event was sent.
     pub tested: Revision,
-    /// Reason for which the receiver did not take that; none: it did.
+    /// The error of that test event, if it failed.
     pub test_failure: Option<Label>,
-    /// Events that were given up; none: none lately.
+    /// Recently dropped events, if any.
     pub missed: Option<MissedEvents>,
 }
 
-/// Events that a receiver did not get in time.
+/// A range of events dropped because they could not be delivered in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MissedEvents {
-    /// Log time of the first one.
+    /// Log time of the first dropped event.
     pub from: LogTime,
-    /// Log time of the last one.
+    /// Log time of the last dropped event.
     pub to: LogTime,
-    /// Time at which the receiver was told so; none: it was not yet.
+    /// Time at which the receiver was notified, or `None` if it has not been yet.
     pub told: Option<LogTime>,
 }
 
 /// A webhook in the state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Webhook {
-    /// The webhook as it is configured.
+    /// The configuration.
     pub config: WebhookConfig,
-    /// By what its events are signed.
+    /// The signing secret.
     pub secret: WebhookSecret,
-    /// Revision, one more with each change.
+    /// Revision, incremented on each change.
     pub revision: Revision,
-    /// Its progress, as its gateway reports it.
+    /// Delivery progress, as reported by the gateway.
     pub progress: WebhookProgress,
-    /// The gateway that sends, with a number for each time that it begins; none: none has begun.
+    /// The sending gateway, with a number that distinguishes each of its starts. `None` if no
+    /// gateway has started sending.
     pub sender: Option<Label>,
-    /// Until when no other one may.
+    /// Expiry of the sender's lease.
     pub reserved: LogTime,
 }
 
 impl Webhook {
-    /// Its part of the state hash.
+    /// Returns the contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        // No `..`: what is new must be hashed.
+        // No `..`, so that a new field cannot be left out of the hash.
         let Self { config, secret, revision, progress, sender, reserved } = self;
         let WebhookConfig { id, url, events, queues, addresses } = config;
         out.start(23);
@@ -183,7 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_secret_is_that_of_standard_webhooks_and_is_never_printed() {
+    fn secret_follows_standard_webhooks_and_is_redacted() {
         let text = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
         let secret = WebhookSecret::new(text).expect("a secret");
         assert_eq!(secret.reveal(), text);
@@ -197,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_are_in_order_and_name_each_thing_once() {
+    fn config_lists_are_sorted_and_deduplicated() {
         let names = ["contact.closed", "agent", "contact.closed"];
         let config = WebhookConfig {
             id: WebhookId::new("crm").expect("a slug"),

@@ -1,4 +1,4 @@
-//! What follows from the list of refusals: their codes, their sentences, and the values that these name.
+//! Derives codes, message templates and template values from the list of rejections.
 
 use alloc::{
     string::{String, ToString},
@@ -6,7 +6,8 @@ use alloc::{
 };
 use core::fmt;
 
-/// Declares the refusals, each with its sentence before it and its code behind it.
+/// Declares the rejections. Each variant is preceded by its message template and followed by its
+/// code.
 macro_rules! refusals {
     (
         $(#[$about:meta])+
@@ -29,30 +30,30 @@ macro_rules! refusals {
                     $field: $type,
                 )+})?,
             )+
-            /// A refusal as others were told it, such as the first answer to a request.
+            /// A rejection in serialised form, such as the stored first reply to a request.
             #[error("{message}")]
             FirstAnswer {
-                /// Code of that refusal.
+                /// Code of the original rejection.
                 code: Box<str>,
-                /// Message of that refusal.
+                /// Message of the original rejection.
                 message: Box<str>,
             },
         }
 
         impl Rejection {
-            /// The sentence of a code. Its values stand in braces, by their names. None: it has none, or says it in
-            /// words of its own.
+            /// Returns the message template for `code`, with named placeholders in braces. Returns
+            /// `None` if the code is unknown or has a free-form message.
             pub fn sentence(code: &str) -> Option<&'static str> {
                 Self::sentences().find(|(known, _)| *known == code).map(|(_, sentence)| sentence)
             }
 
-            /// Each code that has a sentence, with it.
+            /// Returns every code that has a message template, with that template.
             pub fn sentences() -> impl Iterator<Item = (&'static str, &'static str)> {
                 const ALL: &[(&str, &str)] = &[$(($code, $sentence)),+];
                 ALL.iter().copied().filter(|(_, sentence)| *sentence != OWN_WORDS)
             }
 
-            /// A stable name for programs and for the reference of errors.
+            /// Returns the stable, machine-readable code, as listed in the error reference.
             pub fn code(&self) -> &str {
                 match self {
                     $(Self::$name { .. } => $code,)+
@@ -60,7 +61,7 @@ macro_rules! refusals {
                 }
             }
 
-            /// The values of its sentence, by their names. A refusal that came as words has none.
+            /// Returns the template values by name. Empty for a serialised or free-form rejection.
             pub fn values(&self) -> Vec<(&'static str, String)> {
                 match self {
                     $(Self::$name $({ $($field),+ })? => named($sentence, &[
@@ -72,7 +73,7 @@ macro_rules! refusals {
             }
         }
 
-        /// Calls a macro with the code of each refusal, a semicolon behind each.
+        /// Invokes a macro with all rejection codes, each followed by a semicolon.
         #[macro_export]
         macro_rules! refusal_codes {
             ($to:ident) => { $to! { $($code;)+ } };
@@ -81,10 +82,10 @@ macro_rules! refusals {
 }
 pub(super) use refusals;
 
-/// The sentence of refusals that say it in words of their own, which have no values then.
+/// The template of rejections with a free-form message, which have no template values.
 pub(super) const OWN_WORDS: &str = "{why}";
 
-/// Those of all values that a sentence names.
+/// Returns the values in `all` that the template `sentence` refers to.
 pub(super) fn named(
     sentence: &'static str,
     all: &[(&'static str, &dyn fmt::Display)],

@@ -1,6 +1,7 @@
-//! Counters by key: found by hash while things happen, and listed in the order of the keys.
+//! Keyed counters that are looked up by hash and listed in key order.
 //!
-//! A sorted map would need half a dozen comparisons of ids for each of the several counters that every contact has.
+//! A sorted map would need about six id comparisons for each of the several counters that every
+//! contact updates.
 
 use alloc::vec::Vec;
 
@@ -10,11 +11,12 @@ use crate::chunks::Chunks;
 
 /// A key with a hash that is the same on all replicas.
 pub trait Hashed: Ord {
-    /// The hash.
+    /// Returns the hash.
     fn hash(&self) -> u64;
 }
 
-/// Values by key. Cloning it copies pointers and the index: a report reads a clone while counting goes on.
+/// A map from keys to counters. Cloning copies only pointers and the index, so a report can read a
+/// clone while counting continues.
 #[derive(Clone, Debug)]
 pub struct Counted<K, V> {
     rows: Chunks<(K, V)>,
@@ -29,39 +31,39 @@ impl<K, V> Default for Counted<K, V> {
 }
 
 impl<K: Hashed, V> Counted<K, V> {
-    /// The number of keys.
+    /// Returns the number of keys.
     pub fn len(&self) -> usize {
         self.rows.len()
     }
 
-    /// Whether nothing was counted.
+    /// Returns `true` if the map has no keys.
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }
 
-    /// All keys with their values, in no particular order.
+    /// Returns all entries in arbitrary order.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
         self.rows.iter().map(|(key, value)| (key, value))
     }
 
-    /// All values, in no particular order.
+    /// Returns all values in arbitrary order.
     pub fn values(&self) -> impl Iterator<Item = &V> {
         self.rows.iter().map(|(_, value)| value)
     }
 
-    /// All keys with their values, in the order of the keys.
+    /// Returns all entries in key order.
     pub fn sorted(&self) -> Vec<(&K, &V)> {
         let mut rows: Vec<_> = self.iter().collect();
         rows.sort_by_key(|(key, _)| *key);
         rows
     }
 
-    /// The key that was added first.
+    /// Returns the first key inserted.
     pub(crate) fn first(&self) -> Option<&K> {
         self.rows.first().map(|(key, _)| key)
     }
 
-    /// The key that was added last.
+    /// Returns the last key inserted.
     pub(crate) fn last(&self) -> Option<&K> {
         let last = (self.rows.len() as u64).checked_sub(1)?;
         self.rows.get(last).map(|(key, _)| key)
@@ -69,8 +71,8 @@ impl<K: Hashed, V> Counted<K, V> {
 }
 
 impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
-    /// The value of a key. `hash`: that of the key; `is_it` tells the key from others, and `make` makes it if it is
-    /// new.
+    /// Returns the value of the key that has `hash` and satisfies `is_it`. If the key is absent,
+    /// `make` creates it.
     pub(crate) fn of(
         &mut self,
         hash: u64,
@@ -81,7 +83,7 @@ impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
         self.at(position)
     }
 
-    /// The position of a key, which is found or added in the same way. It never changes.
+    /// Returns the position of a key, inserting it as `of` does. Positions are stable.
     pub(crate) fn position(
         &mut self,
         hash: u64,
@@ -98,12 +100,12 @@ impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
         })
     }
 
-    /// Whether a key is at a position.
+    /// Returns whether the key at `position` satisfies `is_it`.
     pub(crate) fn has_at(&self, position: u32, is_it: impl Fn(&K) -> bool) -> bool {
         self.rows.get(u64::from(position)).is_some_and(|(key, _)| is_it(key))
     }
 
-    /// The value at the position of a key.
+    /// Returns the value at `position`.
     pub(crate) fn at(&mut self, position: u32) -> &mut V {
         let Some((_, value)) = self.rows.get_mut(u64::from(position)) else {
             unreachable!("positions are those of rows, and none is forgotten");

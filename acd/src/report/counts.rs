@@ -1,4 +1,4 @@
-//! What a record of a contact counts for, where and when.
+//! Attributes the events in a contact record to a time, queue, site and agent.
 
 use super::course::Course;
 use crate::config::ServiceTarget;
@@ -8,7 +8,7 @@ use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 use crate::way::{CarryOver, Passage};
 
-/// Of whom something counts, and since when.
+/// The time, queue, site and agent to which an event is attributed.
 #[derive(Clone, Copy)]
 pub(crate) struct Attribution<'a> {
     pub at: LogTime,
@@ -24,25 +24,25 @@ pub(crate) struct With<'a> {
     pub site: &'a SiteId,
 }
 
-/// Somebody who counts contacts that are closed.
+/// An accumulator of statistics for closed contacts.
 pub(crate) trait Counts: Sized {
-    /// The service target of a queue, for contacts whose records do not tell it.
+    /// Returns a queue's service level target, used when a record does not carry one.
     fn target(&self, queue: &QueueId) -> ServiceTarget;
 
-    /// Whether those who came while a queue was closed are told apart.
+    /// Returns whether contacts that arrived at a closed queue are counted separately.
     fn knows_closed(&self) -> bool {
         true
     }
 
-    /// The service target by which a contact counts in a queue.
+    /// Returns the service level target that applies to a contact in `queue`.
     fn target_of(&self, record: &ContactRecord, queue: &QueueId) -> ServiceTarget {
         record.target(queue).unwrap_or_else(|| self.target(queue))
     }
 
-    /// Counts something that happened there.
+    /// Counts an event under `attribution`.
     fn count(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut QueueCounters));
 
-    /// Counts something of a call that an agent made to a customer.
+    /// Counts an event of an outbound call under `attribution`.
     fn count_outgoing(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut OutgoingCounters));
 
     fn count_with(
@@ -66,7 +66,7 @@ pub(crate) trait Counts: Sized {
         self.count_outgoing(attribution, add);
     }
 
-    /// Counts a contact that is closed, but for its passages, unless it was a question to a colleague.
+    /// Counts a closed contact, excluding its history chunks. Consultations are skipped.
     fn count_contact(&mut self, record: &ContactRecord) {
         if record.consult_of.is_some() {
             return;
@@ -78,7 +78,7 @@ pub(crate) trait Counts: Sized {
             course.note(moment, self);
         }
         let Course { is_whole, is_customers, queue, entered, with, talk, .. } = course;
-        // Whoever passed it on and still wraps up is counted when they are done.
+        // An agent still wrapping up after a transfer is counted when the wrap-up ends.
         if !is_customers && record.transfers == 0 {
             if let Some(with) = last {
                 let add = |c: &mut OutgoingCounters| {
@@ -102,7 +102,7 @@ pub(crate) trait Counts: Sized {
         }
     }
 
-    /// Counts a passage on the way of a contact, unless it was a question to a colleague.
+    /// Counts a history chunk. Consultations are skipped.
     fn count_passage(&mut self, passage: &Passage) {
         if !passage.is_question {
             let mut course = Course::before(passage);
@@ -110,8 +110,7 @@ pub(crate) trait Counts: Sized {
         }
     }
 
-    /// Counts how waiting and conversations ended by the sums of the record alone: for the queue and the agent who had it
-    /// last.
+    /// Counts a contact from the record's totals alone, attributing it to the last queue and agent.
     fn count_brief(&mut self, record: &ContactRecord, last: Option<With<'_>>) {
         let (Some(answered), Some(with)) = (record.answered, last) else {
             return self.count_unanswered(record, record.closed.since(record.entered_queue));
@@ -148,7 +147,7 @@ pub(crate) trait Counts: Sized {
 }
 
 impl Passage {
-    /// The state that it leaves to the next part.
+    /// Returns the state carried over to the next chunk.
     pub(crate) fn leaves(&self) -> CarryOver {
         let mut course = Course::before(self);
         self.moments.iter().for_each(|moment| course.note(moment, &mut Nobody));
@@ -156,7 +155,7 @@ impl Passage {
     }
 }
 
-/// Follows the way of a contact without counting it.
+/// An accumulator that discards everything, for replaying a history without counting it.
 struct Nobody;
 
 impl Counts for Nobody {

@@ -1,4 +1,5 @@
-//! The way of a contact, moment by moment: who has the contact, since when, and what each moment counts for.
+//! Replays a contact's history event by event, tracking the current queue and agent and counting
+//! each event.
 
 use alloc::vec::Vec;
 
@@ -17,27 +18,27 @@ use crate::way::{CarryOver, Happened, Moment, OpenWrapUp, Passage, Plain, WithAg
 struct Came<'a> {
     at: LogTime,
     channel: Channel,
-    /// The site of its media then.
+    /// The site of the contact's media on arrival.
     site: &'a SiteId,
 }
 
-/// The source of the service targets by which a contact counts.
+/// The source of a contact's service level targets.
 #[derive(Clone, Copy)]
 enum Targets<'a> {
     Record(&'a ContactRecord),
     Passage(&'a Passage),
 }
 
-/// An agent who wraps up after passing a contact on, from which queue, and since when.
+/// A wrap-up in progress after a transfer.
 struct WrapsUp<'a> {
     with: With<'a>,
     queue: &'a QueueId,
     since: LogTime,
-    /// Whether the agent had called the customer.
+    /// Whether the conversation was an outbound call.
     has_called: bool,
 }
 
-/// A conversation.
+/// The timing of one conversation.
 #[derive(Clone, Copy)]
 pub(super) struct Talk {
     since: LogTime,
@@ -47,7 +48,8 @@ pub(super) struct Talk {
 }
 
 impl Talk {
-    /// Conversation and hold until it was over, or until now.
+    /// Returns talk and hold time up to the end of the conversation, or up to `now` if it has not
+    /// ended.
     pub fn spent(&self, now: LogTime) -> (Millis, Millis) {
         let over = self.over.unwrap_or(now);
         let held = self.held_since.map_or(Millis::ZERO, |since| over.since(since));
@@ -62,7 +64,7 @@ impl Talk {
                 let held = self.held_since.take().map_or(Millis::ZERO, |since| now.since(since));
                 self.hold.0 = self.hold.0.saturating_add(held.0);
             }
-            // Passed on to a number outside, it is over without a word.
+            // After an external transfer, the conversation ends without an explicit end event.
             Plain::HungUp | Plain::Ended | Plain::WrapUp => {
                 self.over.get_or_insert(now);
             }
@@ -71,15 +73,16 @@ impl Talk {
     }
 }
 
-/// A contact whose way is being counted, as far as that is.
+/// The replay state of a contact's history.
 pub(super) struct Course<'a> {
     came: Came<'a>,
     targets: Targets<'a>,
-    /// The agent who had it last.
+    /// The contact's last agent.
     last: Option<With<'a>>,
-    /// Whether the way tells each conversation.
+    /// Whether the history contains every conversation.
     pub is_whole: bool,
-    /// A call that an agent makes is no customer's until it is passed on. Its counters are its own.
+    /// Whether this is an outbound call. It has separate counters and does not count as inbound
+    /// until it is transferred.
     is_call: bool,
     pub is_customers: bool,
     has_begun: bool,
@@ -87,13 +90,13 @@ pub(super) struct Course<'a> {
     pub entered: LogTime,
     pub with: Option<With<'a>>,
     pub talk: Option<Talk>,
-    /// The agent who passed it on last, until the wrap-up begins, if there is one.
+    /// The agent who last transferred the contact, until that agent's wrap-up (if any) begins.
     passed_on: Option<WrapsUp<'a>>,
     wrap_ups: Vec<WrapsUp<'a>>,
 }
 
 impl<'a> Course<'a> {
-    /// A contact that has just arrived, in its first queue.
+    /// Creates the state of a contact that has just arrived in its first queue.
     fn new(came: Came<'a>, targets: Targets<'a>, queue: &'a QueueId) -> Self {
         let is_call = came.channel == Channel::Outgoing;
         Self {
@@ -113,7 +116,7 @@ impl<'a> Course<'a> {
         }
     }
 
-    /// A contact that is closed, before the moments in its record.
+    /// Creates the state of a closed contact before the first event in its record.
     pub fn of(record: &'a ContactRecord, last: Option<With<'a>>) -> Self {
         let (channel, site) = match &record.origin {
             Some(origin) => (origin.channel, &origin.site),
@@ -129,7 +132,7 @@ impl<'a> Course<'a> {
         course
     }
 
-    /// A contact before a passage on its way.
+    /// Creates the state of a contact before the first event of a history chunk.
     pub fn before(passage: &'a Passage) -> Self {
         let (channel, site) = (passage.origin.channel, &passage.origin.site);
         let came = Came { at: passage.arrived, channel, site };
@@ -140,7 +143,7 @@ impl<'a> Course<'a> {
         course
     }
 
-    /// Goes on from what an earlier part of the way has left.
+    /// Resumes from the state carried over from an earlier chunk.
     fn go_on_from(&mut self, carried: &'a CarryOver) {
         let CarryOver { queue, entered, is_call, with, wrap_ups } = carried;
         let arrived = self.came.at;
@@ -164,7 +167,7 @@ impl<'a> Course<'a> {
         self.wrap_ups = wrap_ups.collect();
     }
 
-    /// The state that this part of the way leaves to the next one.
+    /// Returns the state to carry over to the next chunk.
     pub fn carries_over(&self) -> CarryOver {
         let after = |time: LogTime| time.since(self.came.at);
         let with = self.with.map(|With { agent, site }| WithAgent {
@@ -191,12 +194,13 @@ impl<'a> Course<'a> {
         }
     }
 
-    /// Goes on by one moment, and counts it.
+    /// Advances by one event and counts it.
     pub fn note(&mut self, moment: &'a Moment, counts: &mut impl Counts) {
         let now = self.came.at.plus(moment.after);
         match &moment.what {
             Happened::Enqueued(to) => {
-                // Only what is left out stands before a later one: a call would have been passed on in it.
+                // A later `Enqueued` only follows omitted events, during which an outbound call
+                // must have been transferred.
                 if self.has_begun {
                     (self.is_customers, self.is_call) = (true, false);
                 }
@@ -230,7 +234,8 @@ impl<'a> Course<'a> {
                 let add: fn(&mut QueueCounters) = match end {
                     OfferEnd::Declined => QueueCounters::decline,
                     OfferEnd::Rona => QueueCounters::ring_in_vain,
-                    // It counts for nobody, and finding an agent's counters takes longer than all other moments.
+                    // Nothing to count. Return early: looking up an agent's counters costs more
+                    // than all other events.
                     _ => return,
                 };
                 if let Some(with) = with {
@@ -278,14 +283,14 @@ impl<'a> Course<'a> {
                     counts.count_outgoing_with(now, self.queue, with, OutgoingCounters::reach);
                 }
             }
-            // A call back waits from its time on.
+            // A callback's wait starts when it becomes due.
             Plain::Due => self.entered = now,
             Plain::PassedOut => {
                 if let Some(with) = self.with.or(self.last).filter(|_| self.is_customers) {
                     counts.count_with(now, self.queue, with, QueueCounters::transfer);
                 }
             }
-            // Not every queue has one.
+            // Not every queue has wrap-up.
             Plain::WrapUp if self.with.is_none() => self.wrap_ups.extend(self.passed_on.take()),
             plain => {
                 if let Some(talk) = &mut self.talk {
@@ -295,7 +300,7 @@ impl<'a> Course<'a> {
         }
     }
 
-    /// The agent who has it passes it on.
+    /// Counts a transfer by the current agent.
     fn pass_on(&mut self, now: LogTime, counts: &mut impl Counts) {
         let Some((with, talk)) = self.with.zip(self.talk).filter(|_| self.is_whole) else { return };
         let (queue, has_called) = (self.queue, self.is_call);
@@ -318,7 +323,7 @@ impl<'a> Course<'a> {
         (self.queue, self.entered, self.has_begun) = (queue, now, true);
     }
 
-    /// The service target by which it counts in its queue.
+    /// Returns the service level target that applies in the current queue.
     fn target(&self, counts: &impl Counts) -> ServiceTarget {
         let known = match self.targets {
             Targets::Record(record) => record.target(self.queue),
@@ -328,10 +333,11 @@ impl<'a> Course<'a> {
     }
 }
 
-/// Whether the way of a contact tells each conversation. Ways begin with version 3 of the rules.
+/// Returns whether a contact's history contains every conversation. Histories are recorded from
+/// feature level 3.
 fn tells_conversations(record: &ContactRecord) -> bool {
     let is_left_out = |moment: &Moment| matches!(moment.what, Happened::LeftOut(_));
-    // Where the answer is left out, no time on hold is left of it.
+    // If the answer itself was elided, no hold time remains for it.
     let is_answer = |moment: &Moment| match moment.what {
         Happened::Plain(Plain::Connected) => true,
         Happened::Shortened { hold, .. } => hold == Millis::ZERO,

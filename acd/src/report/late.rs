@@ -1,8 +1,8 @@
-//! Records that tell late what happened: an e-mail is passed on today and closed next week, and only then its record
-//! says so.
+//! Late records, which are written long after the events they describe.
 //!
-//! Whoever looks for what happened in some time reads all records from its beginning until [`LATE_AFTER`] after its end,
-//! and of later ones only those that are late.
+//! For example, an e-mail transferred today and closed next week is recorded only next week. A
+//! query for a period therefore reads all records from its start until [`LATE_AFTER`] past its end,
+//! and only the late ones after that.
 
 use super::counts::{Attribution, Counts};
 use crate::config::ServiceTarget;
@@ -12,14 +12,15 @@ use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 use crate::way::Passage;
 
-/// A record is late if something in it happened longer ago than this. Calls and chats are over by then.
+/// A record is late if it contains an event older than this. Calls and chats end well within this
+/// time.
 pub const LATE_AFTER: Millis = Millis::days(1);
 
 pub(super) fn is_late(happened: LogTime, written: LogTime) -> bool {
     happened.plus(LATE_AFTER) < written
 }
 
-/// The first time at which something of a contact counts.
+/// Finds the earliest time to which any event of a contact is attributed.
 struct First(LogTime);
 
 impl Counts for First {
@@ -37,13 +38,13 @@ impl Counts for First {
 }
 
 impl ContactRecord {
-    /// Whether it is [late](LATE_AFTER), as it was written at that time.
+    /// Returns whether the record is [late](LATE_AFTER) if written at `written`.
     pub fn is_late(&self, written: LogTime) -> bool {
-        // Most are not, and that is quickly said.
+        // Fast path: most records are not late.
         if !is_late(self.arrived, written) {
             return false;
         }
-        // What happened first is in a passage.
+        // The earliest events are in a history chunk.
         if self.passages.is_some() {
             return true;
         }
@@ -54,7 +55,7 @@ impl ContactRecord {
 }
 
 impl Passage {
-    /// The same of a part of a long way.
+    /// Returns whether the chunk is late if written at `written`.
     pub fn is_late(&self, written: LogTime) -> bool {
         let mut first = First(written);
         first.count_passage(self);

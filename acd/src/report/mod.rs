@@ -1,11 +1,12 @@
-//! Reports: what the records of some time add up to.
+//! Historical reports, aggregated from records.
 //!
-//! A record tells the whole way of its contact, so each visit to a queue and each conversation is counted where and when
-//! it ended, by the rules of [`metrics`](crate::metrics): a report of a day has the numbers that the boards had at its end.
-//! Contacts that are not closed yet are in no report, but for the [passages](Passage) on long ways.
+//! A record contains its contact's whole history, so each queue visit and each conversation is
+//! counted where and when it ended, by the rules of [`metrics`](crate::metrics). A daily report
+//! therefore matches the dashboards at the end of that day. Live contacts appear in no report,
+//! except for the [history chunks](Passage) already recorded.
 //!
-//! The same is [added up](Tally) while it happens, by quarters of an hour: that is read in a moment, and kept for longer
-//! than records of people.
+//! The same figures are also accumulated live as 15-minute [interval statistics](Tally), which are
+//! fast to read and are retained longer than records with personal data.
 
 mod counted;
 mod counts;
@@ -38,40 +39,41 @@ use crate::record::{AgentRecord, AgentState, ContactRecord, Record};
 use crate::time::{LogTime, Millis};
 use crate::way::Passage;
 
-/// The subject of a report.
+/// The dimension by which a report is grouped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Subject {
-    /// Each queue.
+    /// By queue.
     Queue = 0,
-    /// Each agent.
+    /// By agent.
     Agent = 1,
-    /// Each site.
+    /// By site.
     Site = 2,
 }
 
-/// The intervals, service targets and filters of a report.
+/// The intervals, service level targets and filters of a report.
 #[derive(Clone, Debug, Default)]
 pub struct Scale {
-    /// Length of the intervals, of which a whole number makes 24 hours; none: one for all of the time. 24 hours: the
-    /// reporting days, whatever their length. The last interval of a day of 25 hours takes the rest, if that is shorter
-    /// than an interval.
+    /// Interval length, which must divide 24 hours, or `None` for a single interval. A length of 24
+    /// hours selects reporting days, whatever their actual length. On a 25-hour day, the last
+    /// interval absorbs a remainder shorter than one interval.
     pub every: Option<Millis>,
-    /// Starts of weeks, in order: each is an interval, up to the next. Where none is, `every` tells the intervals.
+    /// Week boundaries in ascending order; each consecutive pair forms an interval. Outside their
+    /// range, `every` applies.
     pub weeks: Vec<LogTime>,
-    /// Starts of parts of days by the clock, in the same way.
+    /// Boundaries of parts of the day in local time, used like `weeks`.
     pub parts: Vec<LogTime>,
-    /// The settings of the centre, for its reporting days.
+    /// The centre's settings, which define reporting days.
     pub settings: Settings,
-    /// Service targets by queue, for contacts whose records do not tell them. Other queues, which are deleted by now, have
-    /// none.
+    /// Service level targets by queue, used when a record does not carry one. Queues not listed
+    /// have been deleted and have no target.
     pub targets: BTreeMap<QueueId, ServiceTarget>,
-    /// The only kind of contacts that counts; none: all do.
+    /// The channel to report on, or `None` for all channels.
     pub channel: Option<Channel>,
 }
 
 impl Scale {
-    /// The interval that a time is in.
+    /// Returns the interval that contains `time`.
     fn interval(&self, time: LogTime) -> Range<LogTime> {
         for starts in [&self.weeks, &self.parts] {
             let next = starts.partition_point(|start| *start <= time);
@@ -97,24 +99,24 @@ impl Scale {
     }
 }
 
-/// The sum of some contacts.
+/// Aggregated counters for a set of contacts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sums {
-    /// Customers who came to us, or wanted to be called back.
+    /// Inbound contacts and callbacks.
     pub contacts: QueueCounters,
-    /// Calls that agents made to customers.
+    /// Outbound calls.
     pub outgoing: OutgoingCounters,
 }
 
 impl Sums {
-    /// The counters of one contact's record, for all places and times together.
+    /// Returns the counters of one contact record, summed over all subjects and intervals.
     pub fn of(record: &ContactRecord) -> Self {
         let mut all = Self::default();
         all.count_contact(record);
         all
     }
 
-    /// The same of a part of a long way.
+    /// Returns the counters of one history chunk, summed over all subjects and intervals.
     pub fn of_passage(passage: &Passage) -> Self {
         let mut all = Self::default();
         all.count_passage(passage);
@@ -136,23 +138,23 @@ impl Counts for Sums {
     }
 }
 
-/// How an agent spent some time. It counts when the agent begins something else, as on the boards.
+/// An agent's time by activity. As on dashboards, time is counted when the activity ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentTime {
-    /// With at least one contact.
+    /// Time with at least one contact.
     pub handling: Millis,
-    /// Ready, without any.
+    /// Time ready and without contacts.
     pub available: Millis,
 }
 
 impl AgentTime {
-    /// Adds what was counted elsewhere.
+    /// Adds `other` to these times.
     pub fn merge(&mut self, other: Self) {
         add(&mut self.handling, other.handling);
         add(&mut self.available, other.available);
     }
 
-    /// Occupancy: handling / (handling + available).
+    /// Returns occupancy: handling / (handling + available).
     pub fn occupancy(&self) -> Ratio {
         Ratio::new(self.handling.0, self.handling.0.saturating_add(self.available.0))
     }
@@ -162,31 +164,33 @@ fn add(sum: &mut Millis, time: Millis) {
     sum.0 = sum.0.saturating_add(time.0);
 }
 
-/// The numbers of one subject in one interval.
+/// The figures for one subject in one interval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Row {
-    /// Contacts, as the boards count them.
+    /// Contact counters, as on dashboards.
     pub contacts: QueueCounters,
-    /// Calls that agents made to customers.
+    /// Outbound call counters.
     pub outgoing: OutgoingCounters,
-    /// Time in which an agent could be offered contacts, or had some.
+    /// Time that the agent was available or handling contacts.
     pub ready: Millis,
-    /// Time in which an agent was not ready, by reason.
+    /// Time that the agent was not ready, by reason.
     pub not_ready: BTreeMap<String, Millis>,
-    /// Time in which an agent's session was lost.
+    /// Time that the agent's session was lost.
     pub unreachable: Millis,
-    /// How an agent spent the time. It is not in the records of contacts and states, only in what they were added up to.
+    /// The agent's time by activity. Available only from interval statistics, not from contact or
+    /// agent state records.
     pub time: AgentTime,
     /// Repeat contacts of a queue, if [`Repeats`] has counted them.
     pub repeats: RepeatCounters,
-    /// The same of the time with which it is compared. None: it is compared with none, or nothing happened then.
+    /// The same figures for the comparison period. `None` if there is no comparison or that period
+    /// had no activity.
     pub earlier: Option<Box<Row>>,
 }
 
 impl Row {
-    /// Adds the numbers of another interval.
+    /// Adds the figures of another row.
     fn merge(&mut self, other: Self) {
-        // No `..`: a new number must be added up.
+        // No `..`, so that a new field cannot be left out of the sum.
         let Self { contacts, outgoing, ready, not_ready, unreachable, time, repeats, earlier: _ } =
             other;
         self.contacts.merge(&contacts);
@@ -201,7 +205,7 @@ impl Row {
     }
 }
 
-/// A report that is being added up.
+/// A report under construction.
 pub struct Report {
     subject: Subject,
     time: Range<LogTime>,
@@ -211,28 +215,30 @@ pub struct Report {
 }
 
 impl Report {
-    /// A report of what happened from one time until before another.
+    /// Creates an empty report for the half-open period `time`.
     pub fn new(subject: Subject, time: Range<LogTime>, scale: Scale) -> Self {
         Self { subject, time, scale, rows: BTreeMap::new(), has_too_many: false }
     }
 
-    /// Whether there would be more rows than a report may have: what is added now changes nothing.
+    /// Returns whether the row limit was exceeded, after which adding more records is pointless.
     pub fn has_too_many_rows(&self) -> bool {
         self.has_too_many
     }
 
-    /// The rows, by the start of their interval and id.
+    /// Returns the rows, keyed by interval start and subject id.
     pub fn rows(&self) -> &BTreeMap<(LogTime, String), Row> {
         &self.rows
     }
 
-    /// The same, for whoever needs nothing else of it.
+    /// Consumes the report and returns its rows.
     pub fn into_rows(self) -> BTreeMap<(LogTime, String), Row> {
         self.rows
     }
 
-    /// Puts the numbers of an earlier time beside these. `later`: with which time of this report one of the other is
-    /// compared. Where the clock was changed in between, two intervals may go into one.
+    /// Attaches the figures of an earlier period for comparison.
+    ///
+    /// `later` maps a time in `earlier` to the corresponding time in this report. Across a
+    /// daylight-saving change, two intervals may map to one.
     pub fn compare(&mut self, earlier: Self, later: impl Fn(LogTime) -> LogTime) {
         self.has_too_many |= earlier.has_too_many;
         let last = LogTime(self.time.end.0.saturating_sub(1));
@@ -262,7 +268,7 @@ impl Report {
         }
     }
 
-    /// Adds what was added up of other records. The time of the report must begin and end with quarters of an hour.
+    /// Adds interval statistics. The report's period must be aligned to quarter hours.
     pub fn add_tally(&mut self, tally: &Tally) {
         for (key, counted) in tally.rows.iter() {
             let counts = self.scale.channel.is_none_or(|channel| channel == key.channel);
@@ -280,7 +286,7 @@ impl Report {
         }
     }
 
-    /// Adds how an agent spent the time until then.
+    /// Adds an agent's time by activity, ending at `at`.
     pub fn add_time(&mut self, agent: &AgentId, at: LogTime, time: AgentTime) {
         if self.subject == Subject::Agent
             && let Some(row) = self.row(at, agent.as_str())
@@ -299,7 +305,7 @@ impl Report {
         Some(self.rows.entry(key).or_default())
     }
 
-    /// The row in which something counts that happened there.
+    /// Returns the row for `attribution`.
     fn row_of(&mut self, attribution: Attribution<'_>) -> Option<&mut Row> {
         let id = match self.subject {
             Subject::Queue => Some(attribution.queue.as_str()),
@@ -309,7 +315,7 @@ impl Report {
         self.row(attribution.at, id?)
     }
 
-    /// Shares the time of a state out among the intervals it was in.
+    /// Distributes the duration of an agent state across the intervals that it spans.
     fn add_state(&mut self, record: &AgentRecord) {
         if self.subject != Subject::Agent {
             return;
@@ -356,7 +362,7 @@ impl Counts for Report {
     }
 }
 
-/// The reason, as it was given, or in the words of the command line.
+/// Returns the reason code as given, or the CLI name of a built-in reason.
 fn words(reason: &NotReadyReason) -> &str {
     match reason {
         NotReadyReason::LoggedIn => "logged-in",

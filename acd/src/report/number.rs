@@ -1,5 +1,6 @@
-//! The contacts behind a number of a report. Whether one is behind it is found out by counting it, so the number and its
-//! contacts cannot disagree.
+//! Drill-down from a report figure to its contacts.
+//!
+//! Membership is determined by counting the contact, so a figure and its contacts cannot disagree.
 
 use alloc::collections::BTreeMap;
 use core::ops::Range;
@@ -13,34 +14,35 @@ use crate::record::ContactRecord;
 use crate::time::LogTime;
 use crate::way::Passage;
 
-/// One of the counters.
+/// Selects one counter.
 pub type Counter = fn(&Sums) -> u32;
 
-/// A number of a report.
+/// Identifies one figure in a report.
 pub struct Number {
     /// The counter.
     pub counter: Counter,
-    /// The queue whose number it is; none: any.
+    /// The queue to filter by, or `None` for any.
     pub queue: Option<QueueId>,
-    /// The agent whose number it is; none: any, and nobody.
+    /// The agent to filter by, or `None` for any agent or no agent.
     pub agent: Option<AgentId>,
-    /// The site whose number it is; none: any.
+    /// The site to filter by, or `None` for any.
     pub site: Option<SiteId>,
     /// The period.
     pub time: Range<LogTime>,
-    /// Service targets by queue, for contacts whose records do not tell them. Other queues have none.
+    /// Service level targets by queue, used when a record does not carry one. Queues not listed
+    /// have no target.
     pub targets: BTreeMap<QueueId, ServiceTarget>,
 }
 
 impl Number {
-    /// Whether a contact is counted in it, once or more often, by what is in its own record.
+    /// Returns whether a contact's own record contributes to this figure.
     pub fn counts(&self, record: &ContactRecord) -> bool {
         let mut counting = Counting { number: self, is_counted: false };
         counting.count_contact(record);
         counting.is_counted
     }
 
-    /// Whether a contact is counted in it by what is in a passage.
+    /// Returns whether a history chunk contributes to this figure.
     pub fn counts_passage(&self, passage: &Passage) -> bool {
         let mut counting = Counting { number: self, is_counted: false };
         counting.count_passage(passage);

@@ -1,15 +1,16 @@
-//! Repeat contacts: customers who come back to a queue, and matters that were settled at the first contact.
+//! Repeat contacts and first-contact resolution (FCR).
 //!
-//! Whether a matter is settled nobody records, so the trade counts who comes again: a contact that an agent answered settled
-//! the matter if the same customer does not come to the same queue again within some days. One pass over the records is
-//! enough, in the order in which the contacts ended:
+//! Resolution is not recorded directly, so it is inferred, as is usual in the industry: an answered
+//! contact is resolved if the same customer does not contact the same queue again within a window
+//! of some days. One pass over the records, in closing order, suffices:
 //!
 //! ```text
-//! answered ──▶ first contact ──▶ nobody came for so many days ──▶ resolved
-//!                  └──▶ the customer comes again ──▶ a repeat; the first contact has resolved nothing
+//! answered ──▶ first contact ──▶ no contact within the window ──▶ resolved
+//!                  └──▶ the customer returns ──▶ a repeat; the first contact is unresolved
 //! ```
 //!
-//! A customer is remembered by a hash, for so many days at most: 50 bytes, for one queue at a time.
+//! Customers are tracked by hash for at most one window, at 50 bytes each and for one queue at a
+//! time.
 
 use alloc::collections::BTreeMap;
 
@@ -22,29 +23,29 @@ use crate::metrics::{Ratio, interval_start};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// Customers after which those are forgotten who were not there for so many days.
+/// Number of tracked customers at which expired entries are first pruned.
 const FORGET_AT: usize = 10_000;
 
-/// Customers who came again to a queue, and those who did not need to.
+/// Repeat-contact and first-contact resolution counters for a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RepeatCounters {
-    /// Contacts of customers whom an agent had answered there within the days before.
+    /// Contacts from customers who were answered in the same queue within the preceding window.
     pub repeats: u32,
-    /// First contacts: an agent answered, and had not answered the same customer there within the days before. Those whose
-    /// days after it are over.
+    /// Answered contacts whose customer was not answered in the same queue within the preceding
+    /// window. Counts only those whose following window has elapsed.
     pub first_contacts: u32,
-    /// First contacts after which the customer did not come again within the days.
+    /// First contacts with no repeat within the window.
     pub resolved: u32,
-    /// First contacts whose days are not over: it is too early to say.
+    /// First contacts whose window has not elapsed yet.
     pub undecided: u32,
-    /// Contacts that an agent answered, of customers whom nothing tells from others.
+    /// Answered contacts from unidentified customers.
     pub unknown: u32,
 }
 
 impl RepeatCounters {
-    /// Adds what was counted elsewhere.
+    /// Adds `other` to these counters.
     pub fn merge(&mut self, other: Self) {
-        // No `..`: a new counter must be added up.
+        // No `..`, so that a new counter cannot be left out of the sum.
         let Self { repeats, first_contacts, resolved, undecided, unknown } = other;
         for (sum, count) in [
             (&mut self.repeats, repeats),
@@ -57,35 +58,36 @@ impl RepeatCounters {
         }
     }
 
-    /// First-contact resolution: resolved / first contacts.
+    /// Returns first-contact resolution: resolved / first contacts.
     pub fn resolution(&self) -> Ratio {
         Ratio::new(self.resolved.into(), self.first_contacts.into())
     }
 }
 
-/// A customer came to a queue: as much of a contact as tells who came again.
+/// A customer's visit to a queue: the part of a contact needed to detect repeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Visit {
-    /// The end of the contact.
+    /// Time at which the contact closed.
     pub at: LogTime,
-    /// Its kind, the customer, and whether an agent answered.
+    /// The customer hash, the channel and the answered flag, packed.
     bits: u64,
 }
 
-/// Bits of the hash of a customer. Of two million customers, two have the same in one of 140 reports.
+/// Width of the customer hash. With two million customers, one report in 140 has a collision.
 const CUSTOMER_BITS: u32 = 48;
-/// Bits of the kind of a contact.
+/// Width of the channel.
 const CHANNEL_BITS: u32 = 6;
 
 impl Visit {
-    /// The visit that a contact was to each of its queues. None: it was a question to a colleague, or an agent's call.
+    /// Returns the visit that a contact represents in each of its queues, or `None` for a
+    /// consultation or an outbound call.
     pub fn of(record: &ContactRecord) -> Option<Self> {
         if record.consult_of.is_some() || record.channel == Channel::Outgoing {
             return None;
         }
         let hash = |customer: &str| {
             let hash = Digest::default().str(customer).finish() as u64;
-            // 0 is nobody.
+            // 0 is reserved for unidentified customers.
             (hash >> (u64::BITS - CUSTOMER_BITS)).max(1)
         };
         let customer = record.customer().map_or(0, |customer| hash(&customer));
@@ -94,17 +96,18 @@ impl Visit {
         Some(Self { at: record.closed, bits })
     }
 
-    /// One that is stored as its time and its [bits](Self::bits).
+    /// Restores a visit from its time and its [bits](Self::bits).
     pub fn stored(at: LogTime, bits: u64) -> Self {
         Self { at, bits }
     }
 
-    /// Everything but the time, in 55 bits.
+    /// Returns everything except the time, packed into 55 bits.
     pub fn bits(self) -> u64 {
         self.bits
     }
 
-    /// Whether it is a repeat, as an agent had answered the customer in `first`, within so long before.
+    /// Returns whether this visit repeats `first`: the same customer was answered at most `within`
+    /// earlier.
     pub fn repeats(self, first: Self, within: Millis) -> bool {
         let is_same = self.customer().is_some() && self.customer() == first.customer();
         is_same && first.is_answered() && is_repeat(self.at, first.at, within)
@@ -123,20 +126,20 @@ impl Visit {
     }
 }
 
-/// Whether a customer who was answered before comes with the same.
+/// Returns whether a visit at `at` falls within the window after an answered contact.
 fn is_repeat(at: LogTime, answered: LogTime, within: Millis) -> bool {
     at.since(answered) <= within
 }
 
-/// A customer whom an agent answered in a queue.
+/// A customer who was answered in a queue.
 struct Answered {
-    /// End of the last such contact.
+    /// Closing time of the last answered contact.
     last: LogTime,
-    /// End of the first contact, if it counts as resolved so far.
+    /// Closing time of the first contact, while it still counts as resolved.
     resolved: Option<LogTime>,
 }
 
-/// Finds repeat contacts of one queue, whose visits are shown in the order of the log.
+/// Detects repeat contacts in one queue. Visits must be added in log order.
 pub struct Repeats {
     within: Millis,
     now: LogTime,
@@ -144,12 +147,13 @@ pub struct Repeats {
     answered: BTreeMap<u64, Answered>,
     forget_at: usize,
     has_too_many: bool,
-    /// By quarters of an hour.
+    /// Counters by quarter hour.
     counted: BTreeMap<LogTime, RepeatCounters>,
 }
 
 impl Repeats {
-    /// `within`: a customer who comes later comes with something else. `now`: until when there are records.
+    /// Creates a detector with the repeat window `within`. `now` is the time up to which records
+    /// exist.
     pub fn new(report: &Report, within: Millis, now: LogTime) -> Self {
         Self {
             within,
@@ -162,12 +166,14 @@ impl Repeats {
         }
     }
 
-    /// Whether there were more customers within the days than are remembered: what is counted is too little.
+    /// Returns whether the limit on tracked customers was exceeded, in which case the counts are
+    /// too low.
     pub fn has_too_many_customers(&self) -> bool {
         self.has_too_many
     }
 
-    /// Counts a visit. The first one to show is so many days older than the report, the last one so many days younger.
+    /// Counts a visit. Callers should add visits from one window before the report's period until
+    /// one window after it.
     pub fn add(&mut self, visit: Visit) {
         if self.has_too_many || self.channel.is_some_and(|channel| !visit.is_of(channel)) {
             return;
@@ -209,7 +215,7 @@ impl Repeats {
         }
     }
 
-    /// Puts what was counted into a report of queues.
+    /// Merges the counters into a report by queue.
     pub fn finish(self, queue: &QueueId, report: &mut Report) {
         for (quarter, counted) in self.counted {
             if counted != RepeatCounters::default()
@@ -220,12 +226,13 @@ impl Repeats {
         }
     }
 
-    /// Reports begin and end with quarters of an hour, and so do their intervals.
+    /// Returns the counters for the quarter hour containing `at`. Reports and their intervals are
+    /// aligned to quarter hours.
     fn count(&mut self, at: LogTime) -> &mut RepeatCounters {
         self.counted.entry(interval_start(at)).or_default()
     }
 
-    /// Forgets customers whose days are over, when there are twice as many as the last time.
+    /// Prunes customers whose window has elapsed, once the map has doubled since the last pruning.
     fn forget(&mut self, now: LogTime) {
         if self.answered.len() >= self.forget_at.min(limits::REPEAT_CUSTOMERS_MAX) {
             let within = self.within;

@@ -1,11 +1,12 @@
-//! What happened, added up by quarters of an hour while it happens.
+//! Interval statistics, accumulated live by quarter hour.
 //!
 //! ```text
-//! contact closed, state of an agent over → the tally in the state → a record, at the first entry of the next quarter
+//! contact closed, agent state ended → `Tally` in the state → a record, at the first entry of the next quarter hour
 //! ```
 //!
-//! It is a part of the state, so all replicas write the same, by the service targets of that time. What ended in an
-//! earlier quarter counts there, whenever its contact was closed.
+//! The statistics are replicated state, so all replicas write identical records, using the service
+//! level targets in force at the time. An event from an earlier quarter hour counts in that quarter
+//! hour, regardless of when its contact closed.
 
 use ecow::EcoString;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
@@ -26,29 +27,30 @@ use crate::record::{AgentRecord, ContactRecord};
 use crate::time::{LogTime, Millis};
 use crate::way::Passage;
 
-/// Counters since a time.
+/// Interval statistics accumulated since a given time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Since when: what was closed before is in an earlier one, or older than tallies. 0: it has not begun.
+    /// Start of accumulation, or 0 if not started. Contacts closed earlier are in an earlier
+    /// `Tally` or predate interval statistics.
     pub since: LogTime,
-    /// Counters of contacts.
+    /// Contact counters.
     pub rows: Counted<TallyKey, Sums>,
-    /// States of agents that were over, in their order.
+    /// Completed agent states, in order.
     pub states: Chunks<AgentRecord>,
-    /// The time of agents by activity, by the beginning of a quarter of an hour.
+    /// Agent time by activity, keyed by quarter-hour start and agent.
     pub times: Counted<(LogTime, AgentId), AgentTime>,
 }
 
-/// Of what a tally has counters.
+/// The key of a row of interval statistics.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TallyKey {
-    /// The beginning of a quarter of an hour.
+    /// Start of the quarter hour.
     pub quarter: LogTime,
-    /// Whether it is a queue, an agent or a site.
+    /// Whether the row is for a queue, an agent or a site.
     pub subject: Subject,
-    /// Its id.
+    /// Id of the subject.
     pub id: EcoString,
-    /// Kind of the contacts, as it was at their end, or when a passage was recorded.
+    /// The contacts' channel at closing, or when a history chunk was recorded.
     pub channel: Channel,
 }
 
@@ -73,37 +75,38 @@ fn hash_time(quarter: LogTime, agent: &AgentId) -> u64 {
     xxh3_64_with_seed(agent.as_str().as_bytes(), quarter.0)
 }
 
-/// A tally to which a contact is added.
+/// Adds one contact to a `Tally`.
 struct Adding<'a, T> {
     tally: &'a mut Tally,
     channel: Channel,
     targets: T,
-    /// The rows of the queue, the agent and the site for which something counted last. Most contacts count twice for
-    /// the same ones: when they are answered, and when they are closed.
+    /// Cached positions of the queue, agent and site rows last updated. Most contacts update the
+    /// same rows twice: on answer and on close.
     rows: [u32; 3],
     knows_closed: bool,
 }
 
 impl Tally {
-    /// One that counts from a time on.
+    /// Creates empty statistics that count from `since`.
     pub fn since(since: LogTime) -> Self {
         Self { since, ..Self::default() }
     }
 
-    /// Whether nothing was counted.
+    /// Returns `true` if nothing has been counted.
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty() && self.states.is_empty() && self.times.is_empty()
     }
 
-    /// Whether it is to be written: it has something, and the next quarter of an hour has begun, or it has much.
+    /// Returns whether the statistics are due to be written: they are not empty, and either the
+    /// next quarter hour has begun or they have reached the size limit.
     pub(crate) fn is_over(&self, now: LogTime) -> bool {
         let is_large = self.rows.len() + self.states.len() + self.times.len() >= limits::TALLY_MAX;
         let is_later = interval_start(now) > interval_start(self.since);
         !self.is_empty() && (is_later || is_large && now > self.since)
     }
 
-    /// Four parts, so that a reader needs only one: agents, and the rest; then what is [late](super::LATE_AFTER) of both. Each
-    /// may be empty.
+    /// Splits the statistics into four possibly empty parts, so that a reader needs only one:
+    /// agents, queues and sites, and the [late](super::LATE_AFTER) data of each.
     pub(crate) fn split(&self, written: LogTime) -> [Self; 4] {
         let Self { since, rows, states, times } = self;
         [(true, false), (false, false), (true, true), (false, true)].map(|(agents, late)| {
@@ -122,7 +125,7 @@ impl Tally {
         })
     }
 
-    /// Whether some of it is [late](super::LATE_AFTER), as it was written at that time.
+    /// Returns whether any of the data is [late](super::LATE_AFTER) if written at `written`.
     pub fn is_late(&self, written: LogTime) -> bool {
         let rows = self.rows.iter().map(|(key, _)| key.quarter);
         let times = self.times.iter().map(|((quarter, _), _)| *quarter);
@@ -130,14 +133,14 @@ impl Tally {
         rows.chain(times).chain(states).any(|at| is_late(at, written))
     }
 
-    /// Whether it has what agents did, and not what became of queues and sites.
+    /// Returns whether this part holds agent data rather than queue and site data.
     pub fn is_of_agents(&self) -> bool {
         !self.states.is_empty()
             || !self.times.is_empty()
             || self.rows.iter().any(|(key, _)| key.subject == Subject::Agent)
     }
 
-    /// Adds a contact that is closed, by the service targets of queues.
+    /// Adds a closed contact. `targets` supplies each queue's service level target.
     pub fn add_contact(
         &mut self,
         record: &ContactRecord,
@@ -146,14 +149,15 @@ impl Tally {
         self.add_contact_by(record, targets, true);
     }
 
-    /// The same by rules that may not [know](QueueCounters::closed) whoever came while a queue was closed.
+    /// Like `add_contact`. `knows_closed` selects whether [arrivals at a closed
+    /// queue](QueueCounters::closed) are counted separately.
     pub(crate) fn add_contact_by(
         &mut self,
         record: &ContactRecord,
         targets: impl Fn(&QueueId) -> ServiceTarget,
         knows_closed: bool,
     ) {
-        // One that was closed in the moment of the upgrade is older than tallies.
+        // A contact closed at the moment of the upgrade predates interval statistics.
         if self.since <= record.closed {
             let mut adding = Adding::new(self, record.channel, targets);
             adding.knows_closed = knows_closed;
@@ -161,31 +165,32 @@ impl Tally {
         }
     }
 
-    /// Adds a contact that was closed before this tally began, by the service targets in its record.
+    /// Adds a contact that closed before `since`, using the service level targets in its record.
     pub(crate) fn add_earlier_contact(&mut self, record: &ContactRecord) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
         Adding::new(self, record.channel, targets).count_contact(record);
     }
 
-    /// Adds a passage that was recorded before it began.
+    /// Adds a history chunk that was recorded before `since`.
     pub(crate) fn add_earlier_passage(&mut self, passage: &Passage) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
         Adding::new(self, passage.channel, targets).count_passage(passage);
     }
 
-    /// Adds how agents spent their time, as it was counted elsewhere.
+    /// Adds the agent times of `other`.
     pub(crate) fn add_times(&mut self, other: &Self) {
         for (key, time) in other.times.iter() {
             self.times.of(key.hash(), |known| known == key, || key.clone()).merge(*time);
         }
     }
 
-    /// Adds a passage on the way of a contact that goes on, when it is recorded.
+    /// Adds a history chunk of a live contact at the time it is recorded.
     pub fn add_passage(&mut self, passage: &Passage, recorded: LogTime) {
         self.add_passage_by(passage, recorded, true);
     }
 
-    /// The same by rules that may not [know](QueueCounters::closed) whoever came while a queue was closed.
+    /// Like `add_passage`. `knows_closed` selects whether [arrivals at a closed
+    /// queue](QueueCounters::closed) are counted separately.
     pub(crate) fn add_passage_by(
         &mut self,
         passage: &Passage,
@@ -200,7 +205,7 @@ impl Tally {
         }
     }
 
-    /// Adds the wrap-up of an agent who had passed on a contact that was closed before its end.
+    /// Adds a wrap-up after a transfer that ended after the contact closed.
     pub(crate) fn add_wrap_up(
         &mut self,
         attribution: Attribution<'_>,
@@ -213,7 +218,7 @@ impl Tally {
         }
     }
 
-    /// The same of an agent who had called the customer.
+    /// Like `add_wrap_up`, for an outbound call.
     pub(crate) fn add_call_wrap_up(
         &mut self,
         attribution: Attribution<'_>,
@@ -226,15 +231,17 @@ impl Tally {
         }
     }
 
-    /// Adds a state of an agent that is over.
+    /// Adds a completed agent state.
     pub fn add_state(&mut self, record: &AgentRecord) {
         if self.since <= record.ended {
             self.states.push(record.clone());
         }
     }
 
-    /// Adds how an agent spent the time until now. `known` is the row in which the agent was counted last, in
-    /// this tally or another one. It saves a look-up while the row stays the same, and is updated otherwise.
+    /// Adds an agent's time by activity, ending at `now`.
+    ///
+    /// `known` caches the position of the agent's last row, possibly in another `Tally`. It saves a
+    /// lookup while the row stays the same, and is updated otherwise.
     pub(crate) fn add_time(
         &mut self,
         agent: &AgentId,
@@ -253,7 +260,8 @@ impl Tally {
         }
     }
 
-    /// Nothing before it has begun: the state has the hash that it always had.
+    /// Returns the contribution to the state hash. This is 0 before accumulation starts, for hash
+    /// compatibility.
     pub(crate) fn hash(&self, digest: &mut Digest) -> u128 {
         if self.since == LogTime(0) {
             return 0;
@@ -279,9 +287,9 @@ impl Tally {
     }
 }
 
-/// Tells tallies from other parts of the state.
+/// Hash domain tag for interval statistics.
 const KIND: u8 = 16;
-/// Tells the time of agents from counters, which have their subject there.
+/// Hash tag for agent times, in the position where counter rows have their subject.
 const TIME: u8 = u8::MAX;
 
 fn digest_record(out: &mut Digest, record: &AgentRecord) {
@@ -357,7 +365,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_counts_for_its_agent_and_quarter_whatever_position_is_known() {
+    fn agent_time_is_attributed_correctly_with_stale_position() {
         let agents = ["anna", "borys", "olena"].map(|id| AgentId::new(id).unwrap());
         let (mut tally, mut plain) = (Tally::default(), BTreeMap::new());
         let mut known = [0, 7, u32::MAX];
@@ -370,7 +378,7 @@ mod tests {
                     plain.entry((interval_start(now), agent.clone())).or_default();
                 spent.merge(time);
             }
-            // Now and then each knows the position of another one.
+            // Periodically give each agent another agent's cached position.
             known.rotate_left(usize::from(minute.is_multiple_of(4)));
         }
         assert_eq!(plain.len(), 21);

@@ -1,4 +1,4 @@
-//! An agent as it is stored.
+//! Snapshot encoding of agents.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -26,7 +26,7 @@ use crate::table::{Fork, Table};
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};
 
-/// The tables that agents refer to, to read.
+/// The tables used to resolve an agent's references when reading.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     pub(super) queues: &'a Table<Queue>,
@@ -35,7 +35,8 @@ pub(super) struct Tables<'a> {
 }
 
 impl Tables<'_> {
-    /// As on the roster: agents share the texts of the tables' own ids.
+    /// Replaces the ids in `config` with the tables' copies, so that they share storage as on the
+    /// roster.
     fn share(self, config: &mut AgentConfig) {
         if let Some(site) = self.sites.by_key(config.home_site.as_str()) {
             config.home_site = site.id().clone();
@@ -54,7 +55,7 @@ impl Tables<'_> {
 }
 
 pub(super) fn write(agent: &Agent, sites: &Fork<Site>) -> v1::Agent {
-    // No `..`: a new field must be stored, or be rebuilt.
+    // No `..`, so that a new field must be explicitly stored or rebuilt.
     let Agent {
         config,
         config_hash: _,

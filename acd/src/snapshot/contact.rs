@@ -1,4 +1,4 @@
-//! A contact as it is stored.
+//! Snapshot encoding of contacts.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -22,7 +22,7 @@ use crate::table::{Fork, Table};
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::way::Way;
 
-/// The tables that contacts refer to, to write.
+/// The tables used to resolve a contact's references when writing.
 #[derive(Clone, Copy)]
 pub(super) struct Names<'a> {
     pub(super) queues: &'a Fork<Queue>,
@@ -30,7 +30,7 @@ pub(super) struct Names<'a> {
     pub(super) sites: &'a Fork<Site>,
 }
 
-/// The same, to read.
+/// The tables used to resolve a contact's references when reading.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     pub(super) queues: &'a Table<Queue>,
@@ -40,7 +40,7 @@ pub(super) struct Tables<'a> {
 }
 
 pub(super) fn write(contact: &Contact, names: Names<'_>) -> v1::Contact {
-    // No `..`: a new field must be stored, or be rebuilt.
+    // No `..`, so that a new field must be explicitly stored or rebuilt.
     let Contact {
         id,
         seq,
@@ -151,7 +151,7 @@ pub(super) fn read(stored: v1::Contact, tables: Tables<'_>) -> Result<Contact, R
         return Err(bad("a contact at a step that its queue has not"));
     }
     let ingress = PrincipalId::new(&ingress)?;
-    // As on arrival: contacts share the text of the table's own id.
+    // Share the id's storage with the table, as on arrival.
     let known = tables.principals.by_key(ingress.as_str());
     let ingress = known.map_or(ingress, |principal| principal.id.clone());
     let requirements: Requirements = Stored::from_stored(requirements, "Contact.requirements")?;
@@ -325,7 +325,7 @@ stored_words! {
     }
 }
 
-/// A grade that somebody gave, or the one of agents who were named.
+/// Parses a configured grade, or the special grade of explicitly named agents.
 fn any_grade(grade: u32) -> Result<Grade, Rejection> {
     if grade == u32::from(Grade::NAMED.get()) { Ok(Grade::NAMED) } else { Grade::new(grade) }
 }

@@ -1,4 +1,4 @@
-//! Closed contacts and first answers, as they are stored.
+//! Snapshot encoding of deduplication state: closed contacts and cached replies.
 
 use alloc::string::ToString;
 

@@ -1,4 +1,4 @@
-//! Drills, as they are stored.
+//! Snapshot encoding of drills.
 
 use alloc::vec::Vec;
 
@@ -55,7 +55,7 @@ impl Stored<v1::Drill> for Drill {
             parted,
         } = facts;
         let at = |time: &Option<LogTime>| time.map(|time| time.0);
-        // Counters that counted nothing are left out.
+        // Omit counters that are all zero.
         let any = |counters: &QueueCounters| {
             (*counters != QueueCounters::default()).then(|| counters.to_stored())
         };

@@ -1,4 +1,4 @@
-//! Elevations, alarms, timetables and open lines, as they are stored.
+//! Snapshot encoding of elevations, alarms, timetables and open lines.
 
 use super::{any_time, any_time_or_none};
 use crate::alarm::Alarm;

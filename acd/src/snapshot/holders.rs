@@ -1,4 +1,4 @@
-//! Certificates of people and machines, as they are stored.
+//! Snapshot encoding of the certificates of people and machines.
 
 use alloc::vec::Vec;
 

@@ -1,5 +1,8 @@
-//! What an island hands back beside its records: contacts that go on, agents, sessions of people. Deadlines are sent as the time
-//! that is left, as the attended clocks of the two sides stood still at other times.
+//! Encoding of the state that an island merges in addition to its records: live contacts, agents
+//! and sign-in sessions.
+//!
+//! Deadlines are sent as remaining time, because attended time pauses at different moments on the
+//! two sides.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -28,7 +31,7 @@ stored_messages! {
 }
 
 impl Centre {
-    /// All that an island hands back which was over at a time, but for its records.
+    /// Returns the items to merge, other than records, for an island that ended at `over`.
     pub(crate) fn items_to_hand_back(&self, island: &Island, over: LogTime) -> Vec<Item> {
         let end = Clocks { now: over, ..self.clocks }.attended();
         let times = self.tally.times.clone();
@@ -54,7 +57,7 @@ impl Centre {
             Item::Contact(contact::write(&contact, names))
         });
 
-        // Whoever has left did something since it began.
+        // An agent who has logged out was active after the island began.
         let worked =
             |agent: &&Agent| agent.session.is_some() || agent.activity_since > island.began;
         let mut workers: Vec<&Agent> = self.agents.iter().filter(worked).collect();
@@ -68,7 +71,8 @@ impl Centre {
         times.chain(closed).chain(live).chain(workers).chain(people).collect()
     }
 
-    /// Reads a contact that goes on. What it refers to may be gone since.
+    /// Decodes a live contact from an island. The objects that it refers to may have been deleted
+    /// since.
     pub(crate) fn read_handed_back(&self, mut stored: v1::Contact) -> Result<Contact, Rejection> {
         let is_there = |id: &str| self.agents.find(id).is_some();
         stored.preferred = stored.preferred.filter(|preferred| is_there(&preferred.agent));
@@ -89,7 +93,8 @@ impl Centre {
         Ok(contact)
     }
 
-    /// An agent with what an island says of them. The phone of the session may be nowhere by now.
+    /// Returns a copy of `agent` with the state reported by an island. The site of the session's
+    /// phone may no longer exist.
     pub(crate) fn read_worker(
         &self,
         agent: &Agent,
@@ -125,12 +130,12 @@ impl Centre {
     }
 }
 
-/// What is left until a deadline, in its place.
+/// Returns the time remaining until `deadline`, encoded as an `AttendedTime`.
 fn left(deadline: AttendedTime, now: AttendedTime) -> AttendedTime {
     AttendedTime(deadline.since(now).0)
 }
 
-/// Puts another time in the place of each deadline.
+/// Maps each of the contact's deadlines through `turn`.
 fn each_deadline(contact: &mut Contact, turn: impl Fn(AttendedTime) -> AttendedTime) {
     contact.wait_deadline = turn(contact.wait_deadline);
     match &mut contact.stage {
@@ -174,7 +179,7 @@ fn write_agent(agent: &Agent, sites: &Fork<Site>, now: AttendedTime) -> v1::Isla
     }
 }
 
-/// The agent whom a contact is with.
+/// Returns the id of the agent that a contact is assigned to.
 fn agent_of(contact: &v1::Contact) -> Option<&str> {
     use v1::stage::Stage as S;
     let with = match contact.stage.as_ref()?.stage.as_ref()? {

@@ -1,4 +1,4 @@
-//! Nodes and the tokens by which they join, as they are stored.
+//! Snapshot encoding of nodes and join tokens.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -112,7 +112,8 @@ impl Stored<v1::JoinToken> for IssuedToken {
     }
 }
 
-/// Tokens by number. Their numbers were drawn, those of the nodes that joined by them given.
+/// Decodes the join tokens, keyed by id. Checks that token ids, and the ids of nodes that used
+/// them, have been allocated.
 pub(super) fn read_tokens(
     stored: Vec<v1::JoinToken>,
     last_seq: Seq,

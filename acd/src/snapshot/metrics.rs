@@ -1,4 +1,4 @@
-//! Counters as they are stored. A set that counted nothing is left out.
+//! Snapshot encoding of counters. Sets that are all zero are omitted.
 
 use alloc::vec::Vec;
 

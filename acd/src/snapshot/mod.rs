@@ -1,27 +1,29 @@
-//! Snapshots: the state at one moment, as bytes from which any replica can go on.
+//! Snapshots: the serialised state at one point in the log, from which any replica can resume.
 //!
 //! ```text
-//! Centre::snapshot → Snapshot (forks; the centre goes on) → write → chunks of bytes
-//! chunks of bytes → Restorer::push, …, finish → rebuild what follows → same hash? → Centre
+//! Centre::snapshot → Snapshot (forks; the centre continues) → write → chunks of bytes
+//! chunks of bytes → Restorer::push, …, finish → rebuild derived state → same hash? → Centre
 //! ```
 //!
-//! - The bytes hold the format version, everything that is hashed, the last checkpoint, and the
-//!   state hash ([`proto::stored::v1::SnapshotItem`] and below). References are ids; slots,
-//!   classes, heaps and counts that follow from the rest are rebuilt.
-//! - The same state is the same bytes on every replica: items are in the order of numbers and
-//!   ids, never of slots.
-//! - A restored centre goes on exactly as the one that was written would have: the same answers,
-//!   events and hashes for ever after. Restoring therefore decides nothing anew. A deadline that
-//!   was due and had not fired is due and has not fired; who waits for one agent only goes on
-//!   waiting for that agent, also where a fresh look would give that up.
-//! - Bytes that are cut short, changed, or of another version are refused with words. What can be
-//!   built from a part of them never gets out.
+//! - A snapshot holds the format version, all hashed state, the last checkpoint and the state hash
+//!   (see [`proto::stored::v1::SnapshotItem`]). References are stored as ids; slots, classes, heaps
+//!   and derived counts are rebuilt.
+//! - The same state yields the same bytes on every replica: items are ordered by sequence number or
+//!   id, never by slot.
+//! - A restored centre behaves exactly like the original, with the same replies, events and hashes.
+//!   Restoring therefore makes no new decisions. An overdue deadline that had not fired is still
+//!   pending, and a contact waiting for one specific agent keeps waiting even if re-evaluation
+//!   would give that up.
+//! - Truncated or corrupted input, or another format version, is rejected with a descriptive error.
+//!   Partially restored state is never exposed.
 //!
-//! Cost: taking a snapshot copies one pointer per 32 entities, 64 remembered contacts or 1
-//! remembered answer: 15,000 pointers, 0.1 ms, for 100,000 contacts, 10,000 agents and as much
-//! memory of what is over as there may be. Afterwards each command copies the pages it changes,
-//! once, for as long as the snapshot lives: 20 µs more for most commands that do. Writing takes
-//! 0.2 s, restoring 0.5 s, beside the centre (`benches/snapshots.rs`).
+//! # Performance
+//!
+//! Taking a snapshot copies one pointer per 32 entities, 64 remembered contacts or 1 cached reply.
+//! With 100,000 contacts, 10,000 agents and full deduplication tables, that is 15,000 pointers and
+//! 0.1 ms. While the snapshot is alive, each modified page is copied once, which adds 20 µs to most
+//! commands that do so. Writing takes 0.2 s and restoring 0.5 s, concurrently with the centre
+//! (`benches/snapshots.rs`).
 
 mod agent;
 mod contact;
@@ -78,11 +80,11 @@ use crate::webhook::Webhook;
 
 pub use read::Restorer;
 
-/// The version of the format that this program writes, and the only one it reads.
+/// The only snapshot format version that this binary reads and writes.
 pub const FORMAT_VERSION: u32 = 1;
 
-/// The state of a contact centre as it was at one moment, whatever became of the centre since.
-/// It can be sent to another thread and written there.
+/// An immutable point-in-time copy of the state, which can be sent to another thread and written
+/// there.
 pub struct Snapshot {
     globals: Globals,
     sites: Fork<Site>,
@@ -115,7 +117,7 @@ pub struct Snapshot {
     state_to_hash: StateToHash,
 }
 
-/// The part of the state that there is one of.
+/// The singleton parts of the state.
 struct Globals {
     cluster: Option<Label>,
     version: u32,
@@ -139,19 +141,19 @@ struct Globals {
 }
 
 impl Snapshot {
-    /// The state hash at that moment. Takes milliseconds in a large centre.
+    /// Returns the snapshot's state hash. Takes milliseconds for a large centre.
     pub fn state_hash(&self) -> u128 {
         self.state_to_hash.state_hash()
     }
 }
 
 impl Centre {
-    /// The state as it is now, between two entries.
+    /// Takes a snapshot of the current state. Must be called between log entries.
     ///
-    /// While the snapshot lives, each command copies the pages it changes; drop it when it is
-    /// written, not later.
+    /// While the snapshot is alive, commands copy the pages that they modify, so drop it as soon as
+    /// it has been written.
     pub fn snapshot(&self) -> Snapshot {
-        // No `..`: a new part of the state must be written, or be rebuilt.
+        // No `..`, so that a new field must be explicitly stored or rebuilt.
         let Self {
             cluster,
             version,
@@ -281,35 +283,35 @@ impl Centre {
         }
     }
 
-    /// The centre of which these bytes are a snapshot; to be applied to what comes after it.
+    /// Restores a centre from a snapshot, ready to apply the subsequent log entries.
     ///
     /// # Errors
     ///
-    /// [`Rejection::BadSnapshot`] if the bytes are not all of a snapshot of a version that this
-    /// program knows, or not as they were written.
+    /// Returns [`Rejection::BadSnapshot`] if the bytes are incomplete, corrupted or of an
+    /// unsupported version.
     pub fn restore(bytes: &[u8]) -> Result<Self, Rejection> {
         Restorer::new().push(bytes)?.finish()
     }
 }
 
-/// The refusal of a snapshot, with its fault.
+/// Creates a `Rejection::BadSnapshot` with the given description.
 fn bad(what: impl Into<String>) -> Rejection {
     Rejection::BadSnapshot { what: Box::from(what.into()) }
 }
 
-// -- Numbers that have no bounds of their own -------------------------------------------------------
+// -- Values without range checks ------------------------------------------------------------------
 
-/// A time that the state machine worked out: it may lie after the last possible stamp.
+/// Decodes a time computed by the state machine, which may exceed the largest valid timestamp.
 fn any_time(ms: u64) -> Result<LogTime, Rejection> {
     Ok(LogTime(ms))
 }
 
-/// The same, or none.
+/// Like `any_time`, for an optional time.
 fn any_time_or_none(ms: Option<u64>) -> Result<Option<LogTime>, Rejection> {
     Ok(ms.map(LogTime))
 }
 
-/// A time that it added up.
+/// Decodes a duration accumulated by the state machine.
 fn any_duration(ms: u64) -> Result<Millis, Rejection> {
     Ok(Millis(ms))
 }

@@ -1,4 +1,4 @@
-//! The globals, sites, streams, and the configured objects, as they are stored.
+//! Snapshot encoding of globals, sites, ingress streams and configured objects.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -32,7 +32,7 @@ use crate::trail::AuditTrail;
 use crate::voucher::{Voucher, limits_in_order};
 use crate::webhook::{Webhook, WebhookConfig};
 
-// -- What there is one of -------------------------------------------------------------------------
+// -- Globals --------------------------------------------------------------------------------------
 
 impl Stored<v1::Centre> for Globals {
     fn to_stored(&self) -> v1::Centre {
@@ -175,7 +175,7 @@ stored_messages! {
 
 impl Stored<v1::Site> for Site {
     fn to_stored(&self) -> v1::Site {
-        // No `..`, here and below: a new field must be stored, or be rebuilt.
+        // No `..` here or below, so that a new field must be explicitly stored or rebuilt.
         let Self {
             config,
             seq,

@@ -1,4 +1,4 @@
-//! A centre from the bytes of a snapshot.
+//! Restores a centre from a snapshot.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -42,29 +42,29 @@ use crate::timetable::Timetable;
 use crate::voucher::Voucher;
 use crate::webhook::Webhook;
 
-/// Makes a centre of a snapshot that comes in chunks, however they are cut.
+/// Incrementally restores a centre from a snapshot that arrives in arbitrary chunks.
 ///
-/// A chunk that cannot be right takes the restorer with it, so nothing can go on from there. Holds
-/// no more of the bytes than one item of at most [`limits::SNAPSHOT_ITEM_BYTES_MAX`].
+/// An invalid chunk consumes the restorer, so restoring cannot continue after an error. At most one
+/// item of up to [`limits::SNAPSHOT_ITEM_BYTES_MAX`] is buffered.
 pub struct Restorer {
     partial: Box<Partial>,
 }
 
 struct Partial {
     centre: Centre,
-    /// The beginning of an item whose rest has not come yet.
+    /// The bytes of an incomplete item.
     pending: Vec<u8>,
-    /// The item that came last.
+    /// Position of the last item read.
     position: Option<Position>,
-    /// Number of items that came.
+    /// Number of items read.
     items: u64,
-    /// Of everything that came before the trailer.
+    /// Checksum of everything before the trailer.
     checksum: Xxh3,
-    /// Content of the trailer.
+    /// The state hash from the trailer.
     state_hash: Option<u128>,
 }
 
-/// Items come in this order, each once.
+/// The sort key of an item. Items must be in strictly ascending order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Position {
     Header,
@@ -79,7 +79,7 @@ enum Position {
     Ingress(PrincipalId),
     Holder(PrincipalId),
     Contact(Seq),
-    /// Time of its end, and the number of its item.
+    /// Closing time and item number.
     Closed(LogTime, u64),
     Answer(RequestId),
     Drill(DrillId),
@@ -87,9 +87,9 @@ enum Position {
     Alarm(AlarmId),
     Timetable(Option<CalendarId>),
     Choice(ChoiceList, ChoiceId),
-    /// The number of the item.
+    /// Item number.
     Tally(u64),
-    /// The hash of the customer.
+    /// Customer hash.
     Erasure(u128),
     SshKey(PublicKey),
     SignInSession(PublicKey),
@@ -97,14 +97,14 @@ enum Position {
     Invitation(PublicKey),
     Webhook(WebhookId),
     Voucher(PrincipalId),
-    /// The epoch of the island.
+    /// Island epoch.
     GivenBack(u64),
-    /// The hash of the customer, and the contact.
+    /// Customer hash and contact id.
     OpenLine(u64, ContactId),
     Trailer,
 }
 
-/// An item in its frame: bytes of the length in front of it, bytes with both.
+/// The size of a framed item in bytes: of its length prefix, and in total.
 struct Frame {
     prefix: usize,
     total: usize,
@@ -117,7 +117,7 @@ impl Default for Restorer {
 }
 
 impl Restorer {
-    /// A restorer that has got nothing yet.
+    /// Creates an empty restorer.
     pub fn new() -> Self {
         let partial = Partial {
             centre: Centre::new(),
@@ -130,23 +130,23 @@ impl Restorer {
         Self { partial: Box::new(partial) }
     }
 
-    /// Takes the next bytes.
+    /// Consumes the next chunk.
     ///
     /// # Errors
     ///
-    /// [`Rejection::BadSnapshot`] if they cannot be the next bytes of a snapshot of a version
-    /// that this program knows.
+    /// Returns [`Rejection::BadSnapshot`] if the chunk is not a valid continuation of a snapshot in
+    /// a supported version.
     pub fn push(mut self, chunk: &[u8]) -> Result<Self, Rejection> {
         self.partial.push(chunk)?;
         Ok(self)
     }
 
-    /// The centre, when everything has come.
+    /// Finishes restoring and returns the centre.
     ///
     /// # Errors
     ///
-    /// [`Rejection::BadSnapshot`] if something is missing, or the state that was read is not the
-    /// one that was written.
+    /// Returns [`Rejection::BadSnapshot`] if the snapshot is incomplete or the restored state does
+    /// not match the stored hash.
     pub fn finish(self) -> Result<Centre, Rejection> {
         let Partial { mut centre, pending, state_hash, .. } = *self.partial;
         let Some(state_hash) = state_hash else {
@@ -179,7 +179,7 @@ impl Partial {
                     }
                 }
             } else {
-                // As much as the item needs; of its length one byte at a time.
+                // Take only what the item needs, reading the length prefix one byte at a time.
                 let frame = self.frame(&self.pending)?;
                 let total = frame.map_or(self.pending.len() + 1, |frame| frame.total);
                 let needed = total.saturating_sub(self.pending.len()).min(rest.len());
@@ -197,7 +197,7 @@ impl Partial {
         Ok(())
     }
 
-    /// The frame of the item that begins here; none: its length is not all there.
+    /// Parses the frame at the start of `bytes`. Returns `None` if the length prefix is incomplete.
     fn frame(&self, bytes: &[u8]) -> Result<Option<Frame>, Rejection> {
         let mut length = 0;
         // Lengths up to 128 KiB take at most three bytes.
@@ -217,11 +217,11 @@ impl Partial {
         Err(bad(format!("item {}: longer than {max} bytes", self.items + 1)))
     }
 
-    /// Takes one item, with its length in front.
+    /// Processes one item, including its length prefix.
     fn take(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
         let item = self.items + 1;
         self.admit(framed, prefix).map_err(|rejection| match rejection {
-            // Nothing is wrong with the item.
+            // The item itself is valid.
             Rejection::RulesUnknown { .. } => rejection,
             Rejection::BadSnapshot { what } => bad(format!("item {item}: {what}")),
             other => bad(format!("item {item}: {other}")),
@@ -337,7 +337,7 @@ impl Partial {
                 let id = answered.first.request.id;
                 let count = centre.requests.len() + 1;
                 limit("remembered requests", count, limits::REQUESTS_TOTAL_MAX)?;
-                // One that comes twice is refused below, before anybody can ask for it.
+                // A duplicate is rejected below, before it can be looked up.
                 centre.requests.insert(answered, &mut centre.digest);
                 Position::Answer(id)
             }
@@ -481,7 +481,8 @@ impl Partial {
         if checksum != self.checksum.digest() {
             return Err(bad("the checksum is not that of the bytes"));
         }
-        // The checksum is not over itself: nothing but these three may be in it.
+        // The checksum does not cover the trailer, so reject anything in it beyond these three
+        // fields.
         let written = v1::SnapshotItem { item: Some(Item::Trailer(trailer)) };
         if written.encode_to_vec() != bytes {
             return Err(bad("the trailer is not as it is written"));
@@ -535,7 +536,7 @@ impl Centre {
         self.island = island;
     }
 
-    /// A number that can have been drawn: the next one drawn is another.
+    /// Checks that `seq` has already been allocated, so that it cannot be allocated again.
     fn drawn(&self, seq: Seq) -> Result<Seq, Rejection> {
         if seq > self.last_seq { Err(bad("a number that has not been drawn")) } else { Ok(seq) }
     }

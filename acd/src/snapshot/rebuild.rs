@@ -1,11 +1,11 @@
-//! Parts that follow from the state, after it was read: work and load of agents, counts of queues and
-//! sites, classes and lines, timers, hashes.
+//! Rebuilds derived state after a restore: agents' work and load, queue and site counts, matching
+//! classes and lines, timers and hashes.
 //!
-//! Everything here must come out as the commands that led to the state left it. None of it may
-//! be decided anew: a fresh look at a waiting contact could reach a step, or give up an agent, at
-//! a log position where no other replica does. So who waits for one agent only is read off the
-//! contact: a queued contact that has a preferred agent is in that agent's line
-//! ([`Centre::wait`] puts it there or takes the preference away).
+//! The result must be exactly what the original commands produced, so nothing may be decided
+//! afresh. Re-evaluating a waiting contact could advance a step, or drop a preferred agent, at a
+//! log position where no other replica does. Whether a contact waits for one specific agent is
+//! therefore read from the contact: a queued contact with a preferred agent is in that agent's line
+//! ([`Centre::wait`] either puts it there or clears the preference).
 
 use alloc::vec::Vec;
 
@@ -18,7 +18,7 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 
 impl Centre {
-    /// Makes a centre whose tables have been read ready to go on.
+    /// Rebuilds all derived state after the tables have been read.
     pub(super) fn rebuild(&mut self) -> Result<(), Rejection> {
         self.count()?;
         for slot in self.contacts.slots() {
@@ -28,7 +28,7 @@ impl Centre {
         for agent in &agents {
             self.list_phones(*agent);
         }
-        // Before any contact: nobody's line is looked at.
+        // Add agents before any contact, so that no agent's line is examined.
         for agent in agents {
             self.refresh(agent, true);
         }
@@ -38,13 +38,13 @@ impl Centre {
                 self.take_place(contact)?;
             }
         }
-        // Everything is new, so this is all timers and all hashes.
+        // Every entity is marked as changed, so this sets all timers and computes all hashes.
         self.schedule_changed();
         self.hash_changed();
         Ok(())
     }
 
-    /// Work of agents, lengths of queues, engagements at sites.
+    /// Recomputes agents' work, queue lengths and site engagements.
     fn count(&mut self) -> Result<(), Rejection> {
         let mut engaged: Vec<(OfferToken, Slot<Contact>, Engagement)> = Vec::new();
         let contacts: Vec<_> = self.contacts.slots().collect();
@@ -56,7 +56,7 @@ impl Centre {
             queue.length += u32::from(in_line);
             engaged.extend(stage.engagement().map(|with| (with.token, slot, with)));
         }
-        // Tokens are drawn one after the other: the order in which the offers came.
+        // Tokens are allocated sequentially, so this restores the order of offers.
         engaged.sort_by_key(|(token, slot, _)| (*token, *slot));
         for (_, slot, with) in engaged {
             let medium = self.contacts.get(slot).channel.medium();
@@ -79,7 +79,7 @@ impl Centre {
         Ok(())
     }
 
-    /// Puts a contact that waits into its class, or into the line of its agent.
+    /// Inserts a waiting contact into its class, or into its preferred agent's line.
     fn take_place(&mut self, slot: Slot<Contact>) -> Result<(), Rejection> {
         let contact = self.contacts.get(slot);
         let place = contact.place();

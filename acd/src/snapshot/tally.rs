@@ -1,4 +1,4 @@
-//! The counters since they were last recorded, in items of a bounded length.
+//! Snapshot encoding of the interval statistics not yet recorded, split into items of bounded size.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,19 +11,19 @@ use crate::rejection::Rejection;
 use crate::report::Tally;
 use crate::time::LogTime;
 
-/// Rows, times or states in an item: at most 600 bytes each.
+/// Maximum number of rows, times or states per item. Each takes at most 600 bytes.
 const PART: usize = 100;
 
 pub(super) fn write(tally: &Tally) -> Vec<v1::Tally> {
     if tally.since == LogTime(0) {
-        return Vec::new(); // It has not begun.
+        return Vec::new(); // Not started yet.
     }
     let v1::Tally { since_ms, mut rows, mut states, mut times } = tally.to_stored();
     let mut parts = Vec::new();
     while parts.is_empty() || !rows.is_empty() || !times.is_empty() || !states.is_empty() {
         let later = rows.split_off(rows.len().min(PART));
         let first = core::mem::replace(&mut rows, later);
-        // The times follow the rows, and the states the times.
+        // All rows come first, then times, then states.
         let later = times.split_off(if rows.is_empty() { times.len().min(PART) } else { 0 });
         let spent = core::mem::replace(&mut times, later);
         let is_last = rows.is_empty() && times.is_empty();
@@ -34,7 +34,7 @@ pub(super) fn write(tally: &Tally) -> Vec<v1::Tally> {
     parts
 }
 
-/// Adds a part to those that came before it.
+/// Appends one part to the statistics read so far.
 pub(super) fn read(stored: v1::Tally, tally: &mut Arc<Tally>) -> Result<(), Rejection> {
     let Tally { since, rows, states, times } = Stored::from_stored(stored, "Tally")?;
     let tally = Arc::make_mut(tally);

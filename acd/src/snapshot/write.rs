@@ -1,4 +1,4 @@
-//! A snapshot as bytes.
+//! Serialises a snapshot.
 
 use alloc::vec::Vec;
 
@@ -13,15 +13,16 @@ use crate::dedup::Remembered;
 use crate::limits;
 use crate::table::{Entity, Fork};
 
-/// Bytes that the sink gets at once, unless one item is longer.
+/// Size of the chunks passed to the sink, unless a single item is larger.
 const CHUNK_BYTES: usize = 64 * 1_024;
 
 impl Snapshot {
-    /// Writes the snapshot: `sink` gets the bytes in order, in chunks of about 64 KiB, at most
-    /// [`limits::SNAPSHOT_ITEM_BYTES_MAX`]. A sink that fails remembers that it did, and the
-    /// bytes are not used.
+    /// Writes the snapshot to `sink` in chunks of about 64 KiB, and of at most
+    /// [`limits::SNAPSHOT_ITEM_BYTES_MAX`].
+    ///
+    /// A fallible sink must record its own failure, and the caller must then discard the output.
     pub fn write(&self, sink: &mut dyn FnMut(&[u8])) {
-        // No `..`: a new part of the state must be written.
+        // No `..`, so that a new field cannot be left out of the snapshot.
         let Self {
             globals,
             sites,

@@ -1,7 +1,7 @@
-//! Passages: parts of long ways, which go to the records while the contact lives.
+//! History chunks: parts of a long history that are recorded while the contact is live.
 //!
-//! Reports count a passage when it is recorded, and the rest when the contact is closed. What the rest depends on is
-//! [carried over](CarryOver).
+//! Reports count a chunk when it is recorded, and the remainder when the contact closes. The state
+//! that the remainder depends on is [carried over](CarryOver).
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -16,24 +16,24 @@ use crate::limits;
 use crate::record::{each_once, queues_on, sites_on};
 use crate::time::{LogTime, Millis};
 
-/// A part of the way of a contact.
+/// A chunk of a contact's history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Passage {
     /// Time of the contact's arrival.
     pub arrived: LogTime,
-    /// Its first channel and site.
+    /// The contact's initial channel and site.
     pub origin: Origin,
-    /// Its kind when this was recorded.
+    /// The contact's channel when the chunk was recorded.
     pub channel: Channel,
-    /// Whether it is a question to a colleague, which is in no report.
+    /// Whether the contact is a consultation, which reports exclude.
     pub is_question: bool,
-    /// Number of moments in earlier passages.
+    /// Number of events in earlier chunks.
     pub earlier: u32,
-    /// The state that is carried over from before it.
+    /// The state carried over from earlier chunks.
     pub carried: CarryOver,
-    /// Its moments, in their order.
+    /// The chunk's events, in order.
     pub moments: Vec<Moment>,
-    /// The service targets that it was counted by, one for each of its [queues](Self::queues).
+    /// The service level targets that applied, one for each of the chunk's [queues](Self::queues).
     pub targets: Vec<ServiceTarget>,
 }
 
@@ -42,50 +42,50 @@ impl Passage {
         Part { carried: Some(&self.carried), moments: &self.moments }
     }
 
-    /// The queues that the contact was in, each once, in their order.
+    /// Returns the distinct queues that the contact visited, in order.
     pub fn queues(&self) -> Vec<&QueueId> {
         each_once(self.part().queues())
     }
 
-    /// The agents who answered it, each once, in their order.
+    /// Returns the distinct agents who answered the contact, in order.
     pub fn agents(&self) -> Vec<&AgentId> {
         each_once(self.part().agents())
     }
 
-    /// The agents to whom it was offered in vain, each once, in their order.
+    /// Returns the distinct agents with a failed offer, in order.
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
         each_once(self.part().offered_in_vain())
     }
 
-    /// The sites that count it, each once.
+    /// Returns the distinct sites that count the contact.
     pub fn sites(&self) -> Vec<&SiteId> {
         each_once([&self.origin.site].into_iter().chain(self.part().sites()))
     }
 
-    /// The service target that it was counted by in a queue.
+    /// Returns the service level target that applied in `queue`.
     pub(crate) fn target(&self, queue: &QueueId) -> Option<ServiceTarget> {
         let at = self.queues().iter().position(|other| *other == queue)?;
         self.targets.get(at).copied()
     }
 }
 
-/// The summary of passages in a contact and its record.
+/// A summary of a contact's history chunks, stored in the contact and its record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Passages {
-    /// Number of their moments.
+    /// Total number of events in the chunks.
     pub moments: u32,
-    /// The queues that the contact was in: each once, and the first [`limits::PASSED_MAX`].
+    /// The first [`limits::PASSED_MAX`] distinct queues that the contact visited.
     pub queues: Vec<QueueId>,
-    /// The agents who answered it, in the same way.
+    /// The distinct agents who answered the contact, limited like `queues`.
     pub agents: Vec<AgentId>,
-    /// The sites where agents worked to whom it was offered, in the same way.
+    /// The distinct sites of the agents to whom the contact was offered, limited like `queues`.
     pub sites: Vec<SiteId>,
-    /// The state that they leave to the next part.
+    /// The state carried over to the rest of the history.
     pub carried: CarryOver,
 }
 
 impl Passages {
-    /// The same with the next one.
+    /// Returns the summary `before`, extended by the next chunk.
     pub(super) fn with(before: Option<Box<Self>>, passage: &Passage) -> Self {
         let (mut queues, mut agents, mut sites) = match before {
             Some(before) => (before.queues, before.agents, before.sites),
@@ -115,7 +115,7 @@ impl Passages {
     }
 }
 
-/// Adds ids that are not there yet, as far as there is room.
+/// Appends the ids not yet in `known`, up to the limit.
 fn remember<'a, T: Clone + PartialEq + 'a>(known: &mut Vec<T>, more: impl Iterator<Item = &'a T>) {
     for id in more {
         if known.len() < limits::PASSED_MAX && !known.contains(id) {
@@ -124,18 +124,19 @@ fn remember<'a, T: Clone + PartialEq + 'a>(known: &mut Vec<T>, more: impl Iterat
     }
 }
 
-/// How a contact stood between two parts of its way: what reports need to know of the earlier one. Times are since its arrival.
+/// The state of a contact at a chunk boundary, as needed by reports. Times are relative to the
+/// contact's arrival.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CarryOver {
-    /// The queue it was in, or was answered from.
+    /// The queue in which the contact was waiting, or from which it was answered.
     pub queue: QueueId,
-    /// Since when.
+    /// Time at which the contact entered that queue.
     pub entered: Millis,
-    /// Whether an agent had called the customer, and had not passed them on.
+    /// Whether the contact was an outbound call that had not been transferred.
     pub is_call: bool,
-    /// The agent to whom it was offered, or who had it.
+    /// The offer or conversation in progress.
     pub with: Option<WithAgent>,
-    /// Agents who had passed it on and still wrapped up.
+    /// Wrap-ups in progress after transfers.
     pub wrap_ups: Vec<OpenWrapUp>,
 }
 
@@ -144,35 +145,35 @@ pub struct CarryOver {
 pub struct WithAgent {
     /// The agent.
     pub agent: AgentId,
-    /// The site the agent worked at.
+    /// The agent's site.
     pub site: SiteId,
     /// Time of the answer.
     pub answered: Option<Millis>,
-    /// Since when the customer was on hold.
+    /// Start of the current hold.
     pub held: Option<Millis>,
-    /// The time on hold before that.
+    /// Hold time before the current hold.
     pub hold: Millis,
     /// End of the conversation.
     pub over: Option<Millis>,
 }
 
-/// The wrap-up of an agent who had passed a contact on.
+/// An agent's wrap-up after a transfer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenWrapUp {
     /// The agent.
     pub agent: AgentId,
-    /// The site the agent worked at.
+    /// The agent's site.
     pub site: SiteId,
     /// The queue from which the agent had answered.
     pub queue: QueueId,
-    /// Its beginning.
+    /// Start of the wrap-up.
     pub since: Millis,
-    /// Whether the agent had called the customer.
+    /// Whether the conversation was an outbound call.
     pub has_called: bool,
 }
 
 impl CarryOver {
-    /// Of a contact that has just arrived.
+    /// Creates the state of a contact that has just arrived.
     pub(crate) fn at_arrival(queue: QueueId, channel: Channel) -> Self {
         let is_call = channel == Channel::Outgoing;
         Self { queue, entered: Millis::ZERO, is_call, with: None, wrap_ups: Vec::new() }
@@ -198,21 +199,21 @@ impl CarryOver {
     }
 }
 
-/// Moments in a row, and what is carried over from before them.
+/// A run of consecutive events, with the state carried over from earlier events.
 #[derive(Clone, Copy)]
 pub(crate) struct Part<'a> {
-    /// None: the way begins with them.
+    /// `None` at the start of the history.
     carried: Option<&'a CarryOver>,
     moments: &'a [Moment],
 }
 
 impl<'a> Part<'a> {
-    /// The last part of a way.
+    /// Returns the last part of a history.
     pub fn of(passages: Option<&'a Passages>, moments: &'a [Moment]) -> Self {
         Self { carried: passages.map(|passages| &passages.carried), moments }
     }
 
-    /// The agent who had the contact at the beginning.
+    /// Returns the offer or conversation in progress at the start of this part.
     fn with(self) -> Option<&'a WithAgent> {
         self.carried?.with.as_ref()
     }
@@ -227,7 +228,7 @@ impl<'a> Part<'a> {
         first.into_iter().chain(sites_on(self.moments))
     }
 
-    /// The agents who answered.
+    /// Returns the agents who answered.
     pub fn agents(self) -> impl Iterator<Item = &'a AgentId> {
         let with = self.with();
         let first = with.filter(|with| with.answered.is_some()).map(|with| &with.agent);
@@ -243,7 +244,7 @@ impl<'a> Part<'a> {
         first.into_iter().chain(others)
     }
 
-    /// The agents to whom it was offered in vain.
+    /// Returns the agents with a failed offer.
     pub fn offered_in_vain(self) -> impl Iterator<Item = &'a AgentId> {
         let mut offered = self.with().map(|with| &with.agent);
         self.moments.iter().filter_map(move |moment| match &moment.what {
