@@ -1,4 +1,4 @@
-//! Three nodes that serve clients and each other.
+//! A three-node cluster serving clients and peers.
 
 use std::fs;
 use std::path::Path;
@@ -15,7 +15,7 @@ use node::seams::TcpAcceptor;
 use node::submit::Answer;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn three_nodes_take_commands_and_refuse_strangers() {
+async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
     let mut cluster = Cluster::found("").await;
     for number in 1..=3 {
         let operator = &cluster.founded.operator;
@@ -40,8 +40,8 @@ async fn three_nodes_take_commands_and_refuse_strangers() {
     let answer = cluster.ask(1, &cluster.identity("petro"), &submission("petro", hang_up)).await;
     assert!(matches!(answer, Answer::Refused { .. }), "{answer:?}");
 
-    // The certificate of another cluster, and one from another authority for this cluster. By
-    // itself such a client does not trust the node; if it is made to, the node refuses it.
+    // A certificate for another cluster, and one for this cluster from another CA. Such a client
+    // does not trust the node; if forced to, it is rejected by the node.
     let name = cluster.founded.operator.principal();
     for other in [node::identity::ClusterId(77), cluster.founded.founding.cluster] {
         let other = Authority::create(other, validity(), &mut rand::rng()).unwrap();
@@ -68,7 +68,7 @@ async fn three_nodes_take_commands_and_refuse_strangers() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_was_away_for_long_catches_up_by_snapshot_with_all_records() {
+async fn lagging_node_catches_up_by_snapshot_with_all_records() {
     let settings = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n";
     let mut cluster = Cluster::found(settings).await;
     let away = 3;
@@ -109,8 +109,8 @@ async fn a_node_that_was_away_for_long_catches_up_by_snapshot_with_all_records()
     }
 }
 
-/// The last entry that a node's records cover, and the log positions of the records. None is
-/// missing between.
+/// Returns the last entry covered by a node's records and their log positions, asserting that there
+/// are no gaps.
 fn records(data: &Path) -> (u64, Vec<(u64, u32)>) {
     use node::storage::records::{MemoryIndex, RecordStore};
     let disk = Arc::new(node::seams::RealDisk::new(data));
@@ -123,7 +123,7 @@ fn records(data: &Path) -> (u64, Vec<(u64, u32)>) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_with_a_wiped_disk_is_refused_by_its_peers() {
+async fn peers_reject_node_with_wiped_disk() {
     let mut cluster = Cluster::found("").await;
     let wiped = 2;
     cluster.stop(wiped).await;
@@ -138,8 +138,8 @@ async fn a_node_with_a_wiped_disk_is_refused_by_its_peers() {
     let refused = Daemon::start(setup, acceptor).await.err().unwrap();
     assert!(refused.to_string().contains("E-NO-MARKER"), "{refused}");
 
-    // The operator makes the disk look new, with another disk's number, but the others know its
-    // real one.
+    // The operator re-initialises the disk with a different incarnation, but the peers know the
+    // original.
     let mut founding = cluster.founded.founding.clone();
     founding.members[wiped as usize - 1].incarnation += 1;
     fs::write(data.join("founding.toml"), founding.to_toml()).unwrap();
@@ -167,19 +167,19 @@ async fn a_node_with_a_wiped_disk_is_refused_by_its_peers() {
         "node 2 has another disk than it joined with: join a new node for it, and remove this \
          number then"
     );
-    // The cluster continues without the node, which never learns any entry.
+    // The cluster continues without the node, which never receives an entry.
     cluster.reply(1, ADMIN, put_skill("after")).await;
     assert_eq!(cluster.node(wiped).state().last_applied(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_hand_over_to_a_node_that_is_gone_leaves_a_cluster_that_goes_on() {
+async fn cluster_survives_leadership_transfer_to_down_node() {
     let mut cluster = Cluster::found("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let leads = leader(&cluster).await;
     let gone = leads % 3 + 1;
     cluster.stop(gone).await;
-    // The cluster accepts commands again, whether a third node leads meanwhile or none did.
+    // The cluster accepts commands again, whether or not a third node led in the meantime.
     cluster.node(leads).hand_over_to(gone).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
     cluster.start(gone).await;
@@ -187,7 +187,7 @@ async fn a_hand_over_to_a_node_that_is_gone_leaves_a_cluster_that_goes_on() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_follower_that_starts_again_soon_knows_how_old_its_state_is() {
+async fn quickly_restarted_follower_knows_its_staleness() {
     let mut cluster = Cluster::found("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let follows = leader(&cluster).await % 3 + 1;

@@ -1,4 +1,4 @@
-//! The valid content of `node.toml`, and the errors for invalid content.
+//! Parsing and validation of `node.toml`.
 
 use std::path::Path;
 
@@ -31,7 +31,7 @@ fn a_short_file_is_enough() {
 }
 
 #[test]
-fn everything_can_be_said() {
+fn all_keys_are_parsed() {
     let text = r#"
 node = 3
 site = "lviv"
@@ -73,7 +73,7 @@ listen = "[::1]:0"
 }
 
 #[test]
-fn refusals_say_where_why_and_what_to_do() {
+fn errors_give_location_cause_and_remedy() {
     let cases = [
         (
             GOOD.replace("metro", "galaxy"),
@@ -163,7 +163,7 @@ fn addresses_are_host_and_port() {
 }
 
 #[test]
-fn raft_takes_the_settings_of_every_profile() {
+fn every_profile_yields_valid_raft_config() {
     for profile in Profile::ALL {
         let mut config = parse(GOOD).unwrap();
         config.timing = profile.timing();

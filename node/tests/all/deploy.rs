@@ -1,5 +1,5 @@
-//! The files in `deploy/` match the software: keys, metrics, exit codes, and the programs that read
-//! the files.
+//! Checks the files in `deploy/` against the software (keys, metrics, exit codes) and the tools
+//! that consume them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,7 +18,7 @@ fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-/// The tables and keys of a file, as `table.key`.
+/// Returns the keys of a TOML file as `table.key`.
 fn keys(text: &str) -> BTreeSet<String> {
     let table: toml::Table = text.parse().unwrap();
     table
@@ -31,7 +31,7 @@ fn keys(text: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn the_sample_of_node_toml_has_every_key_and_shows_the_defaults() {
+fn sample_node_toml_lists_every_key_with_its_default() {
     let sample = read("deploy/node.toml");
     let path = Path::new("/var/lib/quorumcall/node.toml");
     let config = NodeConfig::parse(&sample, path).unwrap();
@@ -56,7 +56,7 @@ fn the_sample_of_node_toml_has_every_key_and_shows_the_defaults() {
     assert_eq!(keys(&uncommented), keys(reference));
 }
 
-/// Words that look like metric names.
+/// Returns the words that look like metric names.
 fn metrics(text: &str) -> BTreeSet<&str> {
     let is_part = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
     text.split(|c| !is_part(c))
@@ -65,7 +65,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 }
 
 #[test]
-fn rules_ask_only_for_metrics_that_there_are() {
+fn prometheus_rules_use_only_existing_metrics() {
     let page = read("docs/metrics.md");
     let described = metrics(&page);
     for file in ["quorumcall.rules.yml", "quorumcall.tests.yml"] {
@@ -80,7 +80,7 @@ fn rules_ask_only_for_metrics_that_there_are() {
 }
 
 #[test]
-fn dashboards_show_only_metrics_that_there_are() {
+fn dashboards_use_only_existing_metrics() {
     let page = read("docs/metrics.md");
     let described = metrics(&page);
     for file in ["centre", "nodes"] {
@@ -105,7 +105,7 @@ fn dashboards_show_only_metrics_that_there_are() {
 }
 
 #[test]
-fn dashboards_show_no_frozen_or_past_figures_as_current() {
+fn dashboards_never_show_stale_values_as_current() {
     for file in ["centre", "nodes"] {
         let text = read(&format!("deploy/prometheus/{file}.dashboard.json"));
         let board: Value = serde_json::from_str(&text).unwrap();
@@ -123,14 +123,14 @@ fn dashboards_show_no_frozen_or_past_figures_as_current() {
     }
 }
 
-/// The sections of a page, as in links.
+/// Returns the link anchors of a page's headings.
 fn anchors(page: &str) -> BTreeSet<String> {
     let letter = |c: char| match c {
         ' ' => Some('-'),
         c if c.is_alphanumeric() || c == '-' || c == '_' => Some(c.to_ascii_lowercase()),
         _ => None,
     };
-    // In a block of code, `#` begins a comment.
+    // Skip code blocks, where `#` starts a comment.
     let prose = page.split("```").step_by(2);
     prose
         .flat_map(str::lines)
@@ -140,7 +140,7 @@ fn anchors(page: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn links_to_sections_lead_to_one() {
+fn section_links_resolve() {
     let files = |folder: &'static str| {
         let files = fs::read_dir(root().join(folder)).unwrap();
         files.map(move |file| format!("{folder}/{}", file.unwrap().file_name().to_str().unwrap()))
@@ -168,7 +168,8 @@ fn links_to_sections_lead_to_one() {
     assert!(dead.is_empty(), "{dead:#?}");
 }
 
-/// An alert's severity in a section of the guide: the last such word before its name.
+/// Returns an alert's severity in a section of the guide: the last severity label before the
+/// alert's name.
 fn severity_in(guide: &str, section: &str, alert: &str) -> Option<&'static str> {
     let mut parts = guide.split("\n## ");
     let part = parts.find(|part| anchors(&format!("## {part}")).contains(section))?;
@@ -178,7 +179,7 @@ fn severity_in(guide: &str, section: &str, alert: &str) -> Option<&'static str> 
 }
 
 #[test]
-fn every_alert_says_how_urgent_it_is_what_happened_and_where_to_read_on() {
+fn every_alert_has_severity_description_and_runbook() {
     let rules = read("deploy/prometheus/quorumcall.rules.yml");
     let guide = read("docs/operations.md");
     let mut names = BTreeSet::new();
@@ -202,7 +203,7 @@ fn every_alert_says_how_urgent_it_is_what_happened_and_where_to_read_on() {
 }
 
 #[test]
-fn the_service_starts_again_after_a_fault_and_not_after_a_refusal() {
+fn service_restarts_after_fault_but_not_after_rejection() {
     let unit = read("deploy/systemd/quorumcall-node.service");
     let setting = |key: &str| {
         let values: Vec<_> = unit.lines().filter_map(|line| line.strip_prefix(key)).collect();
@@ -220,16 +221,16 @@ fn the_service_starts_again_after_a_fault_and_not_after_a_refusal() {
 }
 
 #[test]
-fn the_backup_has_an_hour_that_there_is_each_night() {
+fn backup_timer_uses_utc() {
     let timer = read("deploy/systemd/quorumcall-backup.timer");
     let times: Vec<_> = timer.lines().filter_map(|line| line.strip_prefix("OnCalendar=")).collect();
     assert!(!times.is_empty() && times.iter().all(|time| time.ends_with(" UTC")), "{times:?}");
-    // Two backups in one night of the local calendar have different names.
+    // Two backups on the same local date get different names.
     assert!(read("deploy/systemd/quorumcall-backup.service").contains("$(date -u +%%F).qc"));
 }
 
 #[test]
-fn the_list_of_erased_customers_is_written_with_each_backup_and_not_among_them() {
+fn erasure_list_is_written_with_backups_but_stored_separately() {
     let unit = read("deploy/systemd/quorumcall-backup.service");
     let of = |key: &str| unit.lines().filter_map(|line| line.strip_prefix(key)).collect::<Vec<_>>();
     let commands = of("ExecStart=");
@@ -241,9 +242,9 @@ fn the_list_of_erased_customers_is_written_with_each_backup_and_not_among_them()
 }
 
 #[test]
-fn the_sizing_shows_the_times_of_the_profiles() {
+fn sizing_guide_matches_profile_timings() {
     let page = read("docs/sizing.md");
-    // Formats a number as people write it: 1,500.
+    // Formats a number with a thousands separator: 1,500.
     let text = |ms: u64| match (ms / 1_000, ms % 1_000) {
         (0, ms) => ms.to_string(),
         (thousands, rest) => format!("{thousands},{rest:03}"),
@@ -263,10 +264,10 @@ fn the_sizing_shows_the_times_of_the_profiles() {
     }
 }
 
-/// Prints the parts that it skips, which `--nocapture` shows.
+/// Run with `--nocapture` to see which checks were skipped.
 #[cfg(target_os = "linux")]
 #[test]
-fn the_programs_that_read_it_take_it() {
+fn deploy_files_pass_external_validators() {
     let output = Command::new(root().join("deploy/check")).output().unwrap();
     let said = String::from_utf8_lossy(&output.stdout);
     println!("{said}");
@@ -275,9 +276,9 @@ fn the_programs_that_read_it_take_it() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_check_that_is_skipped_is_a_failure_in_ci() {
-    // An old systemd, and a kernel that hides its firewalls. bash treats these functions as
-    // programs.
+fn skipped_check_fails_in_ci() {
+    // Simulate an old systemd and a kernel that denies access to its firewall. Exported bash
+    // functions stand in for the binaries.
     let programs = [
         ("systemd-analyze", "echo 'systemd 249 (249.11)'"),
         ("systemd-sysusers", ":"),

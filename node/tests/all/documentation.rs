@@ -1,4 +1,4 @@
-//! The examples and tables in `docs/clusters.md` and `docs/node-toml.md` are right.
+//! Verifies the examples and tables in `docs/clusters.md` and `docs/node-toml.md`.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +10,7 @@ fn page(name: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name)).unwrap()
 }
 
-/// The TOML examples of a page.
+/// Returns the TOML examples of a page.
 fn examples(name: &str) -> Vec<String> {
     let page = page(name);
     let mut parts = page.split("```");
@@ -22,13 +22,13 @@ fn examples(name: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_plan_of_a_cluster_is_taken() {
+fn cluster_plan_example_parses() {
     let [plan] = &examples("clusters.md")[..] else { panic!("one example") };
     assert_eq!(Plan::parse(plan, Path::new("plan.toml")).unwrap().nodes.len(), 3);
 }
 
 #[test]
-fn the_examples_of_node_toml_are_taken_and_show_the_defaults() {
+fn node_toml_examples_parse_and_show_defaults() {
     let [config, timing] = &examples("node-toml.md")[..] else { panic!("two examples") };
     let path = Path::new("node.toml");
     let parsed = NodeConfig::parse(config, path).unwrap();
@@ -43,7 +43,7 @@ fn the_examples_of_node_toml_are_taken_and_show_the_defaults() {
 }
 
 #[test]
-fn the_table_of_node_toml_has_each_bounded_key_with_its_limits() {
+fn node_toml_table_lists_limits_of_every_bounded_key() {
     let page = page("node-toml.md");
     let [config, _] = &examples("node-toml.md")[..] else { panic!("two examples") };
     let rows: Vec<Vec<&str>> = page
@@ -55,7 +55,7 @@ fn the_table_of_node_toml_has_each_bounded_key_with_its_limits() {
         })
         .map(|line| line.trim_matches('|').split('|').map(str::trim).collect())
         .collect();
-    // Only the keys of these sections have more than one word.
+    // Only keys in these sections contain an underscore.
     let bounded = config.lines().filter(|line| !line.starts_with('#') && line.contains('_'));
     assert_eq!(rows.len(), bounded.count(), "each key of [log], [events] and [limits] has a row");
 

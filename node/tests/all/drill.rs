@@ -1,4 +1,4 @@
-//! A drill with the loss of a city: the behaviour of its nodes, and their return.
+//! Site-loss drills: how the site's nodes behave, and how they return.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -24,7 +24,7 @@ use tonic::{Code, Request};
 
 /// The shortest valid drill.
 const SHORT: Millis = acd::limits::DRILL_MIN;
-/// A drill that the test ends itself.
+/// Duration of a drill that the test aborts.
 const LONG: Millis = Millis::minutes(30);
 
 fn city(node: u64) -> SiteId {
@@ -38,13 +38,13 @@ fn plan_of(gone: u64, duration: Millis) -> DrillPlan {
 }
 
 impl Cluster {
-    /// Starts a drill of a node's city, and waits until the node has cut itself off and the asked
-    /// node knows of the drill.
+    /// Starts a drill of the site of node `gone`. Waits until that node has isolated itself and
+    /// node `at` knows of the drill.
     async fn drill(&self, at: u64, gone: u64, duration: Millis) {
         let mut config = SiteConfig::new(city(gone), label("City"));
         config.return_mode = ReturnMode::After(Millis(300));
         self.reply(at, ADMIN, SiteCommand::Put { config, expected: None }).await;
-        // The leader may have missed a city for a moment during the founding.
+        // The leader may have briefly lost contact with a site during bootstrap.
         let is_well = |at: u64| {
             let view = self.node(at).state().view();
             CITIES.iter().all(|id| {
@@ -54,7 +54,7 @@ impl Cluster {
         };
         until("all cities are well", || (1..=3).all(is_well)).await;
         let start = DrillCommand::Start { plan: plan_of(gone, duration), expected: None };
-        // The asked node may be cut off before it can answer.
+        // Node `at` may be isolated before it can reply.
         let asked = pin!(async {
             self.reply(at, ADMIN, start).await;
             std::future::pending::<()>().await;
@@ -68,12 +68,12 @@ impl Cluster {
         self.node(node).fence().standing().is_some()
     }
 
-    /// The last drill in a node's state.
+    /// Returns the latest drill in a node's state.
     fn last(&self, at: u64) -> Drill {
         self.node(at).state().view().centre().drills().last().expect("a drill").clone()
     }
 
-    /// Waits for the drill's end, the city's return and the report.
+    /// Waits until the drill has ended, the site has returned and the report is complete.
     async fn is_over(&self, at: u64, gone: u64) -> Drill {
         until("it takes part again", || !self.is_cut_off(gone)).await;
         self.is_back(at, gone).await;
@@ -100,7 +100,7 @@ impl Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_city_that_is_drilled_serves_nobody_and_votes_for_nobody_until_it_is_called_back() {
+async fn drilled_site_neither_serves_nor_votes_until_aborted() {
     let cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (gone, here) = (leads % 3 + 1, (leads + 1) % 3 + 1);
@@ -141,12 +141,12 @@ async fn a_city_that_is_drilled_serves_nobody_and_votes_for_nobody_until_it_is_c
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_leaders_city_is_drilled_like_any_other_until_its_time_is_over() {
+async fn drill_of_leader_site_runs_until_its_deadline() {
     let cluster = Cluster::found("").await;
     let gone = leader(&cluster).await;
     let here = gone % 3 + 1;
     cluster.drill(here, gone, SHORT).await;
-    // Another node leads, and accepts commands.
+    // Another node takes over and accepts commands.
     cluster.reply(here, ADMIN, put_skill("meanwhile")).await;
     let drill = cluster.is_over(here, gone).await;
     assert_eq!(drill.aborted, None);
@@ -158,7 +158,7 @@ async fn the_leaders_city_is_drilled_like_any_other_until_its_time_is_over() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_is_started_again_within_the_drill_stays_cut_off() {
+async fn node_restarted_during_drill_stays_isolated() {
     let mut cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (gone, here) = (leads % 3 + 1, (leads + 1) % 3 + 1);
@@ -175,20 +175,20 @@ async fn a_node_that_is_started_again_within_the_drill_stays_cut_off() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_drill_in_which_the_majority_is_lost_ends_before_it_is_an_outage() {
+async fn drill_aborts_when_quorum_is_lost() {
     let mut cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (gone, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.drill(leads, gone, LONG).await;
     until("it is lost", || cluster.last(leads).facts.lost.is_some()).await;
     cluster.stop(other).await;
-    // The remaining node cannot write an abort. It calls the drilled node back.
+    // The remaining node cannot commit an abort, so it recalls the drilled node directly.
     until("it takes part again", || !cluster.is_cut_off(gone)).await;
     until("it is aborted", || cluster.last(leads).aborted.is_some()).await;
     assert_ne!(cluster.last(leads).phase(cluster.node(leads).now()), Phase::Failing);
     cluster.reply(gone, ADMIN, put_skill("work-goes-on")).await;
 
-    // Without that voter no other drill begins, whether or not the city is to serve its own callers.
+    // While that voter is down, no new drill can start, with or without island mode.
     let (plan, expected) = (plan_of(gone, SHORT), None);
     let start = DrillCommand::Start { plan: plan.clone(), expected };
     for begin in [start, DrillCommand::Isolate { plan, expected }] {
@@ -208,7 +208,7 @@ async fn a_drill_in_which_the_majority_is_lost_ends_before_it_is_an_outage() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_abort_is_carried_out_although_the_leader_dies_that_wrote_it() {
+async fn abort_takes_effect_after_leader_dies() {
     let mut cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (gone, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
@@ -222,7 +222,7 @@ async fn an_abort_is_carried_out_although_the_leader_dies_that_wrote_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_cannot_take_a_node_out_of_drills_to_come() {
+async fn peer_cannot_exempt_node_from_future_drills() {
     let cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (gone, here) = (leads % 3 + 1, (leads + 1) % 3 + 1);

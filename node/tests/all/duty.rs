@@ -1,4 +1,4 @@
-//! Duty over real nodes: the rights of operators at a console, and the alarms.
+//! Operations on real nodes: console elevations and alarms.
 
 use crate::common::*;
 use acd::codec::{command_to_stored, reply_from_stored};
@@ -17,11 +17,11 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
 use tonic::Code;
 
-/// The node that the operators ask.
+/// The node that the operators connect to.
 const HERE: u64 = 1;
 
 impl Cluster {
-    /// The answer to an operator's console: a reply, or the code of a refusal.
+    /// Submits a command as an operator's console would. Returns the reply or the rejection code.
     async fn ask_as(
         &self,
         who: &str,
@@ -66,7 +66,7 @@ impl Cluster {
         }
     }
 
-    /// The cluster's alarm for this city.
+    /// Returns the cluster's alarm for a site.
     async fn alarm(&self, id: &str) -> Option<stored::Alarm> {
         let mut client =
             ReadsClient::with_origin(self.channel(HERE, &self.identity("vira")), origin());
@@ -83,7 +83,7 @@ fn close_queue() -> ConfigCommand {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_console_changes_something_under_a_good_elevation_of_its_own_only() {
+async fn console_writes_require_own_valid_elevation() {
     let cluster = Cluster::found("").await;
     let people = [("oksana", Role::Operator), ("orest", Role::Operator), ("vira", Role::Viewer)];
     for (who, role) in people {
@@ -108,7 +108,7 @@ async fn a_console_changes_something_under_a_good_elevation_of_its_own_only() {
     let viewer = cluster.ask_as("vira", Some(0), elevate).await;
     assert_eq!(viewer, Err("PermissionDenied".to_owned()));
 
-    // The leader may have answered before this node applied the last command.
+    // The leader may have replied before this node applied the last command.
     cluster.agree().await;
     let acts = cluster.node(HERE).state().recent_records();
     let closures = acts.iter().filter_map(|logged| {
@@ -125,7 +125,7 @@ async fn a_console_changes_something_under_a_good_elevation_of_its_own_only() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_loss_of_a_city_is_an_alarm_until_the_city_is_back() {
+async fn site_loss_alarm_lasts_until_site_returns() {
     let mut cluster = Cluster::found("").await;
     cluster.grant("oksana", &[Role::Operator], None).await;
     cluster.grant("vira", &[Role::Viewer], None).await;

@@ -1,10 +1,10 @@
-//! Every code that the daemon prints is explained in `docs/errors.md`.
+//! Checks that `docs/errors.md` explains every error code that the daemon prints.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-/// The codes in a text: `"E-…"` in quotes.
+/// Collects the quoted `"E-…"` codes in `text`.
 fn codes(text: &str, found: &mut BTreeSet<String>) {
     for part in text.split('"').filter(|part| part.starts_with("E-")) {
         if part.bytes().all(|b| b.is_ascii_uppercase() || b == b'-') {
@@ -25,7 +25,7 @@ fn walk(folder: &Path, found: &mut BTreeSet<String>) {
 }
 
 #[test]
-fn every_code_has_an_entry() {
+fn every_error_code_is_documented() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut found = BTreeSet::new();
     walk(&root.join("src"), &mut found);

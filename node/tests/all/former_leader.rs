@@ -1,4 +1,4 @@
-//! Messages of a leader that has lost its office, and that arrive late.
+//! Delayed messages from a deposed leader.
 
 use crate::common::*;
 use futures::stream;
@@ -10,13 +10,13 @@ use proto::peer::v1::append_response::Result as Appended;
 use proto::peer::v1::peer_client::PeerClient;
 use proto::peer::v1::{AppendRequest, AppendResponse, LogEntry};
 
-/// An entry without commands.
+/// Creates an entry without commands.
 fn blank(log_id: LogId) -> LogEntry {
     let payload = payload_to_bytes(&Payload::Blank).into();
     LogEntry { log_id: Some(log_id_to_stored(&log_id)), payload }
 }
 
-/// Sends one request to a follower, as a leader does.
+/// Sends one append request to a follower, acting as the leader.
 async fn append(
     follower: &mut PeerClient<Net>,
     leader_id: LeaderId,
@@ -40,11 +40,11 @@ async fn committed(node: &node::Node<TokioRuntime>) -> Option<LogId> {
     node.raft().with_raft_state(|state| state.local_committed().copied()).await.unwrap()
 }
 
-/// Node 2 leads, writes an entry that gets to node 1 only, and loses its office. The next leader
-/// overwrites the entry. Then node 2 leads again, and commits entries, before its first stream to node
-/// 1 has noticed any of this.
+/// As leader, node 2 replicates an entry to node 1 only and is deposed. The next leader overwrites
+/// the entry. Node 2 is then re-elected and commits entries while its first replication stream to
+/// node 1 is still active.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_former_leader_cannot_commit_what_was_overwritten() {
+async fn former_leader_cannot_commit_overwritten_entry() {
     let mut cluster = Cluster::found_as(How { sites: &CITIES[..2], ..How::default() }).await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let member = |node| cluster.node(1).directory().get(node).unwrap();
@@ -55,7 +55,7 @@ async fn a_former_leader_cannot_commit_what_was_overwritten() {
         incarnation: two.incarnation,
         site: two.site,
     };
-    // From now on this test speaks for node 2. Node 1 alone cannot elect a leader.
+    // From here on the test impersonates node 2. Node 1 cannot elect a leader on its own.
     let peers = peers_of(marker, cluster.setup(2).identity, &(1, one.clone()));
     cluster.stop(2).await;
     let (node, mut follower) = (cluster.node(1), peers.urgent(1, &one));

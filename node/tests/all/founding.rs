@@ -1,4 +1,4 @@
-//! The founding of a cluster: its plan, its folders, and their reading.
+//! Cluster bootstrap: parsing the plan, and writing and loading node directories.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -46,7 +46,7 @@ fn founded(seed: u64) -> Founded {
 }
 
 #[test]
-fn every_node_finds_in_its_folder_what_was_planned() {
+fn node_directories_match_plan() {
     let folder = tempfile::tempdir().unwrap();
     let out = folder.path().join("new/cluster");
     let founded = founded(1);
@@ -83,7 +83,7 @@ fn every_node_finds_in_its_folder_what_was_planned() {
 }
 
 #[test]
-fn nobody_else_may_read_what_is_founded() {
+fn bootstrap_files_are_owner_only() {
     let folder = tempfile::tempdir().unwrap();
     let out = folder.path().join("cluster");
     founded(1).write(&out).unwrap();
@@ -105,7 +105,7 @@ fn nobody_else_may_read_what_is_founded() {
 }
 
 #[test]
-fn a_folder_with_something_in_it_is_left_alone() {
+fn non_empty_directory_is_not_modified() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("ca.pem"), "another").unwrap();
     let error = founded(1).write(folder.path()).unwrap_err();
@@ -115,13 +115,13 @@ fn a_folder_with_something_in_it_is_left_alone() {
 }
 
 #[test]
-fn the_same_seed_founds_the_same_numbers() {
+fn bootstrap_is_deterministic_for_seed() {
     assert_eq!(founded(1).founding, founded(1).founding);
     assert_ne!(founded(1).founding.cluster, founded(2).founding.cluster);
 }
 
 #[test]
-fn the_first_command_names_the_first_site_and_the_operator() {
+fn init_command_names_first_site_and_operator() {
     let Some(Command::Cluster(ClusterCommand::Init { cluster, site, admin, replay, rules })) =
         founded(1).founding.init_command(2)
     else {
@@ -133,7 +133,7 @@ fn the_first_command_names_the_first_site_and_the_operator() {
 }
 
 #[test]
-fn files_of_different_nodes_or_clusters_are_not_started_with() {
+fn files_from_different_nodes_or_clusters_are_rejected() {
     let folder = tempfile::tempdir().unwrap();
     let (one, two) = (folder.path().join("one"), folder.path().join("two"));
     founded(1).write(&one).unwrap();
@@ -157,7 +157,7 @@ fn files_of_different_nodes_or_clusters_are_not_started_with() {
 }
 
 #[test]
-fn a_node_that_has_begun_does_not_found_again() {
+fn started_node_does_not_bootstrap_again() {
     let folder = tempfile::tempdir().unwrap();
     founded(1).write(folder.path()).unwrap();
     let own = folder.path().join("node-1");
@@ -170,7 +170,7 @@ fn a_node_that_has_begun_does_not_found_again() {
 }
 
 #[test]
-fn a_node_does_not_start_with_an_expired_certificate() {
+fn expired_certificate_prevents_start() {
     let folder = tempfile::tempdir().unwrap();
     founded(1).write(folder.path()).unwrap();
     let error = Setup::load(&folder.path().join("node-1"), 4_000_000_001_000).unwrap_err();
@@ -178,7 +178,7 @@ fn a_node_does_not_start_with_an_expired_certificate() {
 }
 
 #[test]
-fn plans_that_make_no_sense_are_refused() {
+fn invalid_plans_are_rejected() {
     let six: String =
         (1..=6).map(|n| format!("[[nodes]]\nsite = \"s{n}\"\naddress = \"a:{n}\"\n")).collect();
     let head = PLAN.split("[[nodes]]").next().unwrap();
@@ -200,7 +200,7 @@ fn plans_that_make_no_sense_are_refused() {
 }
 
 #[test]
-fn a_plan_that_cannot_lose_a_site_is_warned_of() {
+fn plan_warns_if_site_loss_breaks_quorum() {
     assert!(plan(PLAN).unwrap().warnings().is_empty());
     let two_in_kyiv = plan(&PLAN.replace("lviv", "kyiv")).unwrap().warnings();
     assert_eq!(two_in_kyiv.len(), 1);
@@ -212,7 +212,7 @@ fn a_plan_that_cannot_lose_a_site_is_warned_of() {
 }
 
 #[test]
-fn a_founding_that_was_edited_is_refused() {
+fn edited_bootstrap_file_is_rejected() {
     let text = founded(1).founding.to_toml();
     let parse = |text: &str| {
         Founding::parse(text, Path::new("founding.toml"))

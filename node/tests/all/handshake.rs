@@ -1,4 +1,4 @@
-//! Handshakes: which callers get a connection to which node.
+//! TLS handshakes: which clients can connect to which nodes.
 
 use std::io;
 use std::sync::Arc;
@@ -51,7 +51,7 @@ fn node(authority: &Authority, number: u64) -> Identity {
     authority.issue_to_node(NodeId(number), VALID, &mut rng()).unwrap()
 }
 
-/// The result of a handshake and one byte each way for both ends: the other end's principal, or the
+/// The outcome at each end of a handshake and a one-byte exchange: the peer's principal, or the
 /// error.
 struct Ends {
     client: Result<PrincipalId, HandshakeError>,
@@ -87,7 +87,7 @@ fn client(identity: &Identity, now_ms: u64) -> rustls::ClientConfig {
 }
 
 #[tokio::test]
-async fn two_nodes_of_a_cluster_know_each_other() {
+async fn nodes_authenticate_each_other() {
     let authority = authority();
     let (one, two) = (node(&authority, 1), node(&authority, 2));
     let ends = meet(client(&one, START_MS), &two, 2, START_MS).await;
@@ -96,7 +96,7 @@ async fn two_nodes_of_a_cluster_know_each_other() {
 }
 
 #[tokio::test]
-async fn principals_of_any_name_get_in_under_it() {
+async fn any_valid_principal_name_authenticates() {
     let authority = authority();
     let server = node(&authority, 1);
     let long = format!("{}.-", "x".repeat(61));
@@ -110,7 +110,7 @@ async fn principals_of_any_name_get_in_under_it() {
 }
 
 #[tokio::test]
-async fn a_client_of_another_cluster_is_refused() {
+async fn client_of_another_cluster_is_rejected() {
     let other = Authority::create(ClusterId(1), VALID, &mut rng()).unwrap();
     let ours = authority();
     // The client trusts this cluster, but this cluster does not trust the client.
@@ -123,8 +123,8 @@ async fn a_client_of_another_cluster_is_refused() {
     assert!(refused.to_string().contains("another cluster"), "{refused}");
 }
 
-/// A client that trusts an authority which did not issue its own certificate. It is built from the
-/// files, as by an attacker.
+/// Builds a client that trusts a CA other than its own issuer, by splicing identity files as an
+/// attacker would.
 fn mixed(trusted: &Authority, shown: &Identity, now_ms: u64) -> rustls::ClientConfig {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("a.identity");
@@ -140,7 +140,7 @@ fn mixed(trusted: &Authority, shown: &Identity, now_ms: u64) -> rustls::ClientCo
 }
 
 #[tokio::test]
-async fn a_server_of_another_authority_is_refused_even_under_the_right_name() {
+async fn server_from_another_ca_is_rejected_despite_matching_name() {
     let impostor = node(&authority(), 2);
     let one = node(&authority(), 1);
     let ends = meet(client(&one, START_MS), &impostor, 2, START_MS).await;
@@ -149,7 +149,7 @@ async fn a_server_of_another_authority_is_refused_even_under_the_right_name() {
 }
 
 #[tokio::test]
-async fn a_client_without_a_certificate_is_refused() {
+async fn client_without_certificate_is_rejected() {
     let authority = authority();
     let mut roots = rustls::RootCertStore::empty();
     roots.add(authority.certificate().clone()).unwrap();
@@ -167,7 +167,7 @@ async fn a_client_without_a_certificate_is_refused() {
 }
 
 #[tokio::test]
-async fn another_node_than_dialled_is_refused() {
+async fn node_other_than_dialled_is_rejected() {
     let authority = authority();
     let ends =
         meet(client(&node(&authority, 1), START_MS), &node(&authority, 3), 2, START_MS).await;
@@ -179,7 +179,7 @@ async fn another_node_than_dialled_is_refused() {
 }
 
 #[tokio::test]
-async fn whoever_is_no_node_cannot_serve_as_one() {
+async fn client_certificate_cannot_act_as_node() {
     let authority = authority();
     let anna = PrincipalId::new("anna").unwrap();
     let anna = authority.issue_to(&anna, VALID, &mut rng()).unwrap();
@@ -191,7 +191,7 @@ async fn whoever_is_no_node_cannot_serve_as_one() {
 }
 
 #[tokio::test]
-async fn certificates_are_judged_by_the_clock_of_the_node() {
+async fn certificate_validity_uses_node_clock() {
     let authority = authority();
     let (one, two) = (node(&authority, 1), node(&authority, 2));
     let late = START_MS + 101 * DAY_MS;
@@ -223,8 +223,8 @@ async fn simulated_time_may_begin_in_1970() {
     assert!(ends.client.is_ok() && ends.server.is_ok());
 }
 
-/// The first message of a client that supports only TLS 1.2 (RFC 5246, section 7.4.1.2): one suite,
-/// no compression, groups and signatures, no `supported_versions`.
+/// Returns the `ClientHello` of a TLS 1.2-only client (RFC 5246, section 7.4.1.2): one cipher
+/// suite, no compression, group and signature extensions, no `supported_versions`.
 fn hello_of_tls_1_2() -> Vec<u8> {
     let extensions = [
         &[0, 10, 0, 4, 0, 2, 0, 29][..], // supported_groups: x25519
@@ -247,7 +247,7 @@ fn hello_of_tls_1_2() -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn older_tls_is_refused() {
+async fn older_tls_is_rejected() {
     let authority = authority();
     let acceptor =
         TlsAcceptor::from(server_config(&node(&authority, 1), None, clock(START_MS)).unwrap());
@@ -261,7 +261,7 @@ async fn older_tls_is_refused() {
     }
 }
 
-/// The result for a caller without an identity that trusts one authority's certificate.
+/// Performs the handshake of a joining node, which has no identity and pins one CA certificate.
 async fn ask_to_join(
     cluster: ClusterId,
     pinned: &Authority,
@@ -287,10 +287,10 @@ async fn ask_to_join(
 }
 
 #[tokio::test]
-async fn a_pinned_authority_and_no_other() {
+async fn only_pinned_ca_is_trusted() {
     let ours = authority();
     assert_eq!(ask_to_join(CLUSTER, &ours, &node(&ours, 3)).await, Ok(()));
-    // Another authority of the same name, as from a man in the middle.
+    // Another CA with the same name, as a man in the middle would present.
     let forged = Authority::create(CLUSTER, VALID, &mut StdRng::seed_from_u64(8)).unwrap();
     let refused = ask_to_join(CLUSTER, &ours, &node(&forged, 3)).await;
     assert_eq!(refused, Err(HandshakeError::OtherAuthority));
@@ -298,13 +298,13 @@ async fn a_pinned_authority_and_no_other() {
     let other = Authority::create(theirs, VALID, &mut rng()).unwrap();
     let refused = ask_to_join(CLUSTER, &ours, &node(&other, 3)).await;
     assert_eq!(refused, Err(HandshakeError::OtherCluster { theirs }));
-    // A client of the cluster may show the right authority, but is no node.
+    // A client certificate has the right CA, but does not identify a node.
     let anna = ours.issue_to(&PrincipalId::new("anna").unwrap(), VALID, &mut rng()).unwrap();
     assert!(ask_to_join(CLUSTER, &ours, &anna).await.is_err());
 }
 
 #[tokio::test]
-async fn a_requested_certificate_opens_what_an_issued_one_does() {
+async fn certificate_from_signing_request_authenticates() {
     let authority = authority();
     let key = NewKey::generate().unwrap();
     let request = SigningRequest::parse(&key.request().unwrap()).unwrap();
@@ -323,14 +323,15 @@ async fn a_requested_certificate_opens_what_an_issued_one_does() {
     assert!(authority.sign(&node_by_trick, &request, serial(6), VALID).is_err());
 }
 
-/// The offer of a client with BoringSSL, without irrelevant parts: it verifies Ed25519 in
-/// certificates, but not in handshakes.
+/// The relevant algorithms of a BoringSSL client, which verifies Ed25519 in certificates but not in
+/// handshakes.
 static WITHOUT_ED25519: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
     all: &[ECDSA_P256_SHA256, ED25519],
     mapping: &[(SignatureScheme::ECDSA_NISTP256_SHA256, &[ECDSA_P256_SHA256])],
 };
 
-/// The server's certificate if the client accepts it, and the client's principal on the server.
+/// Returns the server's certificate and the client's principal as seen by the server, or `None` if
+/// the client rejects the certificate.
 async fn shown_to(
     algorithms: WebPkiSupportedAlgorithms,
     client: &Identity,
@@ -360,7 +361,7 @@ async fn shown_to(
 }
 
 #[tokio::test]
-async fn whoever_does_not_know_ed25519_is_shown_another_certificate() {
+async fn client_without_ed25519_gets_p256_certificate() {
     let authority = authority();
     let usual = node(&authority, 1);
     let p256 = authority.issue_p256_to_node(NodeId(1), VALID, &mut rng()).unwrap();
@@ -380,7 +381,7 @@ async fn whoever_does_not_know_ed25519_is_shown_another_certificate() {
     }
 }
 
-/// The bytes that both ends send until the handshake is complete.
+/// Returns the total number of bytes that both ends send during a handshake.
 fn handshake_bytes() -> usize {
     let authority = authority();
     let (one, two) = (node(&authority, 1), node(&authority, 2));
@@ -412,7 +413,7 @@ fn handshake_bytes() -> usize {
 }
 
 #[test]
-fn a_handshake_has_the_same_length_each_time() {
+fn handshake_length_is_constant() {
     let first = handshake_bytes();
     assert!(first > 1_000);
     for _ in 0..8 {

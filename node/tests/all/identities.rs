@@ -1,4 +1,4 @@
-//! People's certificates over real sockets: issue, distinction, revocation.
+//! Issuing, distinguishing and revoking user certificates over real sockets.
 
 use crate::common::*;
 use acd::command::ConfigCommand;
@@ -19,19 +19,18 @@ use tonic::{Code, Status};
 
 const VERA: &str = "vera";
 
-/// Gives each node the authority's key.
+/// Installs the CA key on every node.
 fn give_authority(cluster: &Cluster) {
     for number in 1..=3 {
         let folder = cluster.data(number);
-        // Written to another name first, as the node may be writing a copy from another node
-        // itself.
+        // Write and rename, since the node may be saving a copy from a peer concurrently.
         let given = folder.join("given.pem");
         cluster.founded.authority.save(&given).unwrap();
         std::fs::rename(given, folder.join(AUTHORITY_FILE)).unwrap();
     }
 }
 
-/// Three cities with the authority's key on each node, and a viewer.
+/// Bootstraps three sites with the CA key on every node, and adds a viewer.
 async fn found() -> Cluster {
     let cluster = Cluster::found("").await;
     give_authority(&cluster);
@@ -39,7 +38,7 @@ async fn found() -> Cluster {
     cluster
 }
 
-/// Gives vera roles, and waits until all nodes know them.
+/// Grants roles to `vera` and waits until all nodes have applied them.
 async fn grant(cluster: &Cluster, roles: &[Role]) {
     cluster.grant(VERA, roles, None).await;
     let known = |node: u64| {
@@ -70,7 +69,7 @@ async fn issue_as(
     Ok(client.issue(ask.clone()).await?.into_inner().result.unwrap())
 }
 
-/// Requests a certificate until there is a leader.
+/// Requests a certificate, retrying until there is a leader.
 async fn issued(
     cluster: &Cluster,
     node: u64,
@@ -93,7 +92,7 @@ async fn new_identity(cluster: &Cluster, who: &str) -> (Identity, api::IssuedCer
     (key.identity(certificate.into(), authority.into()).unwrap(), issued)
 }
 
-/// The result of an act of the first operator at node 1.
+/// Submits an identity command at node 1 as the initial operator.
 async fn steer(cluster: &Cluster, command: Command) -> Wire {
     let act = api::SteerIdentityRequest {
         request: Some(request()),
@@ -113,17 +112,17 @@ fn revoke(who: &str) -> Command {
     Command::Revoke(Revoke { principal: who.into(), serial: None, expected: None })
 }
 
-/// Whether a node lets a principal read.
+/// Attempts a read at a node as `who`.
 async fn look(cluster: &Cluster, node: u64, who: &Identity) -> Result<(), Status> {
     let mut reads = ReadsClient::with_origin(cluster.channel(node, who), origin());
     reads.get_cluster(api::GetClusterRequest::default()).await.map(drop)
 }
 
-/// Waits until all nodes refuse a principal.
+/// Waits until all nodes reject `who`.
 async fn refused_everywhere(cluster: &Cluster, who: &Identity) {
     for node in 1..=3 {
         let status = answered("refused", async || {
-            // Its connections are cut, too, and this call may be on one of them.
+            // Revocation also closes connections, possibly the one that carries this call.
             let refusal = look(cluster, node, who).await.err();
             refusal.filter(|status| status.code() == Code::PermissionDenied)
         });
@@ -133,7 +132,7 @@ async fn refused_everywhere(cluster: &Cluster, who: &Identity) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_issue_repeated_elsewhere_is_the_same_and_opens_what_its_roles_do() {
+async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
     let cluster = Cluster::found("").await;
     let key = NewKey::generate().unwrap();
     let ask = ask(&key, VERA);
@@ -162,7 +161,7 @@ async fn an_issue_repeated_elsewhere_is_the_same_and_opens_what_its_roles_do() {
     assert!(refused.message().contains("vera has none"), "{refused}");
     grant(&cluster, &[Role::Viewer]).await;
     look(&cluster, 2, &vera).await.unwrap();
-    // Only an admin can issue certificates, and no person can have a node's name.
+    // Only admins can issue certificates, and users cannot take a node's name.
     let refused = issue_as(&cluster, 1, &vera, &ask).await.unwrap_err();
     assert_eq!(refused.code(), Code::PermissionDenied);
     let node = self::ask(&key, "node-1");
@@ -173,7 +172,7 @@ async fn an_issue_repeated_elsewhere_is_the_same_and_opens_what_its_roles_do() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_revoked_stream_is_cut_and_a_revoked_principal_may_do_nothing_at_any_node() {
+async fn revocation_closes_streams_and_denies_access_on_all_nodes() {
     let cluster = found().await;
     grant(&cluster, &[Role::Viewer, Role::Supervisor]).await;
     let (vera, _) = new_identity(&cluster, VERA).await;
@@ -198,12 +197,12 @@ async fn a_revoked_stream_is_cut_and_a_revoked_principal_may_do_nothing_at_any_n
     assert!(kept.message().await.unwrap().is_some(), "others are left alone");
     refused_everywhere(&cluster, &vera).await;
     refused_everywhere(&cluster, &offline).await;
-    // A node that has not heard of the revocation yet would pass a command on.
+    // A node that has not yet applied the revocation would forward the command.
     for node in 1..=3 {
         let answer = cluster.node(node).call(&submission(VERA, put_skill("english"))).await;
         assert!(matches!(answer, Answer::Refused { code, .. } if code == "identity-revoked"));
     }
-    // Later certificates are valid, and the revoked ones remain so.
+    // Certificates issued later are valid, and the revoked ones stay revoked.
     let (again, _) = new_identity(&cluster, VERA).await;
     look(&cluster, 1, &again).await.unwrap();
     refused_everywhere(&cluster, &vera).await;
@@ -211,9 +210,9 @@ async fn a_revoked_stream_is_cut_and_a_revoked_principal_may_do_nothing_at_any_n
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_next_one_of_a_name_needs_a_certificate_that_was_signed_since() {
+async fn reused_principal_name_requires_newly_signed_certificate() {
     let cluster = found().await;
-    // Where the authority's key is, without any node.
+    // Sign offline with the CA key, without involving a node.
     let sign = |at_ms: u64| {
         let valid = Validity::lasting(at_ms);
         let signed = cluster.founded.authority.issue_to(&principal(VERA), valid, &mut rand::rng());
@@ -229,7 +228,7 @@ async fn the_next_one_of_a_name_needs_a_certificate_that_was_signed_since() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn rotation_leaves_one_certificate_and_the_last_admin_stays() {
+async fn rotation_leaves_one_certificate_and_keeps_last_admin() {
     let cluster = found().await;
     let (first, _) = new_identity(&cluster, VERA).await;
     let (second, issued) = new_identity(&cluster, VERA).await;

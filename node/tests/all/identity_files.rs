@@ -1,4 +1,4 @@
-//! Identities and authorities on disk.
+//! Identity and CA files.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -25,7 +25,7 @@ fn mode(path: &Path) -> u32 {
 }
 
 #[test]
-fn an_identity_survives_its_file() {
+fn identity_round_trips_through_file() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("node.identity");
     let written = node_7(&authority());
@@ -43,7 +43,7 @@ fn an_identity_survives_its_file() {
 }
 
 #[test]
-fn an_authority_issues_the_same_after_a_restart() {
+fn reloaded_ca_issues_identical_certificates() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("ca.pem");
     let before = authority();
@@ -69,7 +69,7 @@ fn a_file_that_others_may_read_is_refused() {
 }
 
 #[test]
-fn a_damaged_file_is_refused_without_showing_what_is_in_it() {
+fn corrupt_file_is_rejected_without_leaking_contents() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("node.identity");
     let (one, other) = (node_7(&authority()), node_7(&authority()));
@@ -99,7 +99,7 @@ fn a_damaged_file_is_refused_without_showing_what_is_in_it() {
 }
 
 #[test]
-fn nothing_prints_a_key() {
+fn keys_are_never_printed() {
     let authority = authority();
     let identity = node_7(&authority);
     let folder = tempfile::tempdir().unwrap();
@@ -116,7 +116,7 @@ fn nothing_prints_a_key() {
 }
 
 #[test]
-fn an_identity_knows_when_others_would_refuse_it() {
+fn identity_checks_its_validity_period() {
     let authority = authority();
     let identity = node_7(&authority);
     identity.check(1_000_000).unwrap();
@@ -129,7 +129,7 @@ fn an_identity_knows_when_others_would_refuse_it() {
 }
 
 #[test]
-fn a_validity_that_cannot_be_is_refused() {
+fn invalid_validity_period_is_rejected() {
     for valid in [
         Validity { not_before_ms: 2_000, not_after_ms: 1_000 },
         Validity { not_before_ms: 0, not_after_ms: u64::MAX },

@@ -1,4 +1,4 @@
-//! Nodes that join, vote, retire and end, over real sockets and disks.
+//! Joining, promoting, retiring and stopping nodes, with real sockets and disks.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -32,7 +32,7 @@ use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::layer::SubscriberExt;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_second_and_third_node_join_and_vote_and_keep_the_key_of_the_authority() {
+async fn joined_nodes_become_voters_and_store_ca_key() {
     let mut cluster = found(&["kyiv"]).await;
     let (lviv, dnipro) = three(&cluster).await;
     for member in [&lviv, &dnipro] {
@@ -40,7 +40,7 @@ async fn a_second_and_third_node_join_and_vote_and_keep_the_key_of_the_authority
         until("the key is there", || key.exists()).await;
         let mode = fs::metadata(&key).unwrap().permissions().mode() & 0o777;
         assert_eq!(mode, 0o600, "for its owner only");
-        // The key is in no other place: neither in the log nor in a snapshot.
+        // The key must not appear in the log or in a snapshot.
         let pem = String::from_utf8(fs::read(&key).unwrap()).unwrap();
         let secret = pem.lines().rev().nth(1).unwrap().as_bytes();
         let log = fs::read_dir(member.folder.join("log")).unwrap();
@@ -48,7 +48,7 @@ async fn a_second_and_third_node_join_and_vote_and_keep_the_key_of_the_authority
             assert!(!file.windows(secret.len()).any(|window| window == secret));
         }
     }
-    // After the loss of the first city, others can still join.
+    // Nodes can still join after the first site is lost.
     cluster.stop(1).await;
     until("another one leads", || lviv.daemon.node().serves() && dnipro.daemon.node().serves())
         .await;
@@ -64,13 +64,13 @@ async fn a_second_and_third_node_join_and_vote_and_keep_the_key_of_the_authority
     let (id, authority) = (cluster.founded.founding.cluster, &cluster.founded.authority);
     let token = token_of(id, authority, 3, &address);
     let odesa = Joiner::new(&cluster, "odesa").await.join(&token).await;
-    // Its log begins before there was a second node, which leads now.
+    // The new node's log starts before the current leader was a member.
     let (ahead, behind) = (lviv.daemon.node(), odesa.daemon.node());
     until("it has caught up", || {
         behind.state().last_applied() > 0 && behind.freshness().applied == ahead.freshness().applied
     })
     .await;
-    // Raft's metrics have the members a moment after they were applied.
+    // Raft's metrics show membership changes shortly after they are applied.
     until("it knows all voters", || voters(&odesa.daemon).len() >= 3).await;
     assert_eq!(voters(&odesa.daemon), [1, 2, 3], "a learner stays one");
     for member in [lviv, dnipro, odesa] {
@@ -79,7 +79,7 @@ async fn a_second_and_third_node_join_and_vote_and_keep_the_key_of_the_authority
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn refusals_leave_no_trace() {
+async fn rejected_joins_leave_no_trace() {
     let cluster = found(&["kyiv"]).await;
     let good = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let before = cluster.node(1).state().view().centre().state_hash();
@@ -91,7 +91,7 @@ async fn refusals_leave_no_trace() {
     assert_eq!(code(&joiner.refused(&token(&cluster, 9)).await), "token-unknown");
     let address = cluster.setup(1).config.address;
     let id = cluster.founded.founding.cluster;
-    // A made-up token with the right authority and another cluster's number.
+    // A forged token with the right CA and another cluster's id.
     let made_up = token_of(ClusterId(id.0 ^ 1), &cluster.founded.authority, 1, &address);
     assert!(matches!(joiner.refused(&made_up).await, JoinError::OtherCluster { .. }));
     let forged = Authority::create(id, validity(), &mut rand::rng()).unwrap();
@@ -106,7 +106,7 @@ async fn refusals_leave_no_trace() {
     let tokens = cluster.node(1).state().view().centre().tokens().last().unwrap().id;
     act(&cluster, 1, SiteCommand::RevokeToken { token: tokens }).await;
     assert_eq!(code(&joiner.refused(&token(&cluster, 2)).await), "token-revoked");
-    // A joiner cannot have the address of a present member.
+    // A joining node cannot use the address of a current member.
     let third = invite(&cluster, 3, "lviv", NodeRole::Learner).await;
     let mut twin = Joiner::new(&cluster, "twin").await;
     twin.address = {
@@ -118,16 +118,16 @@ async fn refusals_leave_no_trace() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_joins_or_comes_back_takes_the_records_that_there_still_are() {
+async fn joining_or_returning_node_backfills_remaining_records() {
     let settings = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n";
     let mut cluster = found_with(&["kyiv"], settings).await;
-    // Writes until there are two segments after an entry that the log no longer has, and moves the
-    // segments before them away.
+    // Writes until two segments follow an entry that has been purged from the log, then moves the
+    // earlier segments away.
     async fn forget(cluster: &mut Cluster, upto: u64) -> u64 {
         let folder = cluster.data(1).join(RECORD_FOLDER);
-        // A segment's name has the first and the last entry that it covers.
+        // A segment's file name contains the first and last entry that it covers.
         let segments = || {
-            // There is no folder before the first segment.
+            // The directory does not exist until the first segment is written.
             let files = fs::read_dir(&folder).into_iter().flatten();
             let files = files.map(|file| file.unwrap().path());
             let segments = files.filter(|file| file.extension().is_some_and(|end| end == "seg"));
@@ -167,7 +167,7 @@ async fn who_joins_or_comes_back_takes_the_records_that_there_still_are() {
         behind.node().state().last_applied() >= ahead.node().state().last_applied()
     };
     let has_all = |daemon: &Daemon| daemon.node().records().missing().is_empty();
-    // A file without records stands for those that are nowhere any more.
+    // An empty segment marks a range that no node has any more.
     let begins = |records: &Looked| {
         let with_records = records.segments.iter().find(|segment| segment.records > Some(0));
         with_records.map(|segment| segment.from)
@@ -179,7 +179,7 @@ async fn who_joins_or_comes_back_takes_the_records_that_there_still_are() {
     assert_eq!((begins(&joined), joined.missing), (Some(oldest), vec![]));
     let had = joined.segments.last().unwrap().to;
 
-    // While the node is away, records disappear that it never had.
+    // While the node is down, records that it never had are deleted.
     forget(&mut cluster, applied.max(had + 1)).await;
     let setup = Setup::load(&lviv.folder, SystemClock.now_ms()).unwrap();
     let acceptor = bind(&setup.config.listen).await;
@@ -192,26 +192,26 @@ async fn who_joins_or_comes_back_takes_the_records_that_there_still_are() {
     assert!(kept.segments.last().unwrap().to > had);
 }
 
-/// The records in a data folder.
+/// Inspects the records in a data directory.
 fn records(data: &Path) -> Looked {
     RecordStore::look(Arc::new(RealDisk::new(data))).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_joiner_that_was_interrupted_asks_again_as_the_same_one() {
+async fn interrupted_join_resumes_as_same_node() {
     let cluster = found(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let pending = joiner.begin(&token);
     let first = joiner.ask(&token, &pending).await.unwrap();
-    drop(pending); // It dies before it can write anything down.
+    drop(pending); // Crash before persisting the response.
     let pending = joiner.begin(&token);
     let elsewhere = Pending::begin(&joiner.folder, &token, 1, "elsewhere:1");
     assert!(matches!(elsewhere, Err(JoinError::Folder { .. })), "the leader would not find it");
     let again = joiner.ask(&token, &pending).await.unwrap();
     assert_eq!((first.node, again.node), (NodeId(2), NodeId(2)));
     joiner.settle(&token, pending, &again).await;
-    // After a complete join, the node only needs a start.
+    // After a completed join, the node only needs to be started.
     assert!(Pending::begin(&joiner.folder, &token, 1, "a:1").unwrap().is_none());
     let setup = Setup::load(&joiner.folder, SystemClock.now_ms()).unwrap();
     let daemon = Daemon::start(setup, joiner.acceptor).await.unwrap();
@@ -222,7 +222,7 @@ async fn a_joiner_that_was_interrupted_asks_again_as_the_same_one() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_no_other_can_reach_does_not_join_and_keeps_its_token() {
+async fn unreachable_node_cannot_join_and_keeps_its_token() {
     let cluster = found(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let mut joiner = Joiner::new(&cluster, "lviv").await;
@@ -237,11 +237,11 @@ async fn a_node_that_no_other_can_reach_does_not_join_and_keeps_its_token() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_that_has_moved_is_found_at_its_new_address() {
+async fn moved_member_is_reached_at_new_address() {
     let cluster = found(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
-    // The leader takes it into Raft's membership a moment after the answer.
+    // The leader adds the node to Raft's membership shortly after responding.
     let old = answered("it is a member", async || cluster.node(1).directory().get(2)).await.address;
     stop_for_restart(lviv.daemon, &lviv.folder).await;
     let mut setup = Setup::load(&lviv.folder, SystemClock.now_ms()).unwrap();
@@ -262,7 +262,7 @@ async fn a_member_that_has_moved_is_found_at_its_new_address() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_lost_a_token_that_was_never_answered_joins_by_another_one() {
+async fn unanswered_join_can_restart_with_new_token() {
     let cluster = found(&["kyiv"]).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let (lost, good) = (token(&cluster, 7), invite(&cluster, 8, "lviv", NodeRole::Learner).await);
@@ -270,7 +270,7 @@ async fn who_lost_a_token_that_was_never_answered_joins_by_another_one() {
     let asks = joiner.begin(&lost);
     assert!(matches!(begin(&good), Err(JoinError::Folder { .. })), "the first one still asks");
     drop(asks);
-    // Also under another address: the first one may have been the reason for the silence.
+    // The address may change too, since the old one may be why there was no response.
     drop(begin(&good).unwrap().expect("it has not joined"));
     let pending = joiner.begin(&token(&cluster, 9));
     drop(pending);
@@ -278,13 +278,13 @@ async fn who_lost_a_token_that_was_never_answered_joins_by_another_one() {
     let joined = joiner.ask(&good, &pending).await.unwrap();
     pending.settle(&joined, &joiner.address, &joiner.address).unwrap();
     drop(pending);
-    // The node has a number now, and only lacks its disk.
+    // The node now has an id, and only its disk is left to initialise.
     assert!(matches!(begin(&lost), Err(JoinError::Folder { .. })));
     joiner.join(&good).await.daemon.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_got_no_answer_before_the_token_expired_joins_by_another_one() {
+async fn unanswered_join_continues_with_new_token_after_expiry() {
     let cluster = found(&["kyiv"]).await;
     let issue = async |number, ttl| {
         let (hash, site) = (TokenKey::from_secret(&secret(number)).hash(), site("lviv"));
@@ -292,8 +292,8 @@ async fn who_got_no_answer_before_the_token_expired_joins_by_another_one() {
         act(&cluster, 1, issue).await;
         token(&cluster, number)
     };
-    // Two joiners lose their answers, but the cluster has heard one of them. Its token is valid
-    // just long enough for that.
+    // Neither joiner gets a response, but the cluster received one of the requests. That token is
+    // valid just long enough for the request.
     let (unheard, heard) =
         (Joiner::new(&cluster, "unheard").await, Joiner::new(&cluster, "heard").await);
     let mut tries = (1..).map(|number| (number, Millis::seconds(1 << number)));
@@ -325,7 +325,7 @@ async fn who_got_no_answer_before_the_token_expired_joins_by_another_one() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_is_retired_leaves_and_ends_and_its_place_is_taken() {
+async fn retired_node_stops_and_is_replaced_as_voter() {
     let cluster = found(&["kyiv"]).await;
     let (lviv, dnipro) = three(&cluster).await;
     let odesa = invite(&cluster, 3, "odesa", NodeRole::Voter).await;
@@ -345,26 +345,26 @@ async fn a_node_that_is_retired_leaves_and_ends_and_its_place_is_taken() {
     }
 }
 
-/// A runtime whose nodes log into a file.
+/// Creates a runtime whose nodes log to a file.
 fn logging_into(log: File) -> Runtime {
     let log = Arc::new(log);
     let begin = move || {
-        // Without spans, as they move between threads, and only one subscriber would know them.
+        // Filter out spans: they move between threads, but only one subscriber would know them.
         let events = filter_fn(|about| about.is_event());
         let lines = tracing_subscriber::fmt::layer().with_ansi(false).with_writer(log.clone());
         let subscriber = tracing_subscriber::registry().with(events).with(lines);
-        // Each thread has its own subscriber, as `tracing` asks all of them for their interests.
-        // With a single one, it would ask the first thread that logs, which may be another test's
-        // without a subscriber.
+        // Use one subscriber per thread, so that `tracing` queries all of them for callsite
+        // interest. With a single subscriber it would query the first thread that logs, which may
+        // belong to another test and have none.
         let listens = tracing::subscriber::set_default(subscriber);
-        std::mem::forget(listens); // It listens as long as the thread.
+        std::mem::forget(listens); // Keep the subscriber for the thread's lifetime.
     };
     let mut runtime = tokio::runtime::Builder::new_multi_thread();
     runtime.worker_threads(2).enable_all().on_thread_start(begin).build().unwrap()
 }
 
 #[test]
-fn the_last_copy_of_the_key_stays_until_a_voter_has_it() {
+fn last_ca_key_copy_is_kept_until_voter_has_it() {
     let log = tempfile::NamedTempFile::new().unwrap();
     let runtime = logging_into(log.reopen().unwrap());
     runtime.block_on(keep_the_last_copy(log.path()));
@@ -390,14 +390,14 @@ async fn keep_the_last_copy(log: &Path) {
     // Without the checks, node 1 would delete the key, and the leader would remove node 1.
     let kept = || fs::read_to_string(log).unwrap().contains("it stays here until one has");
     until("node 1 has decided to keep the key", kept).await;
-    // The leader still counts the key as present there when node 1 does not answer for a moment.
+    // The leader still counts node 1 as holding the key while it is briefly unreachable.
     cluster.stop(1).await;
     let is_heard = |node| cluster.node(node).neighbours().readings().contains_key(&1);
     until("nobody hears node 1", || !is_heard(2) && !is_heard(3)).await;
     let retire = SiteCommand::RetireNode { node: NodeId(4), fewer: false, expected: None };
     act(&cluster, 2, retire).await;
     let is_there = |node: u64| cluster.node(2).state().view().centre().node(NodeId(node)).is_some();
-    // The leader checks the leaving nodes by number.
+    // The leader checks leaving nodes in order of id.
     until("the leader has passed node 1 over", || !is_there(4)).await;
     let key = cluster.data(1).join(AUTHORITY_FILE);
     assert!(key.exists(), "nobody else has it");
@@ -420,7 +420,7 @@ async fn keep_the_last_copy(log: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_was_removed_while_it_was_off_does_not_throw_the_last_copy_away() {
+async fn node_removed_while_down_keeps_last_ca_key_copy() {
     let mut cluster = found(&["kyiv"]).await;
     let (lviv, dnipro) = three(&cluster).await;
     let key = lviv.folder.join(AUTHORITY_FILE);
@@ -433,7 +433,7 @@ async fn a_node_that_was_removed_while_it_was_off_does_not_throw_the_last_copy_a
         |cluster: &Cluster| cluster.node(1).state().view().centre().node(NodeId(2)).is_none();
     until("it is removed", || gone(&cluster)).await;
     dnipro.daemon.stop().await;
-    // Two cities are left, and one of them votes. It loses the key.
+    // Two sites remain, one with a voter. That voter loses the key.
     let theirs = cluster.data(1).join(AUTHORITY_FILE);
     let aside = cluster.data(1).join("aside");
     for (from, to, is_kept) in [(&theirs, &aside, true), (&aside, &theirs, false)] {
@@ -452,7 +452,7 @@ async fn a_node_that_was_removed_while_it_was_off_does_not_throw_the_last_copy_a
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_has_no_identity_may_join_and_nothing_else() {
+async fn unauthenticated_client_can_only_join() {
     let cluster = found(&["kyiv"]).await;
     let id = cluster.founded.founding.cluster;
     let pin = sha256(&[cluster.founded.authority.certificate()]);

@@ -1,4 +1,4 @@
-//! All tests of the node in one program, so that only one is linked and common code compiles once.
+//! The node's integration tests, in one binary so that linking and common code are paid for once.
 //!
 //! `cargo test -p quorumcall-node cluster::` runs the tests of one module.
 

@@ -1,4 +1,4 @@
-//! The metrics of three daemons in one process, with real sockets and disks.
+//! Metrics of three in-process daemons with real sockets and disks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -26,13 +26,13 @@ fn queue() -> QueueId {
     QueueId::new("billing").unwrap()
 }
 
-/// Nodes with metrics enabled.
+/// Bootstraps a cluster with metrics enabled.
 async fn served(sites: &[&str]) -> Cluster {
     let settings = "\n[metrics]\nlisten = \"127.0.0.1:0\"\n";
     Cluster::found_as(How { sites, settings, ..How::default() }).await
 }
 
-/// Three nodes with a queue, an absent agent, and a waiting caller.
+/// Bootstraps three nodes with a queue, an offline agent and a waiting caller.
 async fn centre() -> Cluster {
     let cluster = served(&CITIES).await;
     cluster.grant("edge", &[Role::Ingress], Some("lviv")).await;
@@ -61,7 +61,7 @@ impl Cluster {
         Scrape::parse(&answer)
     }
 
-    /// Scrapes all nodes until the result matches.
+    /// Scrapes all nodes until the results satisfy `is_so`.
     async fn scrape_until(&self, what: &str, is_so: impl Fn(&[Scrape]) -> bool) -> Vec<Scrape> {
         answered(what, async || {
             let mut scrapes = Vec::new();
@@ -80,10 +80,10 @@ fn call(id: &str) -> Enqueue {
 
 // -- Scraping -----------------------------------------------------------------------------------------
 
-/// Sends bytes, and reads until the other end closes or resets the connection.
+/// Sends `bytes` and reads until the server closes or resets the connection.
 async fn talk(address: SocketAddr, bytes: &[u8]) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
-    // The other end may close the connection before it has read a bad request.
+    // The server may close the connection before reading all of a bad request.
     let _ = stream.write_all(bytes).await;
     heard(stream).await
 }
@@ -91,7 +91,7 @@ async fn talk(address: SocketAddr, bytes: &[u8]) -> String {
 async fn heard(mut stream: TcpStream) -> String {
     let mut answer = Vec::new();
     let read = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut answer)).await;
-    // A reset connection has delivered its answer before.
+    // Ignore a reset: the response has been delivered by then.
     let _ = read.expect("a connection is ended");
     String::from_utf8(answer).unwrap()
 }
@@ -105,8 +105,7 @@ type Labels = BTreeMap<String, String>;
 /// The result of a scrape.
 #[derive(Debug, Default)]
 struct Scrape {
-    /// The types of the families, with the names of their samples, which include `_total` and
-    /// `_info`.
+    /// Metric types by sample name, including any `_total` or `_info` suffix.
     types: BTreeMap<String, String>,
     /// The names and help texts of the families, in order.
     families: Vec<(String, String)>,
@@ -114,7 +113,7 @@ struct Scrape {
 }
 
 impl Scrape {
-    /// Parses an answer in OpenMetrics text.
+    /// Parses an HTTP response in the OpenMetrics text format.
     fn parse(answer: &str) -> Self {
         let (head, body) = answer.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{answer:?}"));
         assert!(head.starts_with("HTTP/1.1 200 OK\r\n"), "{head}");
@@ -163,7 +162,7 @@ impl Scrape {
         self.value(name, &[])
     }
 
-    /// The family of a sample, with its name in `types`.
+    /// Returns the key in `types` of a sample's family.
     fn family(&self, name: &str) -> &str {
         let of_histogram = ["_bucket", "_sum", "_count"].iter();
         let bare = of_histogram.filter_map(|suffix| name.strip_suffix(suffix));
@@ -191,7 +190,7 @@ fn sample(line: &str) -> (String, Labels, f64) {
 
 // -- The document -------------------------------------------------------------------------------------
 
-/// The lines around the table on the page.
+/// Markers around the generated table in the page.
 const TABLE_BEGINS: &str = "<!-- The table is made from a scrape. -->\n";
 const TABLE_ENDS: &str = "<!-- End of the table. -->\n";
 
@@ -199,7 +198,7 @@ fn path() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/metrics.md")
 }
 
-/// The page: the text before the table, the table, and the text after it.
+/// Splits the page into the text before the table, the table, and the text after it.
 fn document() -> [String; 3] {
     let page = fs::read_to_string(path()).unwrap();
     let (before, rest) = page.split_once(TABLE_BEGINS).unwrap();
@@ -207,7 +206,7 @@ fn document() -> [String; 3] {
     [before, table, after].map(str::to_owned)
 }
 
-/// One row for each metric, with its name, type, labels and help text, in the order of the scrape.
+/// Renders one row per metric (name, type, labels, help text) in scrape order.
 fn table(scrape: &Scrape) -> String {
     let mut labels: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for (name, of_sample, _) in &scrape.samples {
@@ -223,9 +222,9 @@ fn table(scrape: &Scrape) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_table_of_the_document_is_that_of_a_scrape() {
+async fn documented_table_matches_scrape() {
     let cluster = centre().await;
-    // Then all families have samples, except for those that only Linux has.
+    // Wait until every family has samples, except the Linux-only ones.
     let scrapes = cluster
         .scrape_until("all is known", |scrapes| {
             scrapes.iter().all(|scrape| {
@@ -252,7 +251,7 @@ async fn the_table_of_the_document_is_that_of_a_scrape() {
 }
 
 #[test]
-fn what_the_document_says_to_alert_on_exists() {
+fn documented_alert_metrics_exist() {
     let document = document();
     let rows = document[1].lines().filter_map(|row| row.strip_prefix("| `")?.split('`').next());
     let rows: BTreeSet<&str> = rows.collect();
@@ -273,7 +272,7 @@ fn what_the_document_says_to_alert_on_exists() {
 // -- Values -------------------------------------------------------------------------------------------
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn daemons_tell_what_is_true_of_the_cluster_and_of_themselves() {
+async fn metrics_reflect_cluster_and_node_state() {
     let cluster = centre().await;
     let billing = [("queue", "billing")];
     let scrapes = cluster
@@ -304,7 +303,7 @@ async fn daemons_tell_what_is_true_of_the_cluster_and_of_themselves() {
         assert_eq!(scrape.get("quorumcall_raft_voter"), 1.0);
         assert!(scrape.get("quorumcall_raft_leader_changes_total") >= 1.0);
         assert!(scrape.get("quorumcall_raft_heard_seconds") < PATIENCE.as_secs_f64());
-        // The centre.
+        // Contact centre.
         assert_eq!(scrape.value("quorumcall_contacts", &[("stage", "queued")]), 1.0);
         assert_eq!(scrape.value("quorumcall_contacts", &[("stage", "wrap-up")]), 0.0);
         let agents = |state| [billing[0], ("state", state)];
@@ -319,14 +318,14 @@ async fn daemons_tell_what_is_true_of_the_cluster_and_of_themselves() {
         assert_eq!(scrape.value("quorumcall_site_waiting", &[("site", "lviv")]), 1.0);
         let at_home = [("site", "kyiv"), ("state", "offline")];
         assert_eq!(scrape.value("quorumcall_site_agents", &at_home), 1.0);
-        // Clocks: all of them are this machine's.
+        // Clocks: all nodes share this machine's clock.
         let peer = ((number % 3) + 1).to_string();
         let peer = [("peer", peer.as_str())];
         assert!(scrape.value("quorumcall_peer_clock_offset_seconds", &peer).abs() < 10.0);
         assert!(scrape.value("quorumcall_peer_round_trip_seconds", &peer) < 10.0);
         assert!(scrape.get("quorumcall_clock_error_seconds").abs() < 10.0);
         assert!(scrape.get("quorumcall_log_time_offset_seconds").abs() < 60.0);
-        // The disk.
+        // Disk.
         assert!(scrape.get("quorumcall_log_bytes") > 0.0);
         assert!(scrape.get("quorumcall_log_flush_seconds_count") > 0.0);
         let last = scrape.value("quorumcall_log_flush_seconds_bucket", &[("le", "+Inf")]);
@@ -335,7 +334,7 @@ async fn daemons_tell_what_is_true_of_the_cluster_and_of_themselves() {
             (scrape.get("quorumcall_data_free_bytes"), scrape.get("quorumcall_data_size_bytes"));
         assert!(0.0 < free && free <= size, "{free} of {size}");
         assert_eq!(scrape.get("quorumcall_records_damaged_segments"), 0.0);
-        // Itself.
+        // Process and node information.
         assert_eq!(scrape.get("quorumcall_certificate_expiry_timestamp_seconds"), expires_s as f64);
         let started = scrape.get("process_start_time_seconds");
         assert!((started - SystemClock.now_ms() as f64 / 1_000.0).abs() < 600.0);
@@ -351,7 +350,7 @@ async fn daemons_tell_what_is_true_of_the_cluster_and_of_themselves() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn commands_are_counted_where_they_came_in_and_where_they_were_written() {
+async fn commands_are_counted_at_receiving_node_and_leader() {
     let cluster = centre().await;
     let answers = |scrape: &Scrape, from, outcome| {
         scrape.value("quorumcall_commands_total", &[("from", from), ("outcome", outcome)])
@@ -378,7 +377,7 @@ async fn commands_are_counted_where_they_came_in_and_where_they_were_written() {
         scrapes.iter().map(|scrape| answers(scrape, "peer", "refused")).sum::<f64>()
     };
     assert_eq!(by_peers(&after) - by_peers(&before), 2.0, "two were passed on");
-    // The nodes wrote the founding and the test's first commands.
+    // The batches include the bootstrap and the test's first commands.
     let batches = |scrape: &Scrape| scrape.get("quorumcall_batch_commands_count");
     assert!(after.iter().map(batches).sum::<f64>() > 0.0);
     let committed = |scrape: &Scrape| answers(scrape, "client", "committed");
@@ -391,7 +390,7 @@ async fn commands_are_counted_where_they_came_in_and_where_they_were_written() {
 // -- Whoever asks -------------------------------------------------------------------------------------
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn bad_requests_are_refused_and_hurt_nobody() {
+async fn bad_requests_are_rejected_harmlessly() {
     let cluster = served(&["kyiv"]).await;
     let address = cluster.metrics_address(1);
     let ask = |line: &str, more: &str| {
@@ -420,7 +419,7 @@ async fn bad_requests_are_refused_and_hurt_nobody() {
         assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 4"), "{answer}");
     }
 
-    // The default format, for clients that do not ask for OpenMetrics.
+    // The default format, for clients that do not request OpenMetrics.
     let answer = get(address, "").await;
     assert!(answer.starts_with("HTTP/1.1 200 OK\r\n"), "{answer}");
     let head = answer.to_ascii_lowercase();
@@ -433,15 +432,15 @@ async fn bad_requests_are_refused_and_hurt_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn connections_that_say_nothing_are_few_and_are_ended() {
+async fn idle_connections_are_limited_and_time_out() {
     let cluster = served(&["kyiv"]).await;
     let address = cluster.metrics_address(1);
     let mut silent = Vec::new();
     for _ in 0..16 {
         silent.push(TcpStream::connect(address).await.unwrap());
     }
-    // Connections are accepted in order. So this one finds all places taken, unless the machine
-    // stalled until one of the silent ones was closed.
+    // Connections are accepted in order, so this one exceeds the limit, unless the machine stalled
+    // until an idle connection timed out.
     let answer = get(address, OPENMETRICS).await;
     let is_open = |stream: &TcpStream| {
         stream.try_read(&mut [0]).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)

@@ -1,4 +1,4 @@
-//! Long answers do not block other work.
+//! Checks that long-running queries do not block other work.
 
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
@@ -17,13 +17,13 @@ use node::setup::Setup;
 use node::storage::records::{MemoryIndex, RecordStore};
 use openraft_rt::AsyncRuntime;
 
-/// The time limit for a hanging test.
+/// Timeout for detecting a hung test.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// The test has one thread, like a node on a small machine. The answer ends only after a
-/// linearizable read, for which nodes must answer each other.
+/// Runs on one thread, like a node on a small machine. The query finishes only after a linearizable
+/// read, which requires the nodes to respond to each other.
 #[tokio::test]
-async fn nodes_with_one_thread_answer_each_other_while_a_long_answer_is_made() {
+async fn long_query_does_not_block_single_threaded_nodes() {
     let folder = tempfile::tempdir().unwrap();
     let (mut nodes, mut acceptors) = (Vec::new(), Vec::new());
     for site in ["kyiv", "lviv", "dnipro"] {

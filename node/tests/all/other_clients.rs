@@ -1,4 +1,4 @@
-//! gRPC clients in other languages, with an unchanged identity file.
+//! Interoperability with gRPC clients in other languages, using an unmodified identity file.
 
 use std::process::Command;
 
@@ -7,8 +7,8 @@ use data_encoding::HEXLOWER;
 use prost::Message;
 use proto::api::v1::GetClusterResponse;
 
-/// Asks a node about its cluster with a script from `tests/clients`. `variable`: the language's
-/// search path for libraries; `library`: a library that must be there.
+/// Queries a node's cluster status with a script from `tests/clients`. `variable` names the
+/// language's library search path. Skips the test if `library` is not installed.
 async fn call(program: &str, script: &str, variable: &str, library: &str) {
     let library = test_support::cache().join("clients").join(library);
     if !library.exists() {
@@ -32,13 +32,13 @@ async fn call(program: &str, script: &str, variable: &str, library: &str) {
     assert_eq!(answer.cluster.unwrap().name, "Test");
 }
 
-/// This client has the same core as gRPC for C++, Ruby and PHP, with BoringSSL.
+/// This client shares its BoringSSL-based core with gRPC for C++, Ruby and PHP.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grpc_for_python_connects() {
     call("python3", "call.py", "PYTHONPATH", "python/grpc").await;
 }
 
-/// This client has OpenSSL 3.
+/// This client uses OpenSSL 3.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grpc_for_node_js_connects() {
     call("node", "call.js", "NODE_PATH", "node_modules/@grpc").await;

@@ -1,4 +1,4 @@
-//! The choice of the leader, by operators and by drains.
+//! Leadership transfers, requested by operators or caused by drains.
 
 use crate::common::*;
 use acd::codec::encode_submission;
@@ -38,15 +38,14 @@ fn city(node: u64) -> &'static str {
 }
 
 impl Cluster {
-    /// Asks once for a transfer, as the operator.
+    /// Requests a leadership transfer once, as the operator.
     async fn wish(&self, at: u64, wish: api::TransferLeaderRequest) -> (Outcome, Option<u64>) {
         let mut operator = self.administration(at, &self.founded.operator);
         let answer = operator.transfer_leader(wish).await.unwrap().into_inner();
         (answer.answer.unwrap().answer.unwrap(), answer.leader)
     }
 
-    /// Asks until the leader knows enough about the others for the transfer. Returns the new
-    /// leader.
+    /// Retries a transfer until the leader knows enough about its peers. Returns the new leader.
     async fn led_by(&self, at: u64, wish: api::TransferLeaderRequest) -> u64 {
         answered("it leads", async || match self.wish(at, wish.clone()).await {
             (Outcome::Committed(_), leader) => Some(leader.unwrap()),
@@ -57,7 +56,8 @@ impl Cluster {
         .await
     }
 
-    /// The reason why the leader stays, once it knows enough about the others.
+    /// Retries a transfer until the leader knows enough about its peers. Returns the rejection code
+    /// and message.
     async fn stays(&self, at: u64, choice: Choice) -> (String, String) {
         answered("it stays", async || match self.wish(at, wish(choice.clone())).await {
             (Outcome::Refused(refused), None) => Some((refused.code, refused.message)),
@@ -67,7 +67,7 @@ impl Cluster {
         .await
     }
 
-    /// Drains a city through the API, as the operator.
+    /// Drains a site through the API, as the operator.
     async fn drain(&self, at: u64, command: SiteCommand) -> Outcome {
         let submission = submission(ADMIN, command);
         let stored = stored::Submission::decode(&*encode_submission(&submission)).unwrap();
@@ -77,7 +77,7 @@ impl Cluster {
         answered("carried out or refused", async || {
             let mut operator = self.administration(at, &self.founded.operator);
             match operator.steer_site(steer.clone()).await.unwrap().into_inner().answer.unwrap() {
-                // There is no leader for a moment.
+                // There is briefly no leader.
                 Outcome::Unavailable(_) | Outcome::Unknown(_) => None,
                 answer => Some(answer),
             }
@@ -85,7 +85,7 @@ impl Cluster {
         .await
     }
 
-    /// Waits until the leader knows the others' clocks and positions.
+    /// Waits until the leader knows its peers' clocks and log positions.
     async fn are_known(&self) {
         let leads = leader(self).await;
         let others = self.running.iter().flatten().count() - 1;
@@ -99,7 +99,7 @@ impl Cluster {
     }
 }
 
-/// The audited acts that a watch has seen, up to the first that matches.
+/// Collects audit entries from a watch, up to the first that matches `last`.
 async fn audited(watch: &mut Watch, last: impl Fn(&Command) -> bool) -> Vec<AuditRecord> {
     let mut seen = Vec::new();
     while !seen.last().is_some_and(|record: &AuditRecord| last(&record.command)) {
@@ -117,14 +117,15 @@ fn is_wish(command: &Command) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_lead_goes_where_an_operator_wants_it() {
+async fn operator_transfers_leadership() {
     let cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (second, third) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.are_known().await;
     let ((), mut watch) = cluster.node(second).state().watch(|_| ());
 
-    // The asked node neither leads nor will lead. It knows the new leader when it answers.
+    // The receiving node is neither the old nor the new leader, but knows the new leader when it
+    // responds.
     let asked = wish(Choice::Node(second));
     assert_eq!(cluster.led_by(third, asked.clone()).await, second);
     assert_eq!(cluster.node(third).freshness().leader, Some(second));
@@ -134,7 +135,7 @@ async fn the_lead_goes_where_an_operator_wants_it() {
     assert_eq!(record.reason.as_ref().unwrap().as_str(), REASON);
     assert!(record.request.is_some());
 
-    // A repeated request names the wanted leader, and causes no further change.
+    // A retry reports the requested leader and changes nothing.
     assert_eq!(cluster.led_by(third, asked).await, second);
     assert_eq!(cluster.led_by(second, wish(Choice::Site(city(third).into()))).await, third);
     assert_eq!(cluster.led_by(leads, wish(Choice::NotNode(second))).await, third);
@@ -147,7 +148,7 @@ async fn the_lead_goes_where_an_operator_wants_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_operator_is_told_why_the_lead_stays() {
+async fn rejected_leadership_transfer_gives_reason() {
     let mut cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let (second, third) = (leads % 3 + 1, (leads + 1) % 3 + 1);
@@ -194,7 +195,7 @@ async fn an_operator_is_told_why_the_lead_stays() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_lead_is_gone_before_its_city_is_drained() {
+async fn leadership_moves_before_site_is_drained() {
     let cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let third = (leads + 1) % 3 + 1;
@@ -219,11 +220,11 @@ async fn the_lead_is_gone_before_its_city_is_drained() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_whose_city_is_drained_by_other_ways_hands_over_as_well() {
+async fn drain_submitted_directly_also_moves_leadership() {
     let cluster = Cluster::found("").await;
     let leads = leader(&cluster).await;
     let command = drain(city(leads), None);
-    // Through the log alone, like the stream of commands.
+    // Submit straight to the log, as the command stream does.
     cluster.reply(leads, ADMIN, command).await;
     answered("another one leads", async || (leader(&cluster).await != leads).then_some(())).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
@@ -231,7 +232,7 @@ async fn a_leader_whose_city_is_drained_by_other_ways_hands_over_as_well() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_city_is_drained_although_nobody_else_can_lead() {
+async fn site_drains_even_without_another_leader_candidate() {
     let cluster = Cluster::found_as(How { sites: &["kyiv"], ..How::default() }).await;
     leader(&cluster).await;
     let ((), mut watch) = cluster.node(1).state().watch(|_| ());

@@ -53,7 +53,7 @@ fn text(bytes: &[u8]) -> String {
 }
 
 #[test]
-fn a_founded_node_runs_until_it_is_told_to_stop() {
+fn bootstrapped_node_runs_until_signalled() {
     let folder = tempfile::tempdir().unwrap();
     let founded = found(folder.path(), "127.0.0.1:0");
     assert!(founded.status.success(), "{}", text(&founded.stderr));
@@ -84,7 +84,7 @@ fn a_founded_node_runs_until_it_is_told_to_stop() {
 }
 
 #[test]
-fn whoever_founds_a_cluster_for_this_machine_alone_reads_what_others_need_first() {
+fn init_on_loopback_explains_what_remote_nodes_need() {
     let folder = tempfile::tempdir().unwrap();
     let init = |name: &str, more: &[&str]| {
         let mut command = daemon();
@@ -114,7 +114,7 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
     let folder = tempfile::tempdir().unwrap();
     assert!(found(folder.path(), "127.0.0.1:0").status.success());
     let data = folder.path().join("out/node-1");
-    // A founder's directory is complete once the node has run.
+    // A bootstrapped node's directory is complete once the node has run.
     let mut node = start(folder.path(), &[]);
     let mut log = BufReader::new(node.stderr.take().unwrap()).lines();
     assert!(log.any(|line| line.unwrap().contains("the node runs")));
@@ -150,7 +150,7 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
 }
 
 #[test]
-fn a_node_has_the_threads_that_it_is_told() {
+fn thread_count_follows_config() {
     let folder = tempfile::tempdir().unwrap();
     assert!(found(folder.path(), "127.0.0.1:0").status.success());
     let config = folder.path().join("out/node-1/node.toml");
@@ -168,7 +168,7 @@ fn a_node_has_the_threads_that_it_is_told() {
 }
 
 #[test]
-fn an_address_in_use_is_said_with_what_to_do() {
+fn listen_address_in_use_is_reported_with_remedy() {
     let folder = tempfile::tempdir().unwrap();
     let other = TcpListener::bind("127.0.0.1:0").unwrap();
     found(folder.path(), &other.local_addr().unwrap().to_string());
@@ -192,7 +192,7 @@ fn serve_metrics(folder: &Path, address: &str) {
 }
 
 #[test]
-fn an_address_for_metrics_in_use_is_said_before_anything_is_opened() {
+fn metrics_address_in_use_fails_before_storage_opens() {
     let folder = tempfile::tempdir().unwrap();
     let other = TcpListener::bind("127.0.0.1:0").unwrap();
     found(folder.path(), "127.0.0.1:0");
@@ -224,7 +224,7 @@ fn scrape(mut stream: TcpStream) -> String {
 }
 
 #[test]
-fn a_node_says_where_its_metrics_are_and_serves_them() {
+fn node_logs_metrics_address_and_serves_metrics() {
     let folder = tempfile::tempdir().unwrap();
     found(folder.path(), "127.0.0.1:0");
     serve_metrics(folder.path(), &format!("{}:0", host()));
@@ -235,7 +235,7 @@ fn a_node_says_where_its_metrics_are_and_serves_them() {
         line.clear();
         assert_ne!(log.read_line(&mut line).unwrap(), 0, "it ended");
     }
-    // The message tells the event, and fields tell its objects.
+    // The address is a structured field, not part of the message.
     let (_, address) = line.split_once("\"address\":\"").unwrap();
     let (address, _) = address.split_once('"').unwrap();
     let answer = scrape(TcpStream::connect(address).unwrap());
@@ -250,7 +250,7 @@ fn a_node_says_where_its_metrics_are_and_serves_them() {
 }
 
 #[test]
-fn a_node_works_while_nobody_reads_its_log() {
+fn node_runs_while_log_output_is_blocked() {
     let folder = tempfile::tempdir().unwrap();
     found(folder.path(), "127.0.0.1:0");
     let address = test_support::address(host());
@@ -280,7 +280,7 @@ fn a_node_works_while_nobody_reads_its_log() {
 }
 
 #[test]
-fn a_node_that_cannot_start_ends_although_nobody_reads_why() {
+fn failed_start_exits_while_log_output_is_blocked() {
     let folder = tempfile::tempdir().unwrap();
     let (_reader, unread) = test_support::unread();
     let mut node = start_with(folder.path(), &[], unread);
@@ -288,7 +288,7 @@ fn a_node_that_cannot_start_ends_although_nobody_reads_why() {
 }
 
 #[test]
-fn wrong_use_and_refusals_have_their_own_exit_codes() {
+fn usage_errors_and_rejections_have_distinct_exit_codes() {
     let folder = tempfile::tempdir().unwrap();
     let missing = start(folder.path(), &[]).wait_with_output().unwrap();
     assert_eq!(missing.status.code(), Some(2));
@@ -307,9 +307,9 @@ fn wrong_use_and_refusals_have_their_own_exit_codes() {
 }
 
 #[test]
-fn no_node_is_made_in_a_folder_of_another_user() {
+fn directory_owned_by_another_user_is_rejected() {
     let folder = tempfile::tempdir().unwrap();
-    // Only root can give a folder away, and other users do not own the root folder.
+    // Only root can change a directory's owner. Other users test with `/`, which they do not own.
     let data = chown(folder.path(), Some(1), None).map_or(Path::new("/"), |()| folder.path());
     let init = ["init", "--cluster", "One city", "--site", "kyiv"];
     for command in [&init[..], &["join", "--token", "of no matter"]] {
@@ -320,7 +320,7 @@ fn no_node_is_made_in_a_folder_of_another_user() {
 }
 
 #[test]
-fn an_identity_is_issued_with_the_authority_and_says_where_the_nodes_are() {
+fn identity_issued_offline_includes_endpoints() {
     let folder = tempfile::tempdir().unwrap();
     found(folder.path(), "127.0.0.1:0");
     let out = folder.path().join("sip.identity");
@@ -358,7 +358,7 @@ fn an_identity_is_issued_with_the_authority_and_says_where_the_nodes_are() {
 }
 
 #[test]
-fn a_node_that_was_off_for_too_long_is_issued_an_identity_or_makes_itself_one() {
+fn expired_node_certificate_is_reissued_or_self_renewed() {
     let folder = tempfile::tempdir().unwrap();
     found(folder.path(), "127.0.0.1:0");
     let own = folder.path().join("out/node-1");
@@ -388,8 +388,8 @@ fn a_node_that_was_off_for_too_long_is_issued_an_identity_or_makes_itself_one() 
     let ninety_days_s = 90 * 86_400;
     assert!(issued.expires_s().unwrap() <= SystemClock.now_ms() / 1_000 + ninety_days_s);
 
-    // Nodes cannot renew this certificate while the key is offline, so it is valid as long as the
-    // authority's.
+    // Nodes cannot renew this certificate while the CA key is offline, so it lasts as long as the
+    // CA certificate.
     fs::remove_file(folder.path().join("new")).unwrap();
     let output = issue("1", &["--p256"]);
     assert!(output.status.success(), "{}", text(&output.stderr));
@@ -397,7 +397,7 @@ fn a_node_that_was_off_for_too_long_is_issued_an_identity_or_makes_itself_one() 
     assert_eq!((issued.node(), issued.key_kind()), (Some(NodeId(1)), KeyKind::P256));
     assert!(issued.expires_s().unwrap() > SystemClock.now_ms() / 1_000 + 30 * ninety_days_s);
 
-    // With the authority's key in its folder, the node renews its certificate alone.
+    // With the CA key in its directory, the node renews its own certificate.
     authority.save(&own.join("authority.pem")).unwrap();
     let mut node = start(folder.path(), &[]);
     let mut log = BufReader::new(node.stderr.take().unwrap());
@@ -412,7 +412,7 @@ fn a_node_that_was_off_for_too_long_is_issued_an_identity_or_makes_itself_one() 
 }
 
 #[test]
-fn a_node_that_was_told_so_stops_when_its_input_ends() {
+fn stop_at_end_of_input_stops_node_on_eof() {
     let folder = tempfile::tempdir().unwrap();
     found(folder.path(), "127.0.0.1:0");
     let data = folder.path().join("out/node-1");

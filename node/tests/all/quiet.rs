@@ -1,4 +1,4 @@
-//! The activity of an idle node.
+//! Wake-ups of an idle node.
 
 use std::time::{Duration, Instant};
 
@@ -11,10 +11,10 @@ use crate::common::*;
 /// Longer than several heartbeats.
 const REST: Duration = Duration::from_secs(1);
 
-/// Whether Raft's loop ran less often during a pause than its ticks alone would cause. It updates
-/// its metrics in each round.
+/// Returns whether Raft's loop ran fewer times during an idle period than it would on ticks alone.
+/// Each iteration updates Raft's metrics.
 async fn rests(daemon: &Daemon, profile: Profile) -> bool {
-    // openraft has 64 ticks in 13 heartbeats.
+    // openraft ticks 64 times per 13 heartbeats.
     let tick = Duration::from_millis(profile.timing().heartbeat_ms) * 13 / 64;
     let mut metrics = daemon.node().raft().metrics();
     let (begun, mut turns) = (Instant::now(), 0);
@@ -33,7 +33,7 @@ async fn raft_wakes_up_for_heartbeats_and_not_for_ticks() {
         let cluster = Cluster::found_as(How { sites, profile, ..How::default() }).await;
         cluster.reply(1, ADMIN, put_skill("any")).await;
         for daemon in cluster.running.iter().flatten() {
-            // Some pauses have a write.
+            // Retry, since some idle periods contain a write.
             answered("a quiet rest", async || rests(daemon, profile).await.then_some(())).await;
         }
     }

@@ -27,7 +27,7 @@ use tonic::{Code, Status};
 
 const MINUTE_MS: u64 = 60_000;
 
-/// A validity of which two thirds are over.
+/// Returns a validity period that is more than two thirds elapsed.
 fn short() -> Validity {
     let now_ms = SystemClock.now_ms();
     Validity { not_before_ms: now_ms - 120 * MINUTE_MS, not_after_ms: now_ms + 10 * MINUTE_MS }
@@ -37,12 +37,13 @@ fn on_disk(folder: &Path) -> Identity {
     Identity::load(&folder.join(IDENTITY_FILE)).unwrap()
 }
 
-/// Whether a node's certificate is valid for weeks.
+/// Returns whether a node's certificate is still valid in 89 days.
 fn is_renewed(folder: &Path) -> bool {
     on_disk(folder).check(SystemClock.now_ms() + 89 * 1_440 * MINUTE_MS).is_ok()
 }
 
-/// Whether a node has a certificate for clients without Ed25519 that is valid for weeks.
+/// Returns whether a node has a P-256 certificate, for clients without Ed25519, that is still valid
+/// in 89 days.
 fn has_p256(folder: &Path) -> bool {
     let late = SystemClock.now_ms() + 89 * 1_440 * MINUTE_MS;
     Identity::load(&folder.join(P256_FILE)).is_ok_and(|second| {
@@ -52,7 +53,7 @@ fn has_p256(folder: &Path) -> bool {
     })
 }
 
-/// The certificate that a node shows to new connections.
+/// Returns the certificate that a node presents to new connections.
 async fn shown(cluster: &Cluster, number: u64) -> CertificateDer<'static> {
     let clock = Arc::new(SystemClock);
     let tls = TlsConnector::from(client_config(&cluster.founded.operator, clock).unwrap());
@@ -62,7 +63,7 @@ async fn shown(cluster: &Cluster, number: u64) -> CertificateDer<'static> {
     stream.get_ref().1.peer_certificates().unwrap()[0].clone().into_owned()
 }
 
-/// The end of a node's certificate according to its metrics.
+/// Returns the certificate expiry from a node's metrics, in Unix seconds.
 async fn told_s(daemon: &Daemon) -> u64 {
     let mut stream = TcpStream::connect(daemon.metrics_address().unwrap()).await.unwrap();
     stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: node\r\n\r\n").await.unwrap();
@@ -74,7 +75,7 @@ async fn told_s(daemon: &Daemon) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_voter_renews_its_certificate_itself() {
+async fn voter_renews_its_own_certificate() {
     let settings = "\n[metrics]\nlisten = \"127.0.0.1:0\"\n";
     let keep = |founded: &Founded, folder: &Path| {
         founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap();
@@ -97,7 +98,7 @@ async fn a_voter_renews_its_certificate_itself() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_cannot_be_kept_is_not_shown_and_a_node_that_ends_meanwhile_comes_back() {
+async fn renewed_certificate_is_served_only_once_persisted() {
     let obstacle = |folder: &Path| folder.join(format!("{IDENTITY_FILE}.new"));
     let prepare = |founded: &Founded, folder: &Path| {
         founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap();
@@ -115,7 +116,7 @@ async fn what_cannot_be_kept_is_not_shown_and_a_node_that_ends_meanwhile_comes_b
     cluster.stop(1).await;
     fs::remove_dir(obstacle(&folder)).unwrap();
     cluster.start(1).await;
-    // At every moment, the shown certificate is on disk.
+    // The certificate being served must always be on disk.
     let seen = async {
         loop {
             let shown = shown(&cluster, 1).await;
@@ -132,7 +133,7 @@ async fn what_cannot_be_kept_is_not_shown_and_a_node_that_ends_meanwhile_comes_b
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_learner_is_given_a_new_certificate_by_a_voter() {
+async fn learner_certificate_is_renewed_by_voter() {
     let cluster = found(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
@@ -140,7 +141,7 @@ async fn a_learner_is_given_a_new_certificate_by_a_voter() {
     let joined = joiner.ask(&token, &pending).await.unwrap();
     joiner.settle(&token, pending, &joined).await;
     assert!(is_renewed(&joiner.folder), "who joins has 90 days");
-    // As if two months had passed.
+    // Simulate the passage of two months.
     let authority = &cluster.founded.authority;
     let old = authority.issue_to_node(NodeId(2), short(), &mut rand::rng()).unwrap();
     old.save(&joiner.folder.join(IDENTITY_FILE)).unwrap();
@@ -155,7 +156,7 @@ async fn a_learner_is_given_a_new_certificate_by_a_voter() {
     daemon.stop().await;
 }
 
-/// A node that asks another one for a certificate, with the identity in its folder.
+/// A node that requests a certificate from a peer, using the identity in its directory.
 struct Asker {
     peers: Peers<TokioRuntime>,
     to: (u64, Member),
@@ -175,7 +176,7 @@ impl Asker {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_a_member_is_given_one_for_itself_and_not_when_it_was_removed() {
+async fn only_current_members_can_renew_their_own_certificate() {
     let cluster = found(&["kyiv"]).await;
     let id = cluster.founded.founding.cluster;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
@@ -192,7 +193,7 @@ async fn only_a_member_is_given_one_for_itself_and_not_when_it_was_removed() {
     let own = marker(2, two.incarnation);
     let asker = Asker::new(own.clone(), on_disk(&lviv.folder), (1, one.clone()));
     let request = || NewKey::generate().unwrap().request().unwrap();
-    // The membership with this node may not be committed at once.
+    // The membership that includes this node may not be committed yet.
     let given = answered("a certificate", async || match asker.ask(request()).await {
         Ok(given) => Some(given),
         Err(status) => {
@@ -211,7 +212,7 @@ async fn only_a_member_is_given_one_for_itself_and_not_when_it_was_removed() {
     assert!(refused.message().contains("another disk"), "{refused}");
     let as_one = Asker::new(marker(1, one.incarnation), on_disk(&lviv.folder), (1, one.clone()));
     assert_eq!(as_one.ask(request()).await.unwrap_err().code(), Code::PermissionDenied);
-    // A node without a vote issues none.
+    // A non-voter does not issue certificates.
     let of_one = Asker::new(marker(1, one.incarnation), on_disk(&cluster.data(1)), (2, two));
     let refused = of_one.ask(request()).await.unwrap_err();
     assert_eq!(refused.code(), Code::FailedPrecondition, "{refused}");

@@ -1,4 +1,4 @@
-//! Reports of some days have the numbers that other code counted from the events.
+//! Compares multi-day reports with statistics computed independently from the events.
 
 use node::config::Profile;
 use proto::api::v1 as api;
@@ -9,7 +9,7 @@ use crate::common::*;
 use crate::month::{Plan, play, requests};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn reports_have_the_numbers_of_the_events() {
+async fn reports_match_statistics_computed_from_events() {
     let how = How { sites: &["kyiv"], profile: Profile::City, ..How::default() };
     let mut cluster = Cluster::found_as(how).await;
     cluster.stop(1).await;
@@ -47,7 +47,7 @@ async fn reports_have_the_numbers_of_the_events() {
             called.talk_ms += outgoing.talk_ms;
         }
     }
-    // Otherwise little was compared.
+    // Guard against a vacuous comparison.
     let counts = [
         told.answered_in_target,
         told.abandoned,
@@ -93,7 +93,7 @@ async fn reports_have_the_numbers_of_the_events() {
                         break;
                     }
                 }
-                // Some contacts are declined or passed on twice.
+                // Some contacts are declined or transferred twice.
                 let is_right = behind <= count as usize && (behind > 0) == (count > 0);
                 assert!(is_right, "{} {number:?}: {count}, and {behind} contacts", row.id);
             }

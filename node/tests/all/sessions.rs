@@ -1,4 +1,4 @@
-//! Sessions of agents and streams of front ends, over the network, on three nodes.
+//! Agent sessions and ingress streams over the network, on three nodes.
 
 mod agents;
 mod calls;
@@ -40,7 +40,8 @@ const EDGE: &str = "edge";
 const DESK: &str = "desk";
 const QUEUE: &str = "sales";
 
-/// A centre with a queue of calls, these agents, the front end `edge` and the gateway `desk`.
+/// Sets up a centre with a voice queue, the given agents, the ingress `edge` and the gateway
+/// `desk`.
 async fn centre(agents: &[&str]) -> Cluster {
     let cluster = Cluster::found("").await;
     let queue = QueueId::new(QUEUE).unwrap();
@@ -65,7 +66,7 @@ async fn centre(agents: &[&str]) -> Cluster {
         cluster.reply(1, ADMIN, ConfigCommand::PutAgent { config, expected: None })
     });
     join_all(put).await;
-    // Waits until all nodes know the roles for opening streams.
+    // Wait until all nodes have applied the roles needed to open streams.
     cluster.agree().await;
     cluster
 }
@@ -89,7 +90,8 @@ fn stage_of(cluster: &Cluster, number: u64, contact: &str) -> Option<&'static st
     read(cluster, number, |centre| centre.contact(&contact).map(|contact| contact.stage.word()))
 }
 
-/// None: there is no leader yet. The caller asks again, which does nothing twice.
+/// Returns `Some` if the command was committed, or `None` if there is no leader yet. Retrying is
+/// idempotent.
 fn is_done(answer: &Answer) -> Option<()> {
     match answer {
         Answer::Committed { .. } => Some(()),
@@ -98,7 +100,7 @@ fn is_done(answer: &Answer) -> Option<()> {
     }
 }
 
-/// A stream, with its received messages so far.
+/// A bidirectional stream, with a buffer of received messages.
 struct Line<Q, M> {
     to: mpsc::Sender<Q>,
     from: Streaming<M>,
@@ -111,7 +113,7 @@ impl<Q, M> Line<Q, M> {
         tokio::time::timeout(PATIENCE, self.from.message()).await.expect("a message in time")
     }
 
-    /// The next message that matches. Earlier ones are kept.
+    /// Returns the next matching message, leaving other messages in the buffer.
     async fn find<T>(&mut self, what: &str, mut is: impl FnMut(&M) -> Option<T>) -> T {
         let known = self.seen.iter().enumerate().find_map(|(at, m)| Some((at, is(m)?)));
         if let Some((at, found)) = known {
@@ -132,7 +134,7 @@ impl<Q, M> Line<Q, M> {
         assert!(self.to.send(request).await.is_ok(), "the stream is closed");
     }
 
-    /// The status at the end of the stream.
+    /// Reads the stream to its end and returns the final status.
     async fn end(&mut self) -> Status {
         loop {
             match self.next().await {
@@ -157,7 +159,7 @@ fn requests<Q: Send + 'static>(
 
 type Desktop = Line<DesktopRequest, DesktopEvent>;
 
-/// Opens a stream with its first message.
+/// Opens a desktop stream and sends the first message.
 async fn talk(channel: Channel<TokioRuntime>, first: Ask) -> Result<Desktop, Status> {
     talk_to(origin(), channel, first).await
 }
@@ -177,7 +179,7 @@ async fn log_in(channel: Channel<TokioRuntime>, agent: &str) -> Desktop {
     talk(channel, open(agent)).await.unwrap()
 }
 
-/// The status at the end of a stream with this first message.
+/// Opens a desktop stream with `first` and returns its final status.
 async fn refused(channel: Channel<TokioRuntime>, first: Ask) -> Status {
     match talk(channel, first).await {
         Ok(mut line) => line.end().await,
@@ -217,7 +219,7 @@ impl Desktop {
         answered("carried out", async || is_done(&self.ask(request.clone()).await)).await;
     }
 
-    /// Waits until a contact is in a stage. Returns the token.
+    /// Waits until a contact reaches `stage` and returns its token.
     async fn item(&mut self, contact: &str, stage: Stage) -> u64 {
         self.find(&format!("{contact} {stage:?}"), |message| match &message.event {
             Some(Told::Changed(item)) if item.contact == contact && item.stage() == stage => {
@@ -281,7 +283,7 @@ async fn attach(channel: Channel<TokioRuntime>, ingress: &str, held: &[&str]) ->
     report(channel, as_ingress(ingress, held)).await.unwrap()
 }
 
-/// The status at the end of a stream with this first message.
+/// Opens an ingress stream with `first` and returns its final status.
 async fn not_attached(channel: Channel<TokioRuntime>, first: Report) -> Status {
     match report(channel, first).await {
         Ok(mut line) => line.end().await,
@@ -290,7 +292,7 @@ async fn not_attached(channel: Channel<TokioRuntime>, first: Report) -> Status {
 }
 
 impl FrontEnd {
-    /// The verdicts on the contacts that the front end still has.
+    /// Waits for the attach response and returns the verdicts on the claimed contacts.
     async fn attached(&mut self) -> Vec<acd::reply::Verdict> {
         let first = self.next().await.unwrap().unwrap();
         let Some(Heard::Attached(attached)) = first.event else { panic!("{first:?}") };
@@ -300,7 +302,7 @@ impl FrontEnd {
         }
     }
 
-    /// Sends a command. Returns the tag of its answer.
+    /// Sends a command and returns the tag that its response will carry.
     async fn begin(&mut self, command: OfContact) -> u64 {
         self.tag += 1;
         let command = stored::ContactCommand { command: Some(command) };
@@ -328,7 +330,7 @@ impl FrontEnd {
         answered("carried out", async || is_done(&self.ask(command.clone()).await)).await;
     }
 
-    /// Has many commands carried out, in any order.
+    /// Submits many commands concurrently and waits until all are committed.
     async fn must_all(&mut self, commands: impl Iterator<Item = OfContact>) {
         let mut begun = Vec::new();
         for command in commands {
@@ -355,7 +357,7 @@ impl FrontEnd {
         self.must(enqueue(contact)).await;
     }
 
-    /// Waits until an agent accepts the contact, and connects the two.
+    /// Waits until an agent accepts the contact, then reports it as bridged.
     async fn bridge(&mut self, contact: &str) {
         let accepted = |event: &Happened| match event {
             Happened::Accepted(accepted) => Some(accepted.token),

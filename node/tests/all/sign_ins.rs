@@ -1,4 +1,4 @@
-//! Sessions of people, whose secrets come with their calls.
+//! User sessions, authenticated by a secret on each call.
 
 use std::sync::Arc;
 
@@ -21,7 +21,8 @@ use tonic::{Code, Request, Status};
 const VERA: &str = "vera";
 const SECRET: &str = "qs_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
 
-/// Calls with the secret of a session, over the connection of the first operator.
+/// Wraps `message` in a request that carries the session's secret, for the initial operator's
+/// connection.
 fn with_secret<T>(message: T) -> Request<T> {
     let mut request = Request::new(message);
     let bearer = format!("Bearer {SECRET}").parse().unwrap();
@@ -35,7 +36,7 @@ async fn look(cluster: &Cluster, node: u64) -> Result<(), Status> {
     reads.get_cluster(with_secret(api::GetClusterRequest::default())).await.map(drop)
 }
 
-/// A board that the person of the session follows.
+/// Follows a dashboard as the session's user.
 async fn follow(cluster: &Cluster, node: u64) -> tonic::Streaming<api::FollowResponse> {
     let channel = cluster.channel(node, &cluster.founded.operator);
     let mut boards = BoardsClient::with_origin(channel, origin());
@@ -47,7 +48,7 @@ async fn follow(cluster: &Cluster, node: u64) -> tonic::Streaming<api::FollowRes
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_session_is_good_at_every_node_and_after_a_restart_until_its_person_signs_out() {
+async fn session_is_valid_cluster_wide_until_sign_out() {
     let mut cluster = Cluster::found("").await;
     cluster.grant(VERA, &[Role::Viewer], None).await;
     let nobody = answered("a majority", async || {
@@ -66,7 +67,7 @@ async fn a_session_is_good_at_every_node_and_after_a_restart_until_its_person_si
     cluster.start(2).await;
     answered("it is good after the restart", async || look(&cluster, 2).await.ok()).await;
 
-    // The roles are the person's, not those of the operator whose connection it is.
+    // The call has the user's roles, not those of the operator who owns the connection.
     let steer = with_secret(api::SteerIdentityRequest::default());
     let refused = cluster.administration(1, &cluster.founded.operator).steer_identity(steer).await;
     let refused = refused.unwrap_err();
@@ -83,7 +84,8 @@ async fn a_session_is_good_at_every_node_and_after_a_restart_until_its_person_si
     .await;
 }
 
-/// What a node answers to the first line of a log-in by SSH. It asks for no certificate there.
+/// Returns a node's response to the first line of an SSH login, which requires no client
+/// certificate.
 async fn visit(cluster: &Cluster, node: u64, line: &str) -> String {
     let tls = client_config(&cluster.founded.operator, Arc::new(SystemClock)).unwrap();
     let mut tls = Arc::unwrap_or_clone(tls);
@@ -98,7 +100,7 @@ async fn visit(cluster: &Cluster, node: u64, line: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_the_secret_of_a_log_in_by_ssh_opens_a_connection_without_a_certificate() {
+async fn only_ssh_login_secret_replaces_client_certificate() {
     const BY_SSH: &str = "qv_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
     let cluster = Cluster::found("").await;
     cluster.grant(VERA, &[Role::Viewer], None).await;

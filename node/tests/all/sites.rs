@@ -1,4 +1,4 @@
-//! The loss and the return of cities and nodes.
+//! Loss and return of sites and nodes.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use acd::time::Millis;
 use node::replica::Watch;
 
 const EDGE: &str = "edge";
-/// Eight heartbeats. At each one the leader checks which nodes answer.
+/// Eight heartbeats, at each of which the leader checks which nodes respond.
 const QUIET: Duration = Duration::from_secs(2);
 
 fn agent(id: &str) -> AgentId {
@@ -26,7 +26,7 @@ fn queue() -> QueueId {
 }
 
 impl Cluster {
-    /// Sets up a queue with long timeouts, two agents, and a front end at this node.
+    /// Sets up a queue with long timeouts, two agents, and an ingress at node `at`.
     async fn staff(&self, at: u64) {
         let mut config = QueueConfig::new(queue(), label("Billing"));
         config.offer_timeout = Millis::minutes(10);
@@ -59,7 +59,7 @@ impl Cluster {
         epoch
     }
 
-    /// Logs an agent in, ready for work.
+    /// Logs an agent in and makes them ready.
     async fn at_work(&self, name: &str, at: u64) {
         let epoch = self.log_in(name, at).await;
         self.reply(at, name, AgentCommand::Ready { agent: agent(name), epoch }).await;
@@ -70,13 +70,12 @@ impl Cluster {
         self.reply(at, EDGE, ContactCommand::Enqueue(enqueue)).await;
     }
 
-    /// Waits until the state at a node matches.
+    /// Waits until a node's state satisfies `is_so`.
     async fn sees(&self, at: u64, what: &str, is_so: impl Fn(&Centre) -> bool) {
         until(what, || is_so(self.node(at).state().view().centre())).await;
     }
 
-    /// Waits until the log is almost idle for a time in which the leader checks many times which
-    /// nodes answer.
+    /// Waits until the log stays almost idle across many of the leader's liveness checks.
     async fn is_quiet(&self, at: u64) {
         let applied = || self.node(at).state().last_applied();
         let mut before = applied();
@@ -88,7 +87,7 @@ impl Cluster {
         .await;
     }
 
-    /// The events that a watch at a node has seen so far.
+    /// Returns the events that a watch has received so far.
     async fn seen(&self, at: u64, watch: &mut Watch) -> Vec<Event> {
         self.reply(at, ADMIN, put_skill("the-end")).await;
         let is_end = |event: &Event| matches!(event, Event::Config { id, .. } if id == "the-end");
@@ -101,7 +100,7 @@ impl Cluster {
     }
 }
 
-/// The agent who has the offer of a call.
+/// Returns the agent to whom a call is offered.
 fn offered_to(centre: &Centre, id: &str) -> Option<String> {
     let contact = centre.contact(&ContactId::new(id).unwrap())?;
     let with = contact.stage.engagement()?;
@@ -117,7 +116,7 @@ fn state(centre: &Centre, id: &str) -> Option<SiteState> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn calls_of_the_leaders_city_ring_elsewhere_when_it_is_lost_and_it_comes_back() {
+async fn offers_move_elsewhere_while_leader_site_is_lost() {
     let mut cluster = Cluster::found("").await;
     let gone = leader(&cluster).await;
     let here = gone % 3 + 1;
@@ -170,7 +169,7 @@ async fn calls_of_the_leaders_city_ring_elsewhere_when_it_is_lost_and_it_comes_b
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_of_a_living_city_is_lost_with_its_sessions_alone() {
+async fn losing_one_node_of_site_loses_only_its_sessions() {
     let mut cluster =
         Cluster::found_as(How { sites: &["kyiv", "kyiv", "lviv"], ..How::default() }).await;
     let leads = leader(&cluster).await;

@@ -1,4 +1,4 @@
-//! Connections to other nodes come from the address in `source`.
+//! Connections to peers use the `source` address.
 
 use std::net::IpAddr;
 
@@ -8,9 +8,9 @@ use tokio::time::timeout;
 
 use crate::common::PATIENCE;
 
-#[cfg(target_os = "linux")] // Elsewhere loopback has one address, unless somebody gives it more.
+#[cfg(target_os = "linux")] // Other systems have only one loopback address by default.
 #[tokio::test]
-async fn a_connection_comes_from_the_source() {
+async fn connection_uses_source_address() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
     let source: IpAddr = "127.0.0.77".parse().unwrap();
@@ -21,7 +21,7 @@ async fn a_connection_comes_from_the_source() {
 }
 
 #[tokio::test]
-async fn an_address_of_another_machine_or_kind_is_refused_with_words() {
+async fn foreign_or_wrong_family_source_is_rejected_with_reason() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let to = listener.local_addr().unwrap().to_string();
     let words = async |source: &str| {

@@ -1,4 +1,4 @@
-//! openraft's own tests of a log.
+//! Runs openraft's log storage test suite.
 
 use std::io;
 use std::sync::{Arc, Mutex};
@@ -15,7 +15,7 @@ use openraft::type_config::alias::SnapshotOf;
 
 type Raft = Types<TokioRuntime>;
 
-/// The smallest state machine for the suite: it only knows its position.
+/// A minimal state machine for the suite, which tracks only its log position.
 #[derive(Clone, Default)]
 struct Counting(Arc<Mutex<State>>);
 
@@ -99,6 +99,6 @@ impl StoreBuilder<Raft, FileLog<TokioRuntime>, Counting, tempfile::TempDir> for 
 }
 
 #[tokio::test]
-async fn the_log_does_what_openraft_expects() {
+async fn log_passes_openraft_suite() {
     Suite::test_all(Builder).await.unwrap();
 }

@@ -1,4 +1,4 @@
-//! Callers without an identity: their cost, and the information that they get.
+//! Unauthenticated clients: the resources they can use and the information they can get.
 
 use std::convert::Infallible;
 use std::pin::Pin;
@@ -29,7 +29,7 @@ fn tls(cluster: &Cluster) -> Arc<rustls::ClientConfig> {
     pinned_config(cluster.founded.founding.cluster, pin, Arc::new(SystemClock)).unwrap()
 }
 
-/// A connection to node 1 without an identity.
+/// Opens an unauthenticated connection to node 1.
 fn channel(cluster: &Cluster) -> Channel<TokioRuntime> {
     let server_name = join_name(cluster.founded.founding.cluster);
     let known = cluster.dial(1, &cluster.founded.operator);
@@ -45,7 +45,7 @@ fn signing_request() -> Bytes {
     NewKey::generate().unwrap().request().unwrap().into()
 }
 
-/// The request of a joiner with a token.
+/// Builds a join request for a token.
 fn request(token: &Token, address: &str) -> api::JoinRequest {
     let mut request = api::JoinRequest {
         cluster: token.cluster.0.to_be_bytes().to_vec().into(),
@@ -82,14 +82,14 @@ impl Body for Endless {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn strangers_that_dawdle_keep_nobody_from_joining() {
+async fn slow_unauthenticated_clients_do_not_block_joins() {
     let cluster = found(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let mut strangers = Vec::new();
     let mut calls = Vec::new();
     for number in 0..2 * UNAUTHENTICATED_MAX {
         if number % 2 == 0 {
-            // Does a handshake, and sends nothing.
+            // Complete the handshake, then send nothing.
             let connector = TlsConnector::from(tls(&cluster));
             let address = cluster.setup(1).config.address;
             let stream = TcpStream::connect(address).await.unwrap();
@@ -97,7 +97,7 @@ async fn strangers_that_dawdle_keep_nobody_from_joining() {
             strangers.push(connector.connect(name, stream).await.unwrap());
             continue;
         }
-        // Starts a call, and does not finish it.
+        // Start a call and never finish it.
         let path = "https://quorumcall/quorumcall.api.v1.Joining/Join";
         let call = Request::post(path).header("content-type", "application/grpc");
         let call = call.header("te", "trailers").body(tonic::body::Body::new(Endless)).unwrap();
@@ -115,14 +115,13 @@ async fn strangers_that_dawdle_keep_nobody_from_joining() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_has_no_good_token_learns_nothing_and_needs_no_quorum() {
+async fn invalid_token_reveals_nothing_and_needs_no_quorum() {
     let mut cluster = found(&["kyiv", "lviv", "dnipro"]).await;
     let good = invite(&cluster, 1, "odesa", NodeRole::Learner).await;
     let revoked = invite(&cluster, 2, "odesa", NodeRole::Learner).await;
     let (state, hash) = (cluster.node(1).state(), revoked.hash());
     let id_here = || state.view().centre().tokens().find(|t| t.hash == hash).map(|token| token.id);
-    // The leader may have answered before this node has applied the command; the same applies
-    // below.
+    // Here and below, the leader may reply before this node has applied the command.
     until("node 1 knows of the token", || id_here().is_some()).await;
     let id = id_here().unwrap();
     act(&cluster, 1, SiteCommand::RevokeToken { token: id }).await;
@@ -147,7 +146,7 @@ async fn who_has_no_good_token_learns_nothing_and_needs_no_quorum() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_stands_between_can_use_nothing_of_what_goes_by() {
+async fn man_in_the_middle_cannot_reuse_join_request() {
     let cluster = found(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
@@ -166,7 +165,7 @@ async fn who_stands_between_can_use_nothing_of_what_goes_by() {
         assert_eq!(code(ask(&cluster, changed).await), "join-malformed");
     }
     assert_eq!(cluster.node(1).state().view().centre().state_hash(), before);
-    // A third party that forwards the request unchanged only does the joiner's work.
+    // Replaying the request unchanged only completes the original join.
     for _ in 0..2 {
         let outcome = ask(&cluster, sent.clone()).await;
         let Outcome::Joined(joined) = outcome else { panic!("{outcome:?}") };

@@ -1,5 +1,5 @@
-//! The upgrade of a cluster, node by node. Features of later rules wait for the last node, and
-//! software that does not support them stops.
+//! Rolling upgrades. A new feature level waits for the last node, and a binary that does not
+//! support it stops.
 
 use std::fs;
 
@@ -34,7 +34,7 @@ impl Cluster {
         operator.finalize_upgrade(ask).await.unwrap().into_inner().answer.unwrap()
     }
 
-    /// Asks until the answer is final; a new leader has none.
+    /// Retries until the outcome is final; a new leader cannot give one yet.
     async fn told(&self, at: u64, ask: api::FinalizeUpgradeRequest) -> Outcome {
         answered("an answer", async || match self.finalize(at, ask.clone()).await {
             Outcome::Unavailable(_) | Outcome::Unknown(_) => None,
@@ -43,8 +43,8 @@ impl Cluster {
         .await
     }
 
-    /// The reason why the upgrade is not finished, once it contains these words. Nodes tell their
-    /// software versions once a second.
+    /// Waits until the reason why the upgrade is blocked contains `part`, and returns the reason.
+    /// Nodes report their versions once a second.
     async fn waits(&self, at: u64, part: &str) -> String {
         answered(part, async || match self.told(at, finalize(2)).await {
             Outcome::Refused(refused) => {
@@ -56,7 +56,7 @@ impl Cluster {
         .await
     }
 
-    /// Withdraws the retirement of a node through the API.
+    /// Cancels a node's retirement through the API.
     async fn keep(&self, at: u64, node: u64) -> Outcome {
         let command = SiteCommand::KeepNode { node: NodeId(node), expected: None };
         let submission = submission(ADMIN, command);
@@ -75,7 +75,7 @@ impl Cluster {
         .await
     }
 
-    /// The software versions of the members that a node knows.
+    /// Returns the feature level that each member supports, as known to node `at`.
     async fn known(&self, at: u64) -> Vec<Option<u32>> {
         let channel = self.channel(at, &self.founded.operator);
         let mut reads = ReadsClient::with_origin(channel, origin());
@@ -94,7 +94,7 @@ impl Cluster {
     }
 }
 
-/// The acts of raising the version that a watch saw, until the first successful one.
+/// Collects audit entries of feature level raises from a watch, up to the first successful one.
 async fn raised(watch: &mut node::replica::Watch) -> Vec<AuditRecord> {
     let mut seen = Vec::new();
     while seen.last().is_none_or(|record: &AuditRecord| record.refused.is_some()) {
@@ -111,7 +111,7 @@ async fn raised(watch: &mut node::replica::Watch) -> Vec<AuditRecord> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_cluster_is_upgraded_node_by_node_and_goes_by_the_new_rules_when_all_know_them() {
+async fn feature_level_rises_once_all_nodes_support_it() {
     let mut cluster = Cluster::found_as(How { rules: 1, ..How::default() }).await;
     assert_eq!(cluster.version(1), 1);
     cluster.all_know(1, [Some(1); 3]).await;
@@ -136,7 +136,7 @@ async fn a_cluster_is_upgraded_node_by_node_and_goes_by_the_new_rules_when_all_k
     }
     cluster.agree().await;
 
-    // The last node is down, and its next software is unknown.
+    // The last node is down, so its version after a restart is unknown.
     cluster.stop(3).await;
     cluster.waits(1, "node 3 (dnipro) was not heard of").await;
     let ((), mut watch) = cluster.node(1).state().watch(|_| ());
@@ -149,7 +149,7 @@ async fn a_cluster_is_upgraded_node_by_node_and_goes_by_the_new_rules_when_all_k
     assert_eq!(refused.code, "wrong-version");
     let ask = finalize(2);
     for at in [leads % 3 + 1, leads] {
-        // A repeated request gets the first answer.
+        // A retry gets the original response.
         let done = cluster.told(at, ask.clone()).await;
         assert!(matches!(done, Outcome::Committed(_)), "{done:?}");
     }
@@ -164,13 +164,13 @@ async fn a_cluster_is_upgraded_node_by_node_and_goes_by_the_new_rules_when_all_k
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_program_that_does_not_know_the_clusters_rules_stops_and_goes_on_with_the_newer_one() {
+async fn node_below_cluster_feature_level_stops_until_upgraded() {
     let mut cluster = Cluster::found_as(How { rules: 1, ..How::default() }).await;
     for number in 1..=3 {
         cluster.stop(number).await;
         cluster.start_knowing(number, 2).await.unwrap();
     }
-    // One node returns to the older software unnoticed, just before the rules change.
+    // One node is downgraded unnoticed, just before the feature level is raised.
     for at in 1..=3 {
         cluster.all_know(at, [Some(2); 3]).await;
     }
@@ -180,7 +180,8 @@ async fn a_program_that_does_not_know_the_clusters_rules_stops_and_goes_on_with_
     let older = leader(&cluster).await % 3 + 1;
     cluster.stop(older).await;
     let why = match cluster.start_knowing(older, 1).await {
-        // The node applies known commits before it starts, and the rest a moment later.
+        // The node applies entries known to be committed during start-up, and the rest shortly
+        // afterwards.
         Err(refused) => refused.to_string(),
         Ok(()) => {
             let failed = tokio::time::timeout(PATIENCE, cluster.node(older).failed()).await;
@@ -194,7 +195,7 @@ async fn a_program_that_does_not_know_the_clusters_rules_stops_and_goes_on_with_
     let others: Vec<u64> = (1..=3).filter(|number| *number != older).collect();
     cluster.reply(others[0], ADMIN, put_skill("without-it")).await;
 
-    // The same from a snapshot, which the node does not report as damaged.
+    // The same applies to a snapshot, which the node must not report as corrupt.
     cluster.start_knowing(older, 2).await.unwrap();
     cluster.agree().await;
     cluster.node(older).raft().trigger().snapshot().await.unwrap();
@@ -214,7 +215,7 @@ async fn a_program_that_does_not_know_the_clusters_rules_stops_and_goes_on_with_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_admins_finish_an_upgrade_and_every_act_has_a_request() {
+async fn finalising_upgrade_requires_admin_and_request_id() {
     let cluster = Cluster::found_as(How { sites: &["kyiv"], ..How::default() }).await;
     cluster.grant("sasha", &[Role::Operator, Role::Supervisor, Role::Viewer], None).await;
     let identity = cluster.identity("sasha");
@@ -223,14 +224,14 @@ async fn only_admins_finish_an_upgrade_and_every_act_has_a_request() {
     let missing = api::FinalizeUpgradeRequest { request: None, ..finalize(3) };
     let Outcome::Refused(refused) = cluster.told(1, missing).await else { panic!() };
     assert_eq!(refused.code, "request-missing");
-    // The cluster began with the newest rules, so there is nothing to upgrade.
+    // The cluster started at the latest feature level, so there is nothing to upgrade.
     assert_eq!(cluster.version(1), acd::limits::CLUSTER_VERSION_MAX);
     let Outcome::Refused(refused) = cluster.told(1, finalize(2)).await else { panic!() };
     assert_eq!(refused.code, "wrong-version");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_index_of_the_old_program_stays_for_as_long_as_that_may_be_put_back() {
+async fn old_index_is_kept_while_downgrade_is_possible() {
     let how = How { rules: 2, sites: &["kyiv"], ..How::default() };
     let mut cluster = Cluster::found_as(how).await;
     cluster.stop(1).await;

@@ -1,4 +1,4 @@
-//! Folders of nodes that are older than they should be, or run twice: machines that were restored or copied.
+//! Disk rollbacks and cloned data directories, as caused by restoring or copying a machine.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +10,7 @@ use node::setup::Setup;
 
 use crate::common::*;
 
-/// Copies a folder with all that is in it.
+/// Copies a directory recursively.
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
     for entry in fs::read_dir(from).unwrap() {
@@ -34,7 +34,7 @@ async fn alarm(cluster: &Cluster, at: u64, id: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_voter_whose_disk_went_back_catches_up_and_another_city_may_be_lost() {
+async fn rolled_back_voter_catches_up_and_restores_fault_tolerance() {
     let mut cluster = Cluster::found("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let leads = leader(&cluster).await;
@@ -55,14 +55,14 @@ async fn a_voter_whose_disk_went_back_catches_up_and_another_city_may_be_lost() 
     assert!(text.contains("went back in time"), "{text}");
     cluster.agree().await;
 
-    // The two that remain are a majority.
+    // The two remaining nodes form a quorum.
     cluster.stop(other).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
     cluster.agree().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_disk_that_runs_twice_is_told_with_both_addresses() {
+async fn cloned_disk_is_reported_with_both_addresses() {
     let mut cluster = Cluster::found("").await;
     let copied = leader(&cluster).await % 3 + 1;
     cluster.stop(copied).await;

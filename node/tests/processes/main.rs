@@ -1,5 +1,5 @@
-//! Tests that start this program again, to observe the end of a process and its system calls from
-//! outside. The started tests are ignored in normal runs, as they would end all others.
+//! Tests that re-execute this binary to observe its exit and system calls from outside. The child
+//! tests are ignored in normal runs, since they would terminate the others.
 
 #![allow(clippy::disallowed_methods, reason = "a test runs on this machine's clocks and tasks")]
 

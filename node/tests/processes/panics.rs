@@ -1,4 +1,4 @@
-//! A panic ends the process, unless it is contained.
+//! A panic terminates the process unless it is contained.
 
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
@@ -7,15 +7,15 @@ use node::panics;
 use node::program::{LogFormat, RunOptions, in_foreground};
 use test_support::unread;
 
-/// Runs a test of this program in its own process.
+/// Runs one test of this binary in a child process.
 fn run(test: &str, errors: impl Into<Stdio>) -> Output {
     let mut child = Command::new(std::env::current_exe().unwrap());
-    // Backtraces take long.
+    // Backtraces are slow.
     child.args(["--exact", test, "--ignored", "--nocapture"]).env_remove("RUST_BACKTRACE");
     child.stderr(errors).output().unwrap()
 }
 
-/// Runs work as the daemon does, until a task beside it panics.
+/// Runs `work` as the daemon would, until a concurrent task panics.
 fn panic_after(work: impl FnOnce()) {
     let log = "info".to_owned();
     let options = RunOptions { stop_at_end_of_input: false, log_format: LogFormat::Text, log };
@@ -47,7 +47,7 @@ fn panics_at_once() {
 }
 
 #[test]
-fn a_task_that_panics_ends_the_process_and_the_index_does_not() {
+fn task_panic_exits_but_index_panic_is_contained() {
     let output = run("panics::panics_in_a_task", Stdio::piped());
     let said = String::from_utf8(output.stderr).unwrap();
     assert_eq!(output.status.code(), Some(panics::EXIT_CODE), "{said}");
@@ -57,7 +57,7 @@ fn a_task_that_panics_ends_the_process_and_the_index_does_not() {
 }
 
 #[test]
-fn a_task_that_panics_ends_the_process_although_nobody_reads_why() {
+fn task_panic_exits_while_stderr_is_blocked() {
     let (_reader, errors) = unread();
     let output = run("panics::panics_at_once", errors);
     assert_eq!(output.status.code(), Some(panics::EXIT_CODE));

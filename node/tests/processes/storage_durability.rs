@@ -1,6 +1,6 @@
-//! The system calls of the storage and their order, observed from outside with `strace`.
+//! Checks the order of the storage layer's system calls with `strace`.
 //!
-//! Without `strace`, or without the right to trace, these tests say so and pass.
+//! If `strace` is missing or tracing is not permitted, these tests print a notice and pass.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write;
@@ -15,13 +15,13 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt_tokio::TokioRuntime;
 
-/// The variable with the data folder of the traced process.
+/// The environment variable that holds the traced process's data directory.
 const FOLDER: &str = "QUORUMCALL_TEST_FOLDER";
-/// The file that gets a line for each acknowledgement or failure.
+/// The file that receives one line per acknowledgement or failure.
 const TOLD: &str = "told";
 const ROUNDS: u64 = 20;
 
-/// The traced process: appends, votes, truncates and purges, and notes what is durable.
+/// The traced process: appends, votes, truncates and purges, and records each acknowledgement.
 #[tokio::test]
 #[ignore = "run under strace by the tests beside it"]
 async fn traced() {
@@ -32,7 +32,7 @@ async fn traced() {
         .open(Path::new(&folder).join(TOLD))
         .expect("a file in the folder");
     let mut note = |result: std::io::Result<()>| {
-        // One write for each, as the tracer sees writes.
+        // One write per line, since the tracer observes writes.
         let word: &[u8] = if result.is_ok() { b"done\n" } else { b"failed\n" };
         told.write_all(word).expect("a write");
     };
@@ -55,14 +55,14 @@ async fn traced() {
         note(appended.and(flushed));
         note(log.truncate_after(Some(last)).await);
         if round % 8 == 7 {
-            // It does not wait for the disk, and the next change tells of a failure.
+            // A purge does not wait for the disk; the next operation reports any failure.
             let _ = log.purge(last).await;
         }
     }
 }
 
-/// Runs the traced process. Returns the lines of `strace` and the process's own notes. None: it
-/// cannot be traced.
+/// Runs the traced process. Returns the `strace` output and the recorded acknowledgements, or
+/// `None` if tracing is unavailable.
 fn trace(folder: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
     let output = folder.join("strace.out");
     let status = Command::new("strace")
@@ -88,7 +88,7 @@ fn trace(folder: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
     Some((lines, told.lines().map(String::from).collect()))
 }
 
-/// The relevant system calls, in order.
+/// A system call that matters for durability.
 #[derive(Clone, Debug, PartialEq)]
 enum Call {
     WriteLog,
@@ -97,7 +97,7 @@ enum Call {
     Told,
 }
 
-/// A write counts from its start, a sync from its end.
+/// Parses `strace` output, ordering writes by their start and syncs by their completion.
 fn calls(lines: &str) -> Vec<Call> {
     let mut calls = Vec::new();
     let mut syncing = Vec::new();
@@ -134,7 +134,7 @@ fn folder() -> (tempfile::TempDir, PathBuf) {
 }
 
 #[test]
-fn nobody_is_told_before_the_sync_that_covers_it() {
+fn writes_are_acknowledged_only_after_sync() {
     let (_folder, path) = folder();
     let Some((lines, told)) = trace(&path, &[]) else { return };
     let calls = calls(&lines);
@@ -146,7 +146,7 @@ fn nobody_is_told_before_the_sync_that_covers_it() {
         match call {
             Call::WriteLog => unsynced += 1,
             Call::SyncedLog => (unsynced, syncs) = (0, syncs + 1),
-            // Files are deleted after the purge that allows it is durable.
+            // Files may be deleted only once the purge is durable.
             Call::RemoveLog => {
                 removals += 1;
                 assert!(syncs > tellings, "removed before the sync: {calls:?}");
@@ -163,7 +163,7 @@ fn nobody_is_told_before_the_sync_that_covers_it() {
 }
 
 #[test]
-fn a_sync_that_failed_is_told_and_so_is_everything_after_it() {
+fn failed_sync_fails_all_later_operations() {
     let (_folder, path) = folder();
     let inject = ["-e", "inject=fdatasync:error=EIO:when=20+"];
     let Some((_, told)) = trace(&path, &inject) else { return };

@@ -1,4 +1,4 @@
-//! What nodes tell people who are limited to a part of the centre.
+//! Access control for users whose scope covers only part of the centre.
 
 use std::fmt::Debug;
 
@@ -19,13 +19,13 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-/// Limits somebody to the loans.
+/// Restricts the scope of `who` to the `loans` queue.
 async fn limit(centre: &Centre, who: &str) {
     let queues = vec![QueueId::new("loans").unwrap()];
     limit_to(centre, who, Scope { queues, ..Scope::default() }).await;
 }
 
-/// Limits somebody to a city.
+/// Restricts the scope of `who` to one site.
 async fn limit_to_city(centre: &Centre, who: &str, city: &str) {
     limit_to(centre, who, Scope { sites: vec![site(city)], ..Scope::default() }).await;
 }
@@ -36,7 +36,7 @@ async fn limit_to(centre: &Centre, who: &str, scope: Scope) {
     centre.cluster.agree().await;
 }
 
-/// Checks that an answer is of the loans, and of nothing else.
+/// Asserts that a response has data about `loans` and none about `billing`.
 fn is_of_loans(answer: &impl Debug) {
     let text = format!("{answer:?}");
     assert!(text.contains("loans") || text.contains("iryna"), "nothing is told: {text}");
@@ -51,7 +51,7 @@ fn has_no_billing(answer: &impl Debug) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_limited_to_a_queue_reads_nothing_of_others() {
+async fn queue_scope_hides_other_queues_from_reads() {
     let centre = Centre::open("").await;
     limit(&centre, "vera").await;
     for queue in ["billing", "loans"] {
@@ -111,13 +111,13 @@ async fn who_is_limited_to_a_queue_reads_nothing_of_others() {
     is_of_loans(&reads().get_agent(agent("iryna")).await.unwrap());
     assert_eq!(reads().get_agent(agent("anna")).await.unwrap_err().code(), Code::NotFound);
 
-    // Whatever is of the whole centre is refused.
+    // Centre-wide reads are denied.
     let refused = denied(reads().get_configuration(api::GetConfigurationRequest::default())).await;
     assert!(refused.ends_with("vera is limited to a part of it"), "{refused}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_screen_on_the_wall_reads_figures_and_nothing_of_customers() {
+async fn wallboard_reads_statistics_but_no_customer_data() {
     let centre = Centre::open("").await;
     centre.cluster.grant("lobby", &[Role::Wallboard], None).await;
     centre.log_in(1, "iryna").await;
@@ -137,7 +137,7 @@ async fn a_screen_on_the_wall_reads_figures_and_nothing_of_customers() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_limited_to_a_queue_follows_nothing_of_others() {
+async fn queue_scope_hides_other_queues_from_streams() {
     let centre = Centre::open("").await;
     limit(&centre, "vera").await;
     let list =
@@ -182,14 +182,14 @@ async fn who_is_limited_to_a_queue_follows_nothing_of_others() {
     let screen = answered("a screen is kept", async || {
         let at_ms = centre.cluster.node(1).now().0;
         let told = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
-        // A screen from before the queues were put up has none.
+        // Snapshots that predate the queues list no queues.
         told.unwrap().into_inner().screen.filter(|screen| !screen.queues.is_empty())
     });
     is_of_loans(&screen.await);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_limited_to_a_queue_steers_nothing_of_others() {
+async fn queue_scope_rejects_commands_for_other_queues() {
     let centre = Centre::open("").await;
     limit(&centre, "sasha").await;
     centre.enqueue("ours", "loans").await;
@@ -210,7 +210,7 @@ async fn who_is_limited_to_a_queue_steers_nothing_of_others() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_agents_do_for_other_queues_is_counted_only_for_those_who_lead_them() {
+async fn agent_statistics_exclude_queues_outside_scope() {
     let centre = Centre::open("").await;
     centre.log_in(1, "iryna").await;
     centre.enqueue("call", "loans").await;
@@ -239,10 +239,10 @@ async fn what_agents_do_for_other_queues_is_counted_only_for_those_who_lead_them
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_contacts_behind_the_numbers_of_a_city_are_for_those_who_see_the_numbers() {
+async fn site_scope_allows_drill_down_to_contacts() {
     let centre = Centre::open("").await;
     limit_to_city(&centre, "vera", "kyiv").await;
-    // It comes to Kyiv, and nobody answers.
+    // The call arrives at Kyiv and is abandoned.
     centre.enqueue("call", "loans").await;
     centre.hang_up("call").await;
     centre.cluster.agree().await;
@@ -263,7 +263,7 @@ async fn the_contacts_behind_the_numbers_of_a_city_are_for_those_who_see_the_num
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_contact_that_has_left_the_queue_can_still_be_looked_up() {
+async fn contact_moved_out_of_scope_remains_readable() {
     let centre = Centre::open("").await;
     limit(&centre, "vera").await;
     centre.enqueue("call", "loans").await;
@@ -273,7 +273,7 @@ async fn a_contact_that_has_left_the_queue_can_still_be_looked_up() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_recording_beyond_the_limit_is_not_found_while_its_contact_is_live_either() {
+async fn recording_of_live_contact_outside_scope_is_not_found() {
     let centre = Centre::open("").await;
     centre.cluster.grant("lina", &[Role::Listener], None).await;
     limit(&centre, "lina").await;
@@ -293,7 +293,7 @@ async fn a_recording_beyond_the_limit_is_not_found_while_its_contact_is_live_eit
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_watches_a_quiet_queue_learns_from_where_to_go_on() {
+async fn watch_of_idle_queue_receives_resume_tokens() {
     let centre = Centre::open("").await;
     limit(&centre, "vera").await;
     let filter = Some(Filter { kinds: vec![Kind::Contact.into()] });

@@ -1,5 +1,4 @@
-//! The API for front ends, desktops and operators over the network, with three nodes in one
-//! process.
+//! Network tests of the API for ingresses, desktops and operators, against three in-process nodes.
 
 mod boards;
 mod centre;

@@ -1,5 +1,5 @@
-//! Nodes that lack records: some got their state by a snapshot, and fetch what came before it in the background; one has a
-//! damaged file.
+//! Nodes with gaps in their records: nodes that backfill in the background after installing a
+//! snapshot, and nodes with a corrupt file.
 
 use std::fs;
 use std::path::Path;
@@ -45,10 +45,10 @@ use crate::month::replica::Replica;
 
 const DAY_MS: u64 = 86_400_000;
 
-/// What a node tells of the past.
+/// A node's responses to historical queries.
 #[derive(Debug, PartialEq)]
 struct Told {
-    /// Whether the report, the contacts and the acts may lack something.
+    /// The `incomplete` flags of the report, the contact list and the audit log.
     incomplete: [bool; 3],
     report: Vec<api::ReportRow>,
     contacts: Vec<api::RecordedContact>,
@@ -79,7 +79,7 @@ impl Told {
         let report = patiently(async || reads.clone().get_report(report).await).await;
         let contacts = patiently(async || reads.clone().list_records(contacts.clone()).await).await;
         let acts = patiently(async || reads.clone().list_audit(acts.clone()).await).await;
-        // This very look is in the trail, too.
+        // Skip the audit entries that these reads create.
         let is_done = |entry: &api::AuditEntry| entry.record.as_ref().and_then(read).is_none();
         Self {
             incomplete: [report.incomplete, contacts.incomplete, acts.incomplete],
@@ -90,7 +90,7 @@ impl Told {
     }
 }
 
-/// The administrator's connection to a node that has joined.
+/// Connects to a joined node as the administrator.
 fn to_joined(cluster: &Cluster, daemon: &Daemon, address: String) -> Net {
     let number = NodeId(daemon.node().number());
     let server_name = node_name(cluster.founded.founding.cluster, number);
@@ -107,7 +107,7 @@ fn move_files(from: &Path, to: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_joined_late_or_was_away_tells_the_same_as_the_others_and_says_so_before() {
+async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
     let settings = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n";
     let mut cluster = found_with(&CITIES, settings).await;
     let from_ms = cluster.node(1).now().0 - 3_600_000;
@@ -122,7 +122,7 @@ async fn who_joined_late_or_was_away_tells_the_same_as_the_others_and_says_so_be
     };
     let edge = cluster.channel(1, &cluster.identity("edge"));
     let edge = ContactsClient::with_origin(edge, origin());
-    // So large that the log is soon long enough to be purged.
+    // Large attributes make the log reach the purge threshold quickly.
     let attributes = Attributes::default().behind("note", &"x".repeat(4_000)).unwrap();
     let mut calls = 0;
     while purged(1).min(purged(2)) <= last {
@@ -136,7 +136,7 @@ async fn who_joined_late_or_was_away_tells_the_same_as_the_others_and_says_so_be
         committed(async || edge.clone().hang_up(hang_up.clone()).await).await;
     }
 
-    // The others cannot read their records for now.
+    // Make the records of the other nodes temporarily unreadable.
     let folders = [1, 2].map(|number| {
         let aside = cluster.folder.path().join(format!("aside-{number}"));
         (cluster.data(number).join(RECORD_FOLDER), aside)
@@ -160,7 +160,7 @@ async fn who_joined_late_or_was_away_tells_the_same_as_the_others_and_says_so_be
     for other in &others {
         assert_eq!(Told::by(other, from_ms).await.incomplete, [true; 3]);
     }
-    // All nodes tell who lacks records.
+    // Every node reports which nodes are missing records.
     let lack = async || {
         let request = api::GetClusterRequest::default();
         let nodes = patiently(async || first.clone().get_cluster(request).await).await;
@@ -183,8 +183,8 @@ async fn who_joined_late_or_was_away_tells_the_same_as_the_others_and_says_so_be
     late.daemon.stop().await;
 }
 
-/// Lets a week pass at a stopped node that leads alone, with two calls and an act of administration at noon of each day.
-/// Then there are rules for how long records are kept, and one of the two customers is erased.
+/// Simulates a week on a stopped sole voter, with two calls and one administrative command at noon
+/// each day. Then sets retention rules and erases one of the two customers.
 async fn let_a_week_pass(data: &Path, noon: impl Fn(u64) -> LogTime, customers: [&str; 2]) {
     let keep = KeepEvents { time: Millis::days(3), bytes: 1 << 30 };
     let mut replica = Replica::open(data, keep).await;
@@ -219,7 +219,7 @@ async fn let_a_week_pass(data: &Path, noon: impl Fn(u64) -> LogTime, customers: 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_was_away_for_a_week_has_what_the_others_have_and_keeps_nothing_longer() {
+async fn node_down_for_week_backfills_and_applies_retention() {
     let mut cluster = found(&["kyiv"]).await;
     cluster.reply(1, ADMIN, put_queue("billing")).await;
     cluster.grant("edge", &[Role::Ingress], Some("kyiv")).await;
@@ -255,7 +255,7 @@ async fn who_was_away_for_a_week_has_what_the_others_have_and_keeps_nothing_long
     let acceptor = bind(&setup.config.listen).await;
     let back = Daemon::start(setup, acceptor).await.unwrap();
 
-    // Records and counters, as long as each kind is kept.
+    // Records and counters, each within its retention period.
     let kyiv = cluster.channel(1, &cluster.identity(ADMIN));
     let lviv = to_joined(&cluster, &back, address);
     let mut told = Vec::new();
@@ -274,7 +274,7 @@ async fn who_was_away_for_a_week_has_what_the_others_have_and_keeps_nothing_long
     assert_eq!(told[0].acts.len(), 8, "six days, the rules, and the erasure: {:?}", told[0].acts);
     let abandoned = |row: &api::ReportRow| row.contacts.as_ref().map_or(0, |sums| sums.abandoned);
     assert_eq!(told[0].report.iter().map(abandoned).sum::<u32>(), 15, "counters outlive contacts");
-    // It had this record before the rules.
+    // The node stored this record before the retention rules were set.
     let records = back.node().records();
     until("it is deleted", || {
         let all = records.records(0..=records.covered_to().unwrap()).unwrap();
@@ -286,7 +286,7 @@ async fn who_was_away_for_a_week_has_what_the_others_have_and_keeps_nothing_long
     })
     .await;
 
-    // Events of the last days, and a screen of the week.
+    // Recent events, and a dashboard snapshot from that week.
     let history = |channel: &Net| HistoryClient::with_origin(channel.clone(), origin());
     let (from_ms, to_ms) = (noon(6).0, noon(7).0 + 30_000);
     let kinds = vec![Kind::Config.into()];
@@ -308,7 +308,7 @@ async fn who_was_away_for_a_week_has_what_the_others_have_and_keeps_nothing_long
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_erases_a_customer_is_told_that_no_node_has_some_records() {
+async fn erasure_reports_records_missing_on_all_nodes() {
     let how = How { sites: &["kyiv"], ..How::default() };
     let mut cluster = Cluster::found_as(how).await;
     for is_lacking in [false, true] {
@@ -323,7 +323,7 @@ async fn whoever_erases_a_customer_is_told_that_no_node_has_some_records() {
         let admin = AdministrationClient::with_origin(channel, origin());
         let (request, customer) = (Some(request()), "+380441234567".to_owned());
         let ask = api::EraseCustomerRequest { request, reason: None, customer };
-        // The second time is a repeat.
+        // The second request is a retry.
         for _ in 0..2 {
             let is_told = answered("erased", async || {
                 let answer = admin.clone().erase_customer(ask.clone()).await.ok()?;
@@ -337,7 +337,7 @@ async fn whoever_erases_a_customer_is_told_that_no_node_has_some_records() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing() {
+async fn corrupt_record_file_marks_results_incomplete() {
     let mut centre = Centre::open("").await;
     centre.cluster.stop(3).await;
     let damaged = centre.cluster.data(3).join(segment_file(0, 1));
@@ -355,13 +355,14 @@ async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing
         let told = patiently(async || reads.clone().get_contact(one.clone()).await).await;
         assert_eq!(told.incomplete, incomplete, "node {node}");
     }
-    // It does not say that there was no contact, that nobody recorded it, or that an agent never had it.
+    // The node must not claim that the contact never existed, has no recording, or was never
+    // handled by an agent.
     let lost = api::GetContactRequest { linearizable: false, contact: "c-0".into() };
     let unknown = centre.reads(1, "vera").get_contact(lost.clone()).await.unwrap_err();
     assert_eq!(unknown.code(), Code::NotFound, "{unknown}");
     let unsure = |status: Status, why: &str| {
         assert_eq!(status.code(), Code::Unavailable, "{status}");
-        // Clients do not insist.
+        // `RETRY_AFTER` keeps clients from retrying immediately.
         let is_told = status.metadata().contains_key(proto::RETRY_AFTER);
         (status.message().contains(why) && is_told).then_some(())
     };
@@ -401,7 +402,7 @@ async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing
     let day = patiently(async || seat.get_day(api::GetDayRequest {}).await).await;
     assert!(day.incomplete, "{day:?}");
 
-    // It erases nobody either.
+    // The node also declines to erase customers.
     let (request, customer) = (Some(request()), "+380441234567".to_owned());
     let ask = api::EraseCustomerRequest { request, reason: None, customer };
     let erase =
@@ -410,7 +411,7 @@ async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing
         not_yet(erase(3).await.ok()?, "instead")
     })
     .await;
-    // Nor does a node whose file is damaged while it runs.
+    // So does a node whose file is corrupted at run time.
     let attributes = Attributes::default().behind("from", &ask.customer).unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let enqueue = proto::stored::v1::Enqueue { attributes, ..call("c-2", "billing") };
@@ -424,7 +425,7 @@ async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing
         if snapshot.is_some_and(|id| id.index >= applied) {
             return Some(());
         }
-        // One in progress may have begun earlier.
+        // A snapshot already in progress may have started too early.
         node.raft().trigger().snapshot().await.unwrap();
         None
     })
@@ -433,7 +434,7 @@ async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing
         fs::write(centre.cluster.data(1).join(file), "damaged").unwrap();
     }
     answered("it cannot read its records", async || not_yet(erase(1).await.ok()?, "records")).await;
-    // Clients do not insist on the other answers that need them either.
+    // Other queries that need the records also set `RETRY_AFTER`.
     let unreadable = "records of this node cannot be read";
     let one = api::GetContactRequest { linearizable: true, contact: "c-2".into() };
     answered("nor the contact's", async || {
@@ -458,7 +459,7 @@ async fn a_node_with_a_damaged_file_of_records_says_that_contacts_may_be_missing
         unsure(centre.reads(1, "vera").list_records(all.clone()).await.unwrap_err(), unreadable)
     })
     .await;
-    // Reports leave out damaged files, but not what the disk refuses to read.
+    // Reports skip corrupt files, but fail on read errors.
     for (_, file) in node.records().files(u64::MAX) {
         let file = centre.cluster.data(1).join(file);
         fs::remove_file(&file).unwrap();

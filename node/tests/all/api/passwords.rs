@@ -1,4 +1,4 @@
-//! People who sign in at a gateway with a password.
+//! Password sign-in through a gateway.
 
 use acd::command::IdentityCommand;
 use acd::limits::INVITATION_FOR;
@@ -17,7 +17,7 @@ use crate::common::*;
 const INVITATION: &str = "qi_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
 const PASSWORD: &str = "correct horse battery";
 
-/// A gateway's connection to a node.
+/// Connects to a node as a gateway.
 fn sign_in(centre: &Centre, node: u64) -> SignInClient<Net> {
     SignInClient::with_origin(centre.channel(node, "desk"), origin())
 }
@@ -46,7 +46,7 @@ async fn invite(centre: &Centre, who: &str) {
     centre.submit(1, ADMIN, invite).await;
 }
 
-/// The refusal of a call, once there is a majority.
+/// Retries a call until there is a quorum and returns its rejection.
 async fn refusal<T>(mut ask: impl AsyncFnMut() -> Result<Response<T>, Status>) -> Status {
     answered("it is refused", async || {
         ask().await.err().filter(|status| status.code() != Code::Unavailable)
@@ -59,13 +59,13 @@ async fn turned_away(desk: &SignInClient<Net>, name: &str, password: &str) -> St
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_was_invited_signs_in_everywhere_until_they_are_revoked() {
+async fn invited_user_signs_in_at_any_node_until_revoked() {
     let centre = Centre::open("").await;
     invite(&centre, "anna").await;
     let (first, second) = (sign_in(&centre, 1), sign_in(&centre, 2));
     let short = refusal(async || first.clone().with_invitation(by_invitation("short")).await).await;
     assert_eq!(short.code(), Code::InvalidArgument);
-    // Who presses twice is let in twice, although only one of them chooses the password.
+    // Both requests of a double submit succeed, although only one sets the password.
     let pressed =
         || patiently(async || second.clone().with_invitation(by_invitation(PASSWORD)).await);
     tokio::join!(pressed(), pressed());
@@ -74,13 +74,13 @@ async fn whoever_was_invited_signs_in_everywhere_until_they_are_revoked() {
     assert_eq!((&*person.principal, person.agent_name.as_deref()), ("anna", Some("Анна")));
     assert_eq!(person.roles, [i32::from(stored::Role::Agent)]);
 
-    // The answer may have been lost: who asks again with the same password is let in, nobody else.
+    // The response may have been lost, so a retry succeeds, but only with the same password.
     patiently(async || first.clone().with_invitation(by_invitation(PASSWORD)).await).await;
     let other = by_invitation("another password");
     let used = refusal(async || first.clone().with_invitation(other.clone()).await).await;
     assert_eq!(used.code(), Code::Unauthenticated);
 
-    // People write their names as they like.
+    // User names ignore case and surrounding whitespace.
     let third = sign_in(&centre, 3);
     let again =
         patiently(async || third.clone().with_password(by_password(" Anna", PASSWORD)).await).await;
@@ -103,7 +103,7 @@ async fn whoever_was_invited_signs_in_everywhere_until_they_are_revoked() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn after_five_wrong_passwords_a_node_wants_people_to_wait() {
+async fn sign_in_is_throttled_after_five_wrong_passwords() {
     let centre = Centre::open("").await;
     invite(&centre, "anna").await;
     let desk = sign_in(&centre, 1);
@@ -129,7 +129,7 @@ async fn after_five_wrong_passwords_a_node_wants_people_to_wait() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_gateways_sign_people_in_and_whoever_makes_up_invitations_has_to_wait() {
+async fn sign_in_requires_gateway_and_throttles_invalid_invitations() {
     let centre = Centre::open("").await;
     let vera = SignInClient::with_origin(centre.channel(1, "vera"), origin());
     assert_eq!(turned_away(&vera, "anna", PASSWORD).await.code(), Code::PermissionDenied);
@@ -152,6 +152,6 @@ async fn only_gateways_sign_people_in_and_whoever_makes_up_invitations_has_to_wa
         made_up += 1;
     };
     assert_eq!(refused.code(), Code::ResourceExhausted, "{refused}");
-    // One more is free every 10 s.
+    // The limiter allows one more attempt every 10 s.
     assert!((100..120).contains(&made_up), "{made_up}");
 }

@@ -1,4 +1,4 @@
-//! Previews over the network: what a command would do, for those who may do it.
+//! Command previews over the network, and their authorisation.
 
 use acd::codec::command_to_stored;
 use acd::command::{Command, ConfigCommand, ContactCommand, Overhearing};
@@ -39,7 +39,7 @@ fn ask(commands: impl IntoIterator<Item = Command>) -> api::PreviewRequest {
     api::PreviewRequest { linearizable: true, commands, ..Default::default() }
 }
 
-/// The code of each refusal.
+/// Returns the rejection code, if any, of each previewed command.
 fn refusals(told: &api::PreviewResponse) -> Vec<Option<&str>> {
     let refusals = told.answers.iter().map(|answer| match &answer.answer {
         Some(Answer::Refused(refused)) => Some(&*refused.code),
@@ -53,7 +53,7 @@ fn refusal(told: &api::PreviewResponse) -> Option<&str> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_preview_tells_what_a_closure_would_do_and_closes_nothing() {
+async fn preview_of_queue_closure_changes_nothing() {
     let centre = Centre::open("").await;
     for n in 1..=3 {
         centre.enqueue(&format!("call-{n}"), "billing").await;
@@ -81,7 +81,7 @@ async fn a_preview_tells_what_a_closure_would_do_and_closes_nothing() {
     );
     assert!(told.events.len() >= 4 && told.more == 0, "{told:?}");
 
-    // Whoever may only look is told that they may not do it, and nothing else.
+    // A viewer gets only the permission error.
     let told = centre.previewed("vera", close).await;
     assert_eq!((refusal(&told), told.fates.len()), (Some("not-permitted"), 0));
 
@@ -92,7 +92,7 @@ async fn a_preview_tells_what_a_closure_would_do_and_closes_nothing() {
     let audit = patiently(async || centre.reads(1, "vera").list_audit(audit.clone()).await).await;
     assert!(!format!("{audit:?}").contains("CloseQueue"), "{audit:?}");
 
-    // What needs a reason is previewed with it.
+    // A command that requires a reason also requires it in a preview.
     let phone = Phone { name: PhoneName::new("7001").unwrap(), site: site("kyiv") };
     let (contact, how) = (ContactId::new("call-1").unwrap(), Overhearing::Listen);
     let listen = ask([ContactCommand::Overhear { contact, phone, how }.into()]);
@@ -108,7 +108,7 @@ async fn a_preview_tells_what_a_closure_would_do_and_closes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_steps_of_a_plan_are_previewed_together() {
+async fn plan_steps_are_previewed_together() {
     let centre = Centre::open("").await;
     centre.log_in(1, "anna").await;
     centre.enqueue("loan", "loans").await;
@@ -136,7 +136,7 @@ async fn the_steps_of_a_plan_are_previewed_together() {
         [staffing("billing", free, offline(0)), staffing("loans", offline(1), busy)]
     );
 
-    // A minute later the offer has come to nothing.
+    // A minute later the offer has timed out.
     let later = api::PreviewRequest { after_ms: 60_000, ..steps };
     let told = centre.previewed_all("sasha", later).await;
     let queued = State::Stage("queued".to_owned());
@@ -149,7 +149,7 @@ async fn the_steps_of_a_plan_are_previewed_together() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_preview_tells_nothing_beyond_the_limit_of_who_asks() {
+async fn preview_is_limited_to_caller_scope() {
     let centre = Centre::open("").await;
     centre.configure(put_agent("iryna", "Iryna", "dnipro", &["loans", "billing"])).await;
     let (principal, queues) =
@@ -162,7 +162,7 @@ async fn a_preview_tells_nothing_beyond_the_limit_of_who_asks() {
     centre.enqueue("bill", "billing").await;
     centre.cluster.agree().await;
     let remove = |id: &str| ContactCommand::Remove { contact: ContactId::new(id).unwrap() };
-    // The agent would get the next call, which is none of the loans.
+    // The agent would be offered the next call, which is outside `loans`.
     let all = format!("{:?}", centre.previewed(ADMIN, remove("loan")).await);
     assert!(all.contains("bill"), "{all}");
     let told = centre.previewed("sasha", remove("loan")).await;

@@ -1,4 +1,4 @@
-//! People who sign in by an OpenID provider.
+//! Sign-in through an OpenID provider.
 
 use acd::command::ConfigCommand;
 use acd::config::{GroupRoles, Provider};
@@ -21,7 +21,7 @@ fn begin() -> Wanted {
     })
 }
 
-/// The answer to a gateway that can open no connection.
+/// Returns the error that a gateway receives when it cannot open a connection.
 async fn refusal(desk: &SignInClient<Net>, wanted: Wanted) -> Status {
     let (say, said) = unbounded();
     let says = |message| {
@@ -46,7 +46,7 @@ async fn refusal(desk: &SignInClient<Net>, wanted: Wanted) -> Status {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_asks_the_provider_that_an_admin_has_set_up_and_needs_a_way_there() {
+async fn provider_sign_in_requires_configured_reachable_provider() {
     let centre = Centre::open("").await;
     let desk = SignInClient::with_origin(centre.channel(1, "desk"), origin());
     let name = async || {

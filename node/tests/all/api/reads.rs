@@ -14,7 +14,7 @@ use proto::stored::v1 as stored;
 use super::centre::*;
 use crate::common::*;
 
-/// Causes early snapshots, and so segments of records.
+/// Settings that trigger early snapshots, and therefore record segments.
 pub(super) const SMALL_LOG: &str = "[log]\nsnapshot_after_bytes = 65536\n";
 
 fn ids<T>(rows: &[T], id: impl Fn(&T) -> &str) -> Vec<String> {
@@ -30,7 +30,7 @@ fn agent_ids(response: &api::ListAgentsResponse) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn lists_have_filters_and_pages_and_say_how_many_there_are() {
+async fn lists_support_filters_pagination_and_totals() {
     let centre = Centre::open("").await;
     centre.log_in(1, "anna").await;
     centre.log_in(2, "bohdan").await;
@@ -42,7 +42,7 @@ async fn lists_have_filters_and_pages_and_say_how_many_there_are() {
     }
     centre.talk("anna", "call-1").await;
 
-    // Contacts, by place.
+    // Contacts are ordered by queue position.
     let reads = centre.reads(1, "vera");
     let contacts = async |request: api::ListContactsRequest| {
         let request = api::ListContactsRequest { linearizable: true, ..request };
@@ -74,7 +74,7 @@ async fn lists_have_filters_and_pages_and_say_how_many_there_are() {
     assert_eq!(contact_ids(&waiting), ["call-3", "call-4", "call-5", "call-6", "call-7"]);
     assert_eq!(of(None, None, None, "an-").await.total, 3);
 
-    // Agents, by id.
+    // Agents are ordered by id.
     let agents = async |request: api::ListAgentsRequest| {
         let request = api::ListAgentsRequest { linearizable: true, ..request };
         patiently(async || reads.clone().list_agents(request.clone()).await).await
@@ -112,7 +112,7 @@ async fn lists_have_filters_and_pages_and_say_how_many_there_are() {
     assert_eq!(anna.work, [work]);
     assert_eq!(anna.metrics.unwrap().today.unwrap().answered, 1);
 
-    // Queues by id, with the numbers of their agents and contacts.
+    // Queues are ordered by id and include agent and contact counts.
     let queues = api::ListQueuesRequest { linearizable: true, queue: None };
     let queues = patiently(async || reads.clone().list_queues(queues.clone()).await).await.queues;
     assert_eq!(ids(&queues, |queue| &queue.config.as_ref().unwrap().id), ["billing", "loans"]);
@@ -130,14 +130,14 @@ async fn lists_have_filters_and_pages_and_say_how_many_there_are() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_contact_is_explained_while_it_lives_and_recorded_when_it_is_over() {
+async fn contact_is_explained_while_live_and_recorded_when_closed() {
     let centre = Centre::open(SMALL_LOG).await;
     centre.log_in(2, "bohdan").await;
     centre.enqueue("first", "billing").await;
     centre.enqueue("second", "billing").await;
     centre.enqueue("third", "billing").await;
 
-    // The agent of a contact, and the reason for the choice.
+    // The selected agent, and the reason for the match.
     let reads = centre.reads(3, "vera");
     let explain = async |id: &str| {
         let request = api::ExplainContactRequest { linearizable: true, contact: id.to_owned() };
@@ -148,7 +148,7 @@ async fn a_contact_is_explained_while_it_lives_and_recorded_when_it_is_over() {
     assert_eq!((&*first.stage, &*with.agent, &*with.site), ("offered", "bohdan", "lviv"));
     assert_eq!(with.reason.unwrap().grade, 1);
     assert_eq!(first.excluded, []);
-    // The reason for waiting.
+    // The reason why the contact is still waiting.
     let third = explain("third").await;
     assert_eq!((&*third.stage, &*third.queue, third.with), ("queued", "billing", None));
     let excluded: BTreeSet<_> =
@@ -170,7 +170,7 @@ async fn a_contact_is_explained_while_it_lives_and_recorded_when_it_is_over() {
     let declined = stored::moment::What::OfferEnded(stored::OfferEnd::Declined.into());
     assert_eq!(way.last().and_then(|last| last.what.clone()), Some(declined), "{way:?}");
 
-    // An ended contact has a record at once, long before that is in a file.
+    // A closed contact's record is readable immediately, before it is written to a file.
     centre.hang_up("first").await;
     let over = centre.contact("first").await;
     assert_eq!((over.live, over.closed.unwrap().outcome()), (None, stored::Outcome::Abandoned));
@@ -178,7 +178,7 @@ async fn a_contact_is_explained_while_it_lives_and_recorded_when_it_is_over() {
     assert_eq!((&*record.contact, record.outcome()), ("first", stored::Outcome::Abandoned));
     assert_eq!(record.failed_offers, 1);
 
-    // A customer who was called back and passed on waits on the line, as callers do.
+    // A connected callback that is transferred waits like an inbound call.
     centre.log_in(3, "iryna").await;
     let channel = stored::Channel::Callback.into();
     let wish = stored::Enqueue { channel, ..call("wish", "loans") };
@@ -196,7 +196,7 @@ async fn a_contact_is_explained_while_it_lives_and_recorded_when_it_is_over() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn waits_go_on_while_nothing_happens_and_stand_still_where_no_leader_is_heard() {
+async fn wait_times_advance_when_idle_and_freeze_without_leader() {
     let mut centre = Centre::open("").await;
     centre.enqueue("call", "loans").await;
     let leads = leader(&centre.cluster).await;
@@ -214,7 +214,7 @@ async fn waits_go_on_while_nothing_happens_and_stand_still_where_no_leader_is_he
             let (freshness, wait) = told(&reads).await;
             let (index, before) = *first.get_or_insert((freshness.applied, wait?));
             if index != freshness.applied {
-                // Another entry came between; the next ones are half a minute away.
+                // Another entry was applied in between; the next is due in 30 s.
                 first = None;
             }
             (first.is_some() && wait? >= before + 1_500).then_some(())
@@ -223,7 +223,7 @@ async fn waits_go_on_while_nothing_happens_and_stand_still_where_no_leader_is_he
     }
 
     let reads = centre.reads(follows, "vera");
-    // The leader is stopped last: it hands over to a node that then hears nobody's answer.
+    // Stop the leader last: it transfers leadership to a node that then has no reachable peers.
     let other = 6 - leads - follows;
     for number in [other, leads] {
         centre.cluster.stop(number).await;
@@ -241,7 +241,7 @@ async fn waits_go_on_while_nothing_happens_and_stand_still_where_no_leader_is_he
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_cluster_is_told_with_its_nodes_and_sites() {
+async fn cluster_status_lists_nodes_and_sites() {
     let centre = Centre::open("").await;
     centre.log_in(1, "anna").await;
     centre.log_in(2, "bohdan").await;
@@ -252,13 +252,14 @@ async fn the_cluster_is_told_with_its_nodes_and_sites() {
     let request = api::GetClusterRequest { linearizable: true };
     let reads = centre.reads(follows, "vera");
     let get = async || patiently(async || reads.clone().get_cluster(request).await).await;
-    // Nodes probe their peers every second, and ask them for their lines if somebody watches.
+    // Nodes probe their peers every second, and request link statistics only while these are
+    // watched.
     centre.cluster.node(follows).neighbours().watch_lines();
     let (told, own_hash) = answered("all are heard, and have told of their lines", async || {
         let told = get().await;
         let api::ClusterStatus { nodes, lines, .. } = told.cluster.as_ref().unwrap();
         let is_told = nodes.iter().all(|node| node.applied.is_some()) && lines.len() == 6;
-        // The hash can be compared if no entry was applied since.
+        // The hashes are comparable only if no entry was applied since the read.
         let state = centre.cluster.node(follows).state();
         let view = state.view();
         let is_same = state.token(&view).index == told.freshness.as_ref().unwrap().applied;
@@ -304,7 +305,7 @@ async fn the_cluster_is_told_with_its_nodes_and_sites() {
     let dnipro = &cluster.sites[0];
     assert_eq!(dnipro.agents, Some(api::AgentCounts { offline: 1, ..Default::default() }));
 
-    // The last report of a lost node remains, and its age grows.
+    // A down node keeps its last report, whose age increases.
     let mut centre = centre;
     let gone = (1..=3).find(|number| *number != leads && *number != follows).unwrap();
     let before = cluster.nodes[gone as usize - 1].heard_ms.unwrap();
@@ -313,7 +314,7 @@ async fn the_cluster_is_told_with_its_nodes_and_sites() {
     let node = answered("it gets old", async || {
         let told = reads.clone().get_cluster(api::GetClusterRequest::default()).await.unwrap();
         let node = told.into_inner().cluster.unwrap().nodes.swap_remove(gone as usize - 1);
-        // Longer than the interval between two probes.
+        // Longer than the probe interval.
         (node.heard_ms.unwrap() > before + 1_500).then_some(node)
     })
     .await;
@@ -321,7 +322,7 @@ async fn the_cluster_is_told_with_its_nodes_and_sites() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_configuration_comes_whole_in_an_order_in_which_it_can_be_applied() {
+async fn configuration_streams_completely_in_dependency_order() {
     let centre = Centre::open("").await;
     centre.configure(put_skill("russian")).await;
     centre.configure(put_queue("loans")).await;
@@ -380,7 +381,7 @@ async fn the_configuration_comes_whole_in_an_order_in_which_it_can_be_applied() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_linearizable_read_of_a_follower_has_what_was_just_committed() {
+async fn linearizable_follower_read_sees_latest_commit() {
     let centre = Centre::open("").await;
     for n in 1..=20 {
         let leads = leader(&centre.cluster).await;
@@ -395,8 +396,8 @@ async fn a_linearizable_read_of_a_follower_has_what_was_just_committed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_report_has_the_same_numbers_at_every_node_whether_on_disk_or_not() {
-    // Enough for a snapshot, and so for a segment.
+async fn reports_match_on_all_nodes_from_memory_or_disk() {
+    // Enough to trigger a snapshot, and therefore a segment.
     const CALLS: u32 = 200;
 
     let centre = Centre::open(SMALL_LOG).await;
@@ -416,7 +417,7 @@ async fn a_report_has_the_same_numbers_at_every_node_whether_on_disk_or_not() {
         interval_ms: Some(24 * 3_600_000),
         ..api::GetReportRequest::default()
     };
-    // The start is in this century, as a report of 50 years is refused.
+    // Use a recent start time, since a report spanning 50 years is rejected.
     let now_ms = report(1, api::GetReportRequest { from_ms: u64::MAX, ..queues }).await;
     let from_ms = now_ms.freshness.unwrap().now_ms - 3_600_000;
     let queues = api::GetReportRequest { from_ms, ..queues };
@@ -432,7 +433,7 @@ async fn a_report_has_the_same_numbers_at_every_node_whether_on_disk_or_not() {
     assert_eq!(counted(&report(1, weeks).await.rows), CALLS);
     let compared = api::GetReportRequest { earlier_days: Some(7), ..queues };
     assert_eq!(report(2, compared).await.rows, first.rows, "nothing happened a week before");
-    // Front ends sent no callers' numbers, and no call was answered.
+    // The ingress sent no caller numbers, and no call was answered.
     let repeats = api::GetReportRequest { repeat_days: Some(7), ..queues };
     assert_eq!(report(3, repeats).await.rows, first.rows);
     let subject = api::ReportSubject::Agents.into();
@@ -461,7 +462,7 @@ async fn a_report_has_the_same_numbers_at_every_node_whether_on_disk_or_not() {
     assert_eq!((bohdan.states.len(), bohdan.present.is_some()), (1, true), "{bohdan:?}");
     let nobody = reads.clone().list_agent_states(of("nobody")).await.unwrap_err();
     assert_eq!(nobody.code(), tonic::Code::NotFound, "{nobody}");
-    // A state that goes on counts until the moment of the question.
+    // An ongoing agent state counts up to the time of the query.
     let log_out = AgentCommand::ForceLogOut { agent: AgentId::new("bohdan").unwrap() };
     centre.submit(1, ADMIN, log_out).await;
     let agents = api::GetReportRequest { subject, interval_ms: None, ..queues };
@@ -486,7 +487,7 @@ async fn a_report_has_the_same_numbers_at_every_node_whether_on_disk_or_not() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_gave_up_is_to_be_called_back_until_somebody_has_answered() {
+async fn abandoned_caller_stays_on_callback_list_until_answered() {
     let centre = Centre::open("").await;
     let mut settings = WholeSettings::default();
     settings.options.numbers = Some(NumberPlan::new("380"));
@@ -509,8 +510,8 @@ async fn whoever_gave_up_is_to_be_called_back_until_somebody_has_answered() {
         let told = patiently(async || reads.clone().list_records(request.clone()).await).await;
         ids(&told.contacts, |contact| &contact.record.as_ref().unwrap().contact)
     };
-    // One customer calls twice, from lines that show the number differently, another one hides it, and one is known by an
-    // id, too.
+    // One customer calls twice with differently formatted numbers, one withholds the number, and
+    // one also has a customer id.
     for (id, from, customer) in [
         ("c-1", "+380441111111", ""),
         ("c-2", "+380442222222", ""),
@@ -525,13 +526,13 @@ async fn whoever_gave_up_is_to_be_called_back_until_somebody_has_answered() {
         let last = ["c-2", "c-3", "c-5"];
         assert_eq!(to_call_back(node).await, last, "node {node}: the last time of each");
     }
-    // Two are in the queue again, nobody asks for the id this time, and then they get answers.
+    // Two customers call again, this time without an id, and are then answered.
     let again = [("anna", "c-6", "+380441111111"), ("bohdan", "c-7", "0443333333")];
     for (_, id, from) in again {
         arrive(id, from, "").await;
     }
     assert_eq!(to_call_back(1).await, ["c-2"]);
-    // The last digits find those who are there now, too.
+    // A search by trailing digits also finds live contacts.
     let digits = api::ListRecordsRequest {
         linearizable: true,
         text: Some("1111".into()),
@@ -543,7 +544,7 @@ async fn whoever_gave_up_is_to_be_called_back_until_somebody_has_answered() {
     assert_eq!(ids(&found.live, |contact| &contact.id), ["c-6"]);
     let closed = ids(&found.contacts, |contact| &contact.record.as_ref().unwrap().contact);
     assert_eq!(closed, ["c-1", "c-3"]);
-    // However somebody asks for the customer.
+    // Any format of the number matches.
     for asked in ["+380441111111", "(044) 111-11-11"] {
         let customer = Some(asked.to_owned());
         let of = api::ListRecordsRequest { customer, text: None, ..digits.clone() };
@@ -569,9 +570,9 @@ async fn whoever_gave_up_is_to_be_called_back_until_somebody_has_answered() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_was_away_shows_past_contacts_once_it_knows_who_was_erased() {
+async fn restarted_node_withholds_records_until_erasures_are_known() {
     let mut centre = Centre::open("").await;
-    // The front end has a word of its own for customers.
+    // The ingress uses a custom attribute to identify customers.
     let attributes = vec![label("account")];
     centre.configure(ConfigCommand::PutCustomerAttributes { attributes, expected: None }).await;
     let caller = "4711";
@@ -593,10 +594,10 @@ async fn a_node_that_was_away_shows_past_contacts_once_it_knows_who_was_erased()
         matches!(all, Some(api::answer::Answer::Refused(_))),
         "that is many customers: {all:?}"
     );
-    // As somebody has copied it from a letter.
+    // With trailing whitespace, as if pasted.
     committed(async || erase(&format!("{caller} ")).await).await;
 
-    // Alone, it cannot know.
+    // Without peers, the node cannot learn of the erasure.
     centre.cluster.stop(2).await;
     centre.cluster.stop(1).await;
     centre.cluster.start(3).await;

@@ -1,4 +1,4 @@
-//! What was recorded: acts of administration, and the ways of contacts.
+//! The audit log and contact histories.
 
 use acd::command::{
     AgentCommand, ConfigCommand, DutyCommand, NewSession, TransferTarget, WorkCommand,
@@ -22,11 +22,11 @@ use super::centre::*;
 use super::reads::SMALL_LOG;
 use crate::common::*;
 
-/// Times on hold: more moments than the state keeps of a contact.
+/// Number of holds, enough to exceed the history that the state keeps per contact.
 const HOLDS: usize = 32;
 
-/// Anna answers a call and passes it on to Iryna, who has it on hold again and again. When it is closed, Anna still wraps
-/// up.
+/// Runs a call that Anna transfers to Iryna, who holds it repeatedly. Anna is still in wrap-up when
+/// the call closes.
 async fn long_call(centre: &Centre) {
     let billing = QueueConfig::new(QueueId::new("billing").unwrap(), label("billing"));
     let config = QueueConfig { wrap_up: Millis::hours(1), ..billing };
@@ -56,7 +56,7 @@ async fn long_call(centre: &Centre) {
     centre.submit(1, ADMIN, log_out).await;
 }
 
-/// A node knows the call from its beginning to its end, and finds it by what happened early.
+/// Asserts that a node has the call's full history and finds the call by its early events.
 async fn check_long_call(reads: &ReadsClient<Net>, node: u64) {
     let get = api::GetContactRequest { linearizable: true, contact: "long".to_owned() };
     let told = patiently(async || reads.clone().get_contact(get.clone()).await).await;
@@ -98,13 +98,13 @@ async fn check_long_call(reads: &ReadsClient<Net>, node: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_node_knows_what_was_done_and_all_that_happened_to_a_call_whether_on_disk_or_not() {
+async fn all_nodes_serve_full_audit_log_and_contact_history() {
     let centre = Centre::open(SMALL_LOG).await;
     long_call(&centre).await;
     for n in 0..30 {
         centre.configure(put_skill(&format!("skill-{n}"))).await;
     }
-    // Enough for a snapshot, and so for a segment.
+    // Enough to trigger a snapshot, and therefore a segment.
     for n in 0..400 {
         centre.enqueue(&format!("call-{n}"), "billing").await;
     }
@@ -146,9 +146,9 @@ async fn each_node_knows_what_was_done_and_all_that_happened_to_a_call_whether_o
         told.push(skills);
         check_long_call(&reads, node).await;
     }
-    // She has read of the same call at each node, and a list, and has changed nothing.
+    // At each node, Vera has read the same call and one list, and changed nothing.
     let mut contacts = Vec::new();
-    // Each node submits its entries in order, and the list was her last read there.
+    // Each node submits its entries in order, and the list was Vera's last read at each.
     let acts = answered("all three lists are audited", async || {
         let acts = acts_of(&centre, "vera", 6).await;
         let lists = acts.iter().filter_map(read).filter(|(contact, ..)| contact.is_none());
@@ -164,14 +164,14 @@ async fn each_node_knows_what_was_done_and_all_that_happened_to_a_call_whether_o
         contacts.push((contact.map(str::to_owned), way));
     }
     contacts.sort_unstable();
-    // The setup has opened the call too, which is a separate entry if the minute has changed since.
+    // The setup also read the call, which yields a separate entry if the minute has changed since.
     contacts.dedup_by(|one, other| one.0.is_some() && one == other);
     let contacts: Vec<_> = contacts.into_iter().map(|(contact, _)| contact).collect();
     let call = || Some("long".to_owned());
     assert_eq!(contacts, [None, None, None, call(), call(), call()], "{acts:?}");
 }
 
-/// What somebody did, as soon as there are so many acts of theirs.
+/// Waits until `who` has `count` audit entries and returns them.
 async fn acts_of(centre: &Centre, who: &str, count: usize) -> Vec<stored::AuditRecord> {
     let request = api::ListAuditRequest {
         linearizable: true,
@@ -187,8 +187,8 @@ async fn acts_of(centre: &Centre, who: &str, count: usize) -> Vec<stored::AuditR
     .await
 }
 
-/// The contact that somebody read (none: it was a list), whether they looked for its customer, and how they had come in. None: it
-/// is another act.
+/// Decodes the audit entry of a read: the contact (`None` for a list), whether it was a customer
+/// search, and the authentication origin. Returns `None` for other entries.
 pub(super) fn read(act: &stored::AuditRecord) -> Option<(Option<&str>, bool, &str)> {
     use stored::any_command::Command;
     use stored::duty_command::Command as Duty;
@@ -219,7 +219,7 @@ async fn each_customer_search_is_audited_except_by_a_gateway() {
     }
     let acts = acts_of(&centre, "vera", 2).await;
     assert_eq!(acts.iter().map(|act| read(act).unwrap().0).collect::<Vec<_>>(), [Some("c1"); 2]);
-    // What a node was told is in the log in its order.
+    // A node logs the reads that it serves in order.
     let get = api::GetContactRequest { linearizable: true, contact: "c1".to_owned() };
     for who in ["desk", "vera"] {
         let reads = centre.reads(2, who);
@@ -232,7 +232,7 @@ async fn each_customer_search_is_audited_except_by_a_gateway() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_reads_while_there_is_no_majority_is_in_the_audit_trail_when_there_is_one_again() {
+async fn read_without_quorum_is_audited_once_quorum_returns() {
     let mut centre = Centre::open("").await;
     centre.enqueue("c1", "loans").await;
     centre.cluster.agree().await;
@@ -248,12 +248,13 @@ async fn whoever_reads_while_there_is_no_majority_is_in_the_audit_trail_when_the
     for away in [1, 2] {
         centre.cluster.start(away).await;
     }
-    // Until then, they may not know her.
+    // The restarted nodes may not know Vera until they catch up.
     centre.cluster.agree().await;
     let acts = acts_of(&centre, "vera", 1).await;
     assert_eq!(read(&acts[0]).unwrap().0, Some("c1"));
 
-    // The node stopped before it heard that the log has it. It hands over the earliest first.
+    // Simulate a stop before the node learned that the entry was committed. Pending entries are
+    // submitted oldest first.
     centre.cluster.stop(3).await;
     std::fs::write(&trace, kept).unwrap();
     centre.cluster.start(3).await;
@@ -266,7 +267,7 @@ async fn whoever_reads_while_there_is_no_majority_is_in_the_audit_trail_when_the
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_is_told_what_happens_to_contacts_is_in_the_audit_trail() {
+async fn reading_contact_events_is_audited() {
     let centre = Centre::open("").await;
     for (who, kind) in [("sasha", Kind::Alarm), ("vera", Kind::Contact)] {
         let kinds = vec![kind.into()];
@@ -282,7 +283,7 @@ async fn whoever_is_told_what_happens_to_contacts_is_in_the_audit_trail() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_gateways_say_from_where_those_come_for_whom_they_call() {
+async fn only_gateways_may_forward_client_address() {
     let centre = Centre::open("").await;
     let secret = "qs_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
     let (key, ssh_key) = (key_of(secret.as_bytes()), None);
@@ -303,7 +304,7 @@ async fn only_gateways_say_from_where_those_come_for_whom_they_call() {
         };
         patiently(async || reads.clone().get_contact(get()).await).await;
     }
-    // The first act is that she signed in.
+    // The first entry is the sign-in.
     let acts = acts_of(&centre, "vera", 3).await;
     let ways: Vec<_> = acts.iter().filter_map(read).map(|(_, _, way)| way).collect();
     let [by_gateway, by_another] = *ways else { panic!("{ways:?}") };

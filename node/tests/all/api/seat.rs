@@ -1,4 +1,4 @@
-//! What the page of an agent asks.
+//! Queries made by the agent workspace.
 
 use acd::command::{ConfigCommand, Put, WorkCommand};
 use acd::config::{CardPage, CardRules, CardUrl, PastFor, QueueConfig, WholeQueue};
@@ -21,7 +21,7 @@ async fn arrive(centre: &Centre, id: &str, queue: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_agent_sees_no_past_of_queues_that_others_serve_unless_these_say_so() {
+async fn agent_sees_history_of_other_queues_only_if_shared() {
     let centre = Centre::open("").await;
     arrive(&centre, "call-1", "billing").await;
     centre.hang_up("call-1").await;
@@ -36,13 +36,13 @@ async fn an_agent_sees_no_past_of_queues_that_others_serve_unless_these_say_so()
     let mut billing = WholeQueue::from(queue);
     billing.options.past_for = PastFor::Everybody;
     centre.configure(ConfigCommand::Put(Put::new(billing))).await;
-    // A follower passes on the leader's answer before it has applied the command itself.
+    // A follower relays the leader's reply before applying the command itself.
     let past = async || Some(card().await.past).filter(|past| !past.is_empty());
     assert_eq!(answered("node 1 knows the setting", past).await.len(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_agent_sees_the_customer_the_day_and_colleagues_and_nobody_elses_contact() {
+async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
     let centre = Centre::open("").await;
     let url = CardUrl::new("https://crm.example/?phone={from}&id={contact}").unwrap();
     let page = CardPage { url, framed: true, by_hand: false };
@@ -99,7 +99,7 @@ async fn an_agent_sees_the_customer_the_day_and_colleagues_and_nobody_elses_cont
     assert_eq!((day.own.unwrap().handled, day.team, day.incomplete), (1, None, false));
 
     centre.log_in(1, "bohdan").await;
-    // Nobody is there who serves it. Node 1 knows of it when it has answered.
+    // No agent for this queue is logged in. The read ensures that node 1 has applied the contact.
     centre.enqueue("loan-1", "loans").await;
     centre.contact("loan-1").await;
     let all = api::ListTargetsRequest::default();
@@ -120,7 +120,7 @@ async fn an_agent_sees_the_customer_the_day_and_colleagues_and_nobody_elses_cont
     assert_eq!(names.agents, ["Анна", "vera"], "vera is no agent");
     assert_eq!((names.queues, names.sites), (ids(&["loans"]), ids(&["odesa"])));
 
-    // Soon after it was left alone, a node does not know what became of a contact.
+    // Shortly after losing its peers, a node cannot report a contact's outcome.
     let mut centre = centre;
     let follows = leader(&centre.cluster).await % 3 + 1;
     let mut alone = SeatClient::with_origin(centre.channel(follows, "anna"), origin());

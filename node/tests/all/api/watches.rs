@@ -1,4 +1,4 @@
-//! Watches: events in order, from a token on, at any node.
+//! Watches: ordered events, resumable from a token at any node.
 
 use std::collections::BTreeSet;
 
@@ -54,7 +54,7 @@ async fn ended(watch: &mut Streaming<api::WatchResponse>) -> Why {
     }
 }
 
-/// The events up to an index, by entry, each with its token.
+/// Collects events up to `index`, grouped by entry, each group with its token.
 async fn told_up_to(
     watch: &mut Streaming<api::WatchResponse>,
     index: u64,
@@ -77,7 +77,7 @@ async fn token(centre: &Centre, number: u64) -> api::Token {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_watch_from_a_list_tells_exactly_what_follows_at_every_node() {
+async fn watch_resumes_exactly_after_list_on_every_node() {
     let centre = Centre::open("").await;
     let from = token(&centre, 1).await;
     for id in ["one", "two", "three"] {
@@ -100,7 +100,7 @@ async fn a_watch_from_a_list_tells_exactly_what_follows_at_every_node() {
         assert_eq!((&*changed.id, changed.revision), (id, Some(1)));
     }
 
-    // All nodes send the same events, and another node continues from the middle.
+    // All nodes send the same events, and a watch can resume midway on another node.
     let kinds = [Kind::Config, Kind::Contact];
     let mut at_1 = watch(&centre, 1, Some(from), &kinds).await;
     started(&mut at_1).await;
@@ -128,11 +128,11 @@ async fn a_watch_from_a_list_tells_exactly_what_follows_at_every_node() {
         assert_eq!(told_up_to(&mut watch, last.index).await, rest);
     }
 
-    // Without a token, the watch begins now.
+    // Without a token, the watch starts at the current position.
     let mut live = watch(&centre, 2, None, &[Kind::Audit]).await;
     started(&mut live).await;
     centre.configure(put_skill("four")).await;
-    // That she watches contacts is in the trail, too.
+    // Vera's contact watch is audited too.
     let act = loop {
         let (_, News::Entry(entry)) = next(&mut live).await else { panic!() };
         let acts = entry.events.into_iter().map(|event| match event.event {
@@ -148,7 +148,7 @@ async fn a_watch_from_a_list_tells_exactly_what_follows_at_every_node() {
     // A token from another epoch, and one that is ahead of all nodes.
     let other_life = api::Token { epoch: from.epoch + 1, ..from };
     assert_eq!(ended(&mut watch(&centre, 1, Some(other_life), &[]).await).await, Why::Compacted);
-    // Whoever has missed something can go on from the first place that is kept.
+    // A client that has missed events can resume from the oldest retained cursor.
     let mut late = watch(&centre, 1, Some(other_life), &[]).await;
     let (first, News::Ended(_)) = next(&mut late).await else { panic!("it stands") };
     assert!(first.epoch == from.epoch && first.index < from.index, "{first:?}");
@@ -156,14 +156,14 @@ async fn a_watch_from_a_list_tells_exactly_what_follows_at_every_node() {
     let ahead = api::Token { index: upto.index + 1_000_000, ..upto };
     assert_eq!(ended(&mut watch(&centre, 1, Some(ahead), &[]).await).await, Why::Behind);
 
-    // The node stops.
+    // Node shutdown ends the watch.
     let mut last = watch(&centre, 3, None, &[]).await;
     started(&mut last).await;
     centre.cluster.node(3).state().close();
     assert_eq!(ended(&mut last).await, Why::NodeEnding);
 }
 
-/// A connection with a small window, as for a client that hardly reads.
+/// A connection with a small flow-control window, simulating a slow reader.
 #[derive(Clone)]
 struct Narrow(SendRequest<Body>);
 
@@ -204,7 +204,7 @@ impl tower_service::Service<hyper::Request<Body>> for Narrow {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_does_not_read_costs_no_memory_and_is_told_what_is_gone() {
+async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
     let settings = "[events]\nkeep_bytes = 0\n[limits]\nwatch_events = 1024\n";
     let centre = Centre::open(settings).await;
     let from = token(&centre, 1).await;
@@ -233,8 +233,8 @@ async fn whoever_does_not_read_costs_no_memory_and_is_told_what_is_gone() {
     join_all(calls).await;
     centre.cluster.agree().await;
 
-    // The events in flight when the connection filled up arrive in order, followed by the end: the
-    // node kept one message for this watch, not two megabytes.
+    // Events that were in flight when the window filled arrive in order, then the stream ends: the
+    // node buffered one message for this watch, not 2 MB.
     let (mut bytes, mut last) = (0, from);
     let why = loop {
         let (token, news) = next(&mut unread).await;
@@ -258,8 +258,8 @@ async fn whoever_does_not_read_costs_no_memory_and_is_told_what_is_gone() {
     assert_eq!(started(&mut watch(&centre, 2, Some(again), &[]).await).await, again);
 }
 
-/// The configuration events after a token, up to the last of some objects. None: the node does not
-/// have all of them.
+/// Returns the configuration events from `from` up to the object named `last`, or `None` if the
+/// node does not have them all.
 async fn configured(
     centre: &Centre,
     number: u64,
@@ -286,7 +286,7 @@ async fn configured(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_happened_is_told_from_disk_by_nodes_that_were_restarted_or_away() {
+async fn restarted_and_lagging_nodes_serve_events_from_disk() {
     let settings =
         "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n[limits]\nwatch_events = 1024\n";
     let mut centre = Centre::open(settings).await;
@@ -320,19 +320,19 @@ async fn what_happened_is_told_from_disk_by_nodes_that_were_restarted_or_away() 
     centre.cluster.agree().await;
     let restarted = configured(&centre, 2, from, "the-last").await;
     assert_eq!(restarted.as_ref(), Some(&all));
-    // The node got the state by a snapshot, and fetches the events before it.
+    // The node installed a snapshot and backfills the earlier events.
     let fetched = answered("it has fetched the events", async || {
         configured(&centre, away, from, "the-last").await
     });
     assert_eq!(fetched.await, all);
-    // From the middle on: after all events of an entry.
+    // Resume midway, after the last event of an entry.
     let middle = all[500].0;
     let rest: Vec<_> = all.into_iter().filter(|(token, _)| token.index > middle.index).collect();
     assert_eq!(configured(&centre, away, middle, "the-last").await.unwrap(), rest);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_large_entry_comes_in_parts_that_make_the_whole() {
+async fn large_entry_is_split_across_messages() {
     let centre = Centre::open("").await;
     let attributes = proto::stored::v1::Attributes {
         items: vec![proto::stored::v1::Attribute { name: "note".into(), value: "x".repeat(4_000) }],
@@ -376,7 +376,7 @@ async fn a_large_entry_comes_in_parts_that_make_the_whole() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_loses_the_role_is_told_nothing_more() {
+async fn watch_ends_when_role_is_removed() {
     let centre = Centre::open("").await;
     let from = token(&centre, 2).await;
     let mut contacts = watch(&centre, 2, Some(from), &[Kind::Contact]).await;

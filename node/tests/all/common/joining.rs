@@ -1,4 +1,4 @@
-//! Nodes that join a test's cluster.
+//! Helpers for joining nodes to a test cluster.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use super::*;
 
 pub const HOUR: Millis = Millis::hours(1);
 
-/// A cluster with its authority's key on node 1.
+/// Bootstraps a cluster with the CA key on node 1.
 pub async fn found(sites: &[&str]) -> Cluster {
     found_with(sites, "").await
 }
@@ -50,14 +50,14 @@ pub async fn act(cluster: &Cluster, node: u64, command: SiteCommand) {
     cluster.reply(node, ADMIN, command).await;
 }
 
-/// Issues a token for one node.
+/// Issues a join token for one node.
 pub async fn invite(cluster: &Cluster, number: u8, site: &str, role: NodeRole) -> Token {
     let (hash, site) = (TokenKey::from_secret(&secret(number)).hash(), super::site(site));
     act(cluster, 1, SiteCommand::IssueToken { hash, site, role, ttl: HOUR }).await;
     token(cluster, number)
 }
 
-/// A token of this cluster, issued or not.
+/// Builds a join token for this cluster without issuing it.
 pub fn token(cluster: &Cluster, number: u8) -> Token {
     let (id, authority) = (cluster.founded.founding.cluster, &cluster.founded.authority);
     token_of(id, authority, number, &cluster.setup(1).config.address)
@@ -68,7 +68,8 @@ pub fn token_of(cluster: ClusterId, authority: &Authority, number: u8, address: 
     Token::parse(&token_text(cluster, &authority, number, address, "lviv")).unwrap()
 }
 
-/// A token as `cluster join-token` prints it. `authority` is the SHA-256 of the CA certificate.
+/// Formats a token as `cluster join-token` prints it. `authority` is the SHA-256 of the CA
+/// certificate.
 pub fn token_text(
     cluster: ClusterId,
     authority: &[u8],
@@ -91,7 +92,7 @@ pub fn token_text(
     format!("qcj2.{}", BASE64URL_NOPAD.encode(&bytes))
 }
 
-/// A machine that will be a node.
+/// A machine that is about to join the cluster.
 pub struct Joiner {
     pub folder: PathBuf,
     pub acceptor: TcpAcceptor,
@@ -116,7 +117,7 @@ impl Joiner {
         ask::<TokioRuntime>(connector, clock, token, pending, &self.address).await
     }
 
-    /// Expects a refusal, and checks that it leaves no files.
+    /// Attempts to join, and asserts that the attempt is rejected and leaves no files.
     pub async fn refused(&self, token: &Token) -> JoinError {
         let pending = self.begin(token);
         let error = self.ask(token, &pending).await.unwrap_err();
@@ -138,7 +139,7 @@ impl Joiner {
         pending.end().unwrap();
     }
 
-    /// Joins the cluster, and runs the node.
+    /// Joins the cluster and starts the node.
     pub async fn join(self, token: &Token) -> Member {
         let pending = self.begin(token);
         let joined = self.ask(token, &pending).await.unwrap();

@@ -1,4 +1,4 @@
-//! The nodes of a cluster in one process, with real sockets, TLS, disks and logs.
+//! An in-process cluster with real sockets, TLS, disks and logs.
 
 pub mod joining;
 
@@ -42,7 +42,7 @@ pub type Net = Channel<TokioRuntime>;
 pub const ADMIN: &str = "olena";
 /// The sites of nodes 1, 2 and 3.
 pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// The time limit for a hanging test. No working test takes as long, even on a busy machine.
+/// Timeout for detecting a hung test. No passing test takes this long, even on a loaded machine.
 pub const PATIENCE: Duration = Duration::from_secs(120);
 pub const LOOK_EVERY: Duration = Duration::from_millis(20);
 const YEAR_MS: u64 = 365 * 86_400_000;
@@ -55,7 +55,7 @@ pub fn site(id: &str) -> SiteId {
     SiteId::new(id).unwrap()
 }
 
-/// A new request for an administrator's command.
+/// Creates request metadata with a fresh id for an administrative command.
 pub fn request() -> stored::Request {
     let id = rand::random::<u128>().to_be_bytes().to_vec().into();
     stored::Request { id, issued_at_ms: SystemClock.now_ms(), elevation: None }
@@ -66,7 +66,7 @@ pub fn validity() -> Validity {
     Validity { not_before_ms: now_ms - YEAR_MS, not_after_ms: now_ms + YEAR_MS }
 }
 
-/// Repeats a question until it has an answer.
+/// Polls `ask` until it returns `Some`.
 pub async fn answered<T>(what: &str, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
     let asking = async {
         loop {
@@ -84,14 +84,15 @@ pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
     answered(what, async || is_so().then_some(())).await;
 }
 
-/// A unique address, so that no other program takes its ports while a node is down.
+/// Returns a unique loopback address, so that no other process takes a node's ports while it is
+/// down.
 pub fn host() -> Ipv4Addr {
     static FOUNDED: AtomicU8 = AtomicU8::new(0);
     if !cfg!(target_os = "linux") {
         return Ipv4Addr::LOCALHOST;
     }
     let [_, _, high, low] = std::process::id().to_be_bytes();
-    // 127.128 to 127.191; programs of other tests use lower ones.
+    // 127.128 to 127.191; processes of other tests use lower addresses.
     Ipv4Addr::new(127, 128 | FOUNDED.fetch_add(1, Ordering::Relaxed) & 63, high, low)
 }
 
@@ -101,25 +102,25 @@ pub struct Cluster {
     pub running: Vec<Option<Daemon>>,
 }
 
-/// Listens on the address of a stopped node, whose port becomes free in a moment.
+/// Binds the address of a stopped node, retrying until the port is free.
 pub async fn bind(listen: &str) -> TcpAcceptor {
     answered("the port is free", async || TcpAcceptor::bind(listen).await.ok()).await
 }
 
-/// The settings for founding a cluster.
+/// Options for bootstrapping a cluster.
 pub struct How<'a> {
     /// The sites of nodes 1, 2, 3 …
     pub sites: &'a [&'a str],
-    /// Nodes in distant cities have longer timeouts, so that a short stall of a busy machine does
-    /// not change the leader.
+    /// The timing profile. Profiles for distant sites have longer timeouts, so a brief stall on a
+    /// loaded machine does not change the leader.
     pub profile: Profile,
-    /// Further text in each `node.toml`.
+    /// Extra text for each `node.toml`.
     pub settings: &'a str,
     /// The validity of the nodes' certificates.
     pub valid: Validity,
-    /// The latest version of the rules that the software supports.
+    /// The highest feature level that the nodes support.
     pub rules: u32,
-    /// Prepares each node's folder before its start.
+    /// Hook that prepares each node's directory before it starts.
     pub prepare: &'a dyn Fn(&Founded, &Path),
 }
 
@@ -137,7 +138,7 @@ impl Default for How<'_> {
 }
 
 impl Cluster {
-    /// Founds a cluster of three nodes.
+    /// Bootstraps a three-node cluster.
     pub async fn found(settings: &str) -> Self {
         Self::found_as(How { settings, ..How::default() }).await
     }
@@ -196,7 +197,7 @@ impl Cluster {
         self.start_knowing(number, CLUSTER_VERSION_MAX).await.unwrap();
     }
 
-    /// Like `start`, with software that supports the rules only up to this version.
+    /// Like `start`, but the node supports feature levels only up to `rules`.
     pub async fn start_knowing(
         &mut self,
         number: u64,
@@ -214,7 +215,7 @@ impl Cluster {
         stop_for_restart(daemon, &self.data(number)).await
     }
 
-    /// The certificate of a principal.
+    /// Returns a certificate and key for a principal.
     pub fn identity(&self, who: &str) -> Identity {
         if who == ADMIN {
             return self.founded.operator.clone();
@@ -222,7 +223,7 @@ impl Cluster {
         self.founded.authority.issue_to(&principal(who), validity(), &mut rand::rng()).unwrap()
     }
 
-    /// The connection settings for calls to a node with an identity.
+    /// Returns the settings for connecting to a node as `identity`.
     pub fn dial(&self, number: u64, identity: &Identity) -> Dial {
         Dial {
             connector: Arc::new(TcpConnector),
@@ -235,7 +236,7 @@ impl Cluster {
         }
     }
 
-    /// A separate connection to a node with an identity.
+    /// Opens a separate connection to a node as `identity`.
     pub fn channel(&self, number: u64, identity: &Identity) -> Net {
         Channel::new(self.dial(number, identity), Timer::start())
     }
@@ -244,12 +245,12 @@ impl Cluster {
         AdministrationClient::with_origin(self.channel(number, identity), origin())
     }
 
-    /// Submits a command to a node over the network with an identity.
+    /// Submits a command to a node over the network as `identity`.
     pub async fn ask(&self, number: u64, identity: &Identity, submission: &Submission) -> Answer {
         self.ask_encoded(number, identity, encode_submission(submission)).await
     }
 
-    /// Like [`ask`](Self::ask), but with bytes that may be no valid command.
+    /// Like [`ask`](Self::ask), but takes raw bytes, which need not be a valid command.
     pub async fn ask_encoded(
         &self,
         number: u64,
@@ -271,8 +272,8 @@ impl Cluster {
         answer
     }
 
-    /// The certificate and the key of a stranger, with this cluster's authority for the check of
-    /// nodes.
+    /// Returns a foreign identity's certificate and key, combined with this cluster's CA for
+    /// verifying nodes.
     pub fn believing(&self, stranger: &Identity) -> Identity {
         let parts = |name: &str, identity: &Identity| {
             let path = self.folder.path().join(name);
@@ -291,18 +292,18 @@ impl Cluster {
         mixed
     }
 
-    /// Waits until a node serves. When it starts, it ends all sessions and streams that are there, and so
-    /// also those that a test begins there too soon.
+    /// Waits until a node is serving. On start-up a node ends all of its sessions and streams,
+    /// including any that a test opens too early.
     pub async fn serving(&self, number: u64) {
         until("the node serves", || self.node(number).serves()).await;
     }
 
-    /// The reply to a principal's command at a node, once there is a leader.
+    /// Submits a command as `who`, retrying until there is a leader, and returns the reply.
     pub async fn reply(&self, number: u64, who: &str, command: impl Into<Command>) -> Reply {
         reply_of(self.node(number), who, command).await
     }
 
-    /// Gives roles to a principal.
+    /// Grants roles to a principal.
     pub async fn grant(&self, who: &str, roles: &[Role], at: Option<&str>) {
         let (principal, roles, site) = (principal(who), Roles::of(roles), at.map(site));
         let put = ConfigCommand::PutPrincipal { principal, roles, site, expected: None };
@@ -316,7 +317,7 @@ impl Cluster {
             (view.applied(), view.centre().state_hash())
         };
         let states = || self.running.iter().flatten().map(state).collect::<Vec<_>>();
-        // All are compared at one moment, as the leader may write an entry at any time.
+        // Sample all nodes together, since the leader may append an entry at any time.
         let mut agreed = Vec::new();
         until("all have applied the same", || {
             agreed = states();
@@ -327,7 +328,7 @@ impl Cluster {
     }
 }
 
-/// The connections of a node to another one, with the identity and the disk's number that it has.
+/// Creates peer connections to the node `to`, using the given identity and disk incarnation.
 pub fn peers_of(
     marker: DiskIdentity,
     identity: Identity,
@@ -348,14 +349,15 @@ pub fn peers_of(
     Peers::new(directory, connector, credentials, timer, patience, fence)
 }
 
-/// The reply of a node, which may be in no [`Cluster`], once there is a leader.
+/// Submits a command to a node, retrying until there is a leader, and returns the reply. The node
+/// need not belong to a [`Cluster`].
 pub async fn reply_of(
     asked: &node::Node<TokioRuntime>,
     who: &str,
     command: impl Into<Command>,
 ) -> Reply {
     let mut submission = submission(who, command);
-    // A command that is repeated after the loss of its answer is executed only once.
+    // The request id makes a retry after a lost reply idempotent.
     let (id, issued_at) = (RequestId(rand::random()), LogTime(SystemClock.now_ms()));
     submission.request = Some(Request { id, issued_at, elevation: None });
     answered("a reply", async || match asked.call(&submission).await {
@@ -376,7 +378,7 @@ pub fn put_skill(name: &str) -> ConfigCommand {
     ConfigCommand::PutSkill { skill, name: label(name), expected: None }
 }
 
-/// The leader according to all running nodes.
+/// Waits until all running nodes agree on a leader and returns it.
 pub async fn leader(cluster: &Cluster) -> u64 {
     use openraft_rt::watch::WatchReceiver;
     let found = std::cell::Cell::new(0);
@@ -390,7 +392,7 @@ pub async fn leader(cluster: &Cluster) -> u64 {
     found.get()
 }
 
-/// Stops a node, and waits until its last task has let go of the log in this folder.
+/// Stops a node and waits until its last task has released the log in `data`.
 pub async fn stop_for_restart(daemon: Daemon, data: &Path) -> node::daemon::Last {
     let stopped = daemon.stop().await;
     let log = node::seams::RealDisk::new(data);

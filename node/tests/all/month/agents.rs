@@ -1,4 +1,4 @@
-//! How agents spent their time, from what was told of them and of their contacts.
+//! Reference model of agent time, computed from agent and contact events.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -10,18 +10,18 @@ use proto::api::v1::ReportSubject;
 
 use super::rows::{QUARTER_MS, Rows, add_not_ready};
 
-/// Everybody who has logged in.
+/// All agents that have logged in.
 #[derive(Default)]
 pub struct Agents(BTreeMap<AgentId, Agent>);
 
 #[derive(Default)]
 struct Agent {
     presence: Presence,
-    /// The time since which that is so.
+    /// When the current presence began.
     since: LogTime,
-    /// Offers, conversations and wrap-ups.
+    /// Number of current offers, conversations and wrap-ups.
     contacts: u32,
-    /// The time up to which handling and being available are counted.
+    /// The time up to which handling and available time have been counted.
     counted_to: LogTime,
 }
 
@@ -30,12 +30,12 @@ enum Presence {
     #[default]
     Out,
     Ready,
-    /// Not ready, for this reason.
+    /// Not ready, with the reason.
     Away(&'static str),
 }
 
 impl Agents {
-    /// Counts what an event ends.
+    /// Accounts for the period that `event` ends.
     pub fn see(&mut self, at: LogTime, event: &Event, rows: &mut Rows) {
         match event {
             Event::Agent { agent, what } => {
@@ -56,7 +56,7 @@ impl Agents {
                 ContactEvent::Offered { agent, .. } => {
                     self.count(at, agent, rows).contacts += 1;
                 }
-                // The wrap-up takes the place of the contact that was passed on.
+                // The wrap-up replaces the transferred contact.
                 ContactEvent::OfferEnded { agent, end: OfferEnd::Transferred, .. } => {
                     self.count(at, agent, rows);
                 }
@@ -74,7 +74,7 @@ impl Agents {
         }
     }
 
-    /// Counts the time since the agent began or ended something. All of it counts now.
+    /// Adds the time since the agent's last change, attributing all of it to the interval of `at`.
     fn count(&mut self, at: LogTime, id: &AgentId, rows: &mut Rows) -> &mut Agent {
         let agent = self.0.entry(id.clone()).or_default();
         let spent = at.since(agent.counted_to).0;
@@ -87,7 +87,7 @@ impl Agents {
         agent
     }
 
-    /// Shares the time of the presence that ends out among its quarters of an hour.
+    /// Changes an agent's presence, splitting the previous presence across its 15-minute intervals.
     fn enter(&mut self, at: LogTime, id: &AgentId, presence: Presence, rows: &mut Rows) {
         let agent = self.count(at, id, rows);
         let before = mem::replace(&mut agent.presence, presence);

@@ -1,4 +1,4 @@
-//! Chance by a seed, the same on every machine.
+//! A seeded random number generator that gives the same sequence on every machine.
 
 use acd::time::Millis;
 
@@ -13,17 +13,17 @@ impl Dice {
         z ^ (z >> 31)
     }
 
-    /// A number from 0 until before another.
+    /// Returns a number in `0..end`.
     pub fn below(&mut self, end: u64) -> u64 {
         self.roll() % end
     }
 
-    /// Whether something happens that does so this often of 100 times.
+    /// Returns `true` with a probability of `percent` %.
     pub fn hits(&mut self, percent: u64) -> bool {
         self.below(100) < percent
     }
 
-    /// A time from so many seconds until before so many.
+    /// Returns a duration in `from..to` seconds.
     pub fn seconds(&mut self, from: u64, to: u64) -> Millis {
         Millis(1_000 * from + self.below(1_000 * (to - from)))
     }

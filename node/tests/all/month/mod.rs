@@ -1,5 +1,5 @@
-//! Days or a month of a contact centre, played at the replica of a node, and its figures counted
-//! from the events alone. The test of reports and their benchmark share it.
+//! Simulates up to a month of contact centre traffic on a node's replica, and computes the expected
+//! statistics from the events alone. Shared by the report test and benchmark.
 //!
 //! ```text
 //! play ──commands, with log times──▶ replica ──▶ records, tallies, snapshot ──▶ a node ──▶ reports

@@ -1,7 +1,7 @@
-//! What customers and agents do, and when.
+//! Simulated behaviour of customers and agents.
 //!
-//! Customers call, and some do not wait for an answer. Agents accept, decline or let it ring, put
-//! customers on hold, pass them on, and wrap up. Some call customers, too, who do not always answer.
+//! Customers call, and some abandon. Agents accept, decline or miss offers, hold and transfer
+//! calls, and wrap up. Some also make outbound calls, which are not always answered.
 
 use std::collections::BTreeMap;
 
@@ -17,23 +17,23 @@ use acd::time::{LogTime, Millis};
 
 use super::chance::Dice;
 
-/// A customer is passed on this often at most, so that everybody is gone before the agents.
+/// Maximum transfers per contact, so that all contacts close before the agents log out.
 const TRANSFERS_MAX: u32 = 2;
 
-/// Something that is to happen.
+/// A scheduled action.
 pub enum Step {
     LogIn(AgentId, NodeId),
     Ready(AgentId),
     LogOut(AgentId),
     /// A customer calls.
     Call,
-    /// The agent calls a customer, if there is nothing else to do.
+    /// The agent makes an outbound call, if idle.
     CallCustomer(AgentId),
-    /// The customer hangs up if nobody has answered.
+    /// The customer abandons, unless already answered.
     GiveUp(ContactId),
-    /// Something happens to a contact, if it is still with the agent of this offer.
+    /// An action on a contact, if the offer is still current.
     Work(ContactId, OfferToken, Deed),
-    /// The agent of this offer ends the wrap-up. The contact may be with somebody else by then.
+    /// The agent of this offer ends wrap-up. The contact may be with another agent by then.
     WrapUp(ContactId, OfferToken),
 }
 
@@ -41,7 +41,7 @@ pub enum Step {
 pub enum Deed {
     Accept,
     Decline,
-    /// The front end connects the two.
+    /// The ingress bridges customer and agent.
     Bridge,
     /// The customer does not answer the agent's call.
     NoAnswer,
@@ -54,27 +54,27 @@ pub enum Deed {
     End,
 }
 
-/// A contact that is not closed.
+/// A live contact.
 struct Call {
     queue: QueueId,
-    /// The offer by which an agent has it, or is asked.
+    /// The token of the current offer or conversation.
     token: Option<OfferToken>,
     is_answered: bool,
     transfers: u32,
-    /// Whether an agent calls the customer, and nobody else had them yet.
+    /// Whether this is an outbound call that is still with its first agent.
     is_called: bool,
 }
 
 pub struct People {
     pub dice: Dice,
-    /// The cities where customers call.
+    /// The sites where calls arrive.
     pub cities: Vec<SiteId>,
     pub queues: Vec<QueueId>,
     sessions: BTreeMap<AgentId, SessionEpoch>,
     calls: BTreeMap<ContactId, Call>,
-    /// Offers, conversations and wrap-ups of each agent.
+    /// Number of current offers, conversations and wrap-ups per agent.
     desks: BTreeMap<AgentId, u32>,
-    /// By time, and in the order in which they were planned.
+    /// Pending steps, ordered by time and then by insertion.
     steps: BTreeMap<(LogTime, u64), Step>,
     planned: u64,
 }
@@ -90,12 +90,12 @@ impl People {
         self.steps.insert((at, self.planned), step);
     }
 
-    /// The time of the next step.
+    /// Returns the time of the next step.
     pub fn next(&self) -> Option<LogTime> {
         self.steps.first_key_value().map(|((at, _), _)| *at)
     }
 
-    /// The command of the next step. None: it has come to nothing.
+    /// Removes the next step and returns its command, or `None` if the step no longer applies.
     pub fn take_step(&mut self) -> Option<Command> {
         let (_, step) = self.steps.pop_first()?;
         Some(match step {
@@ -161,7 +161,7 @@ impl People {
         ContactId::new(&id).expect("a proper id")
     }
 
-    /// The number of a customer. A third of the calls are from a few who call often.
+    /// Picks a caller's number. A third of the calls come from a small set of frequent callers.
     fn number(&mut self) -> String {
         let customers = if self.dice.below(3) == 0 { 2_000 } else { 5_000_000 };
         format!("+38044{:07}", self.dice.below(customers))
@@ -176,9 +176,9 @@ impl People {
         Enqueue { site, attributes, ..Enqueue::new(contact, queue, Channel::Voice) }
     }
 
-    // -- What follows from what happened ----------------------------------------------------------
+    // -- Reactions to events ----------------------------------------------------------------------
 
-    /// Plans what people do because of an event.
+    /// Schedules the reactions to an event.
     pub fn see(&mut self, now: LogTime, event: &Event) {
         self.count_work(event);
         match event {
@@ -199,7 +199,7 @@ impl People {
             Event::Agent { agent, what: AgentEvent::WrapUpEnded { .. } } => (agent, false),
             Event::Contact { what, .. } => match what {
                 ContactEvent::Offered { agent, .. } => (agent, true),
-                // The wrap-up takes the place of the contact that was passed on.
+                // The wrap-up replaces the transferred contact.
                 ContactEvent::OfferEnded { end: OfferEnd::Transferred, .. } => return,
                 ContactEvent::OfferEnded { agent, .. } => (agent, false),
                 ContactEvent::Closed(record) => match &record.agent {
@@ -229,10 +229,10 @@ impl People {
             ContactEvent::Offered { token, .. } => {
                 call.token = Some(*token);
                 if call.is_called {
-                    return; // It is accepted already.
+                    return; // Outbound calls are already accepted.
                 }
                 let (seconds, deed) = match self.dice.below(100) {
-                    // It rings until the offer expires.
+                    // The agent misses the offer (RONA).
                     0..2 => return,
                     2..5 => (self.dice.seconds(2, 10), Deed::Decline),
                     _ => (self.dice.seconds(1, 9), Deed::Accept),
@@ -252,7 +252,7 @@ impl People {
                 self.converse(now, contact, *token, may_go_on);
             }
             ContactEvent::WrapUpStarted { .. } => {
-                // The others take as long as the queue lets them.
+                // The rest use the queue's full wrap-up time.
                 if let Some(token) = call.token.filter(|_| self.dice.hits(80)) {
                     let done = now.plus(self.dice.seconds(5, 25));
                     self.plan(done, Step::WrapUp(contact.clone(), token));
@@ -272,14 +272,14 @@ impl People {
         }
     }
 
-    /// Plans the end of a customer's patience.
+    /// Schedules the customer's abandonment.
     fn lose_patience(&mut self, now: LogTime, contact: &ContactId) {
         let (from, to) = if self.dice.hits(5) { (1, 5) } else { (15, 180) };
         let end = now.plus(self.dice.seconds(from, to));
         self.plan(end, Step::GiveUp(contact.clone()));
     }
 
-    /// Plans a conversation, perhaps with a hold, out of which some are passed on.
+    /// Schedules a conversation, possibly with a hold that may end in a transfer.
     fn converse(&mut self, now: LogTime, contact: &ContactId, token: OfferToken, may_go_on: bool) {
         let work = |deed| Step::Work(contact.clone(), token, deed);
         let length = self.dice.seconds(20, 130);

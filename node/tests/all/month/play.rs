@@ -1,6 +1,6 @@
-//! Plays the days of a contact centre. A seed decides them.
+//! Simulates days of contact centre traffic, determined by a seed.
 //!
-//! Customers call from 8 to 20 h UTC, mostly around 14 h.
+//! Customers call from 08:00 to 20:00 UTC, with a peak around 14:00.
 
 use std::path::Path;
 
@@ -22,34 +22,35 @@ use super::replica::Replica;
 use super::rows::Rows;
 use super::sums::{SHORT_MS, Sums, TARGET_MS};
 
-/// The cities. The first one is that of node 1, the only node that exists.
+/// The sites. The first hosts node 1, the only real node.
 const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: usize = 6;
-/// The longest wait in the last queue. Then customers wait in the first one.
+/// Maximum wait in the last queue, after which contacts overflow to the first.
 const OVERFLOWS_AFTER: Millis = Millis::seconds(30);
 const OPENS: Millis = Millis::hours(8);
 const OPEN_FOR: Millis = Millis::hours(12);
 /// Agents log in this long before the first call, and out this long after the last one.
 const AROUND: Millis = Millis::minutes(30);
-/// Calls that an agent of the first city would make in a day. Most come to nothing when there is much to do.
+/// Outbound calls attempted per day by each agent of the first site. Most are skipped under high
+/// load.
 const CALLS_A_DAY: u64 = 20;
-/// The time that a contact takes of an agent, on average.
+/// Average handle time.
 const HANDLING_MS: u64 = 105_000;
 
-/// What to play.
+/// Simulation parameters.
 pub struct Plan {
-    /// The first operator of the cluster.
+    /// The cluster's initial operator.
     pub admin: PrincipalId,
     pub contacts: u64,
     pub days: u64,
     pub seed: u64,
 }
 
-/// What was played.
+/// The result of a simulation.
 pub struct Played {
-    /// The beginning of the first day.
+    /// The start of the first day.
     pub from: LogTime,
-    /// What the reports must say.
+    /// The expected report rows.
     pub rows: Rows,
 }
 
@@ -59,23 +60,23 @@ struct Player {
     sums: Sums,
     now: LogTime,
     admin: PrincipalId,
-    /// Front end and desktops in one.
+    /// The principal that acts as both the ingress and the desktops.
     lab: PrincipalId,
     /// The leader, which writes ticks.
     leader: PrincipalId,
-    /// The agents, and the nodes where they work.
+    /// Each agent, with the node that it logs in at.
     agents: Vec<(AgentId, NodeId)>,
 }
 
-/// Plays at the replica of a stopped node that has founded its cluster alone. Its days begin with
-/// the next one of log time.
+/// Runs the simulation on the replica of a stopped single-node cluster, starting at the next
+/// midnight in log time.
 pub async fn play(data: &Path, plan: &Plan) -> Played {
     // Reports do not need events, which would fill gigabytes.
     let replica = Replica::open(data, KeepEvents { time: Millis::hours(1), bytes: 0 }).await;
     let now = replica.now();
     let day = Millis::days(1).0;
     let from = LogTime((now.0 / day + 1) * day);
-    // As many as an average hour needs: too few for the middle of the day.
+    // Staff for an average hour, which is too few for the midday peak.
     let agents = plan.contacts * HANDLING_MS / (plan.days * OPEN_FOR.0) + 3;
     let cities = CITIES.map(|city| SiteId::new(city).expect("a proper id")).to_vec();
     let mut player = Player {
@@ -109,7 +110,7 @@ fn queue_id(n: usize) -> QueueId {
 }
 
 impl Player {
-    /// Adds cities with a node each, queues and agents.
+    /// Adds sites with one node each, queues and agents.
     async fn configure(&mut self) {
         let cities = self.people.cities.clone();
         for site in &cities[1..] {
@@ -121,7 +122,7 @@ impl Player {
         let (principal, site) = (self.lab.clone(), Some(cities[0].clone()));
         let lab = ConfigCommand::PutPrincipal { principal, roles, site, expected: None };
         self.administer(lab).await;
-        // It makes the calls of the agents there.
+        // This ingress places the outbound calls of the site's agents.
         let (ingress, node) = (self.lab.clone(), NodeId(1));
         self.submit(self.leader.clone(), ContactCommand::Attach { ingress, node }).await;
         for queue in self.people.queues.clone() {
@@ -141,7 +142,7 @@ impl Player {
                 queue: queue_id(queue),
                 grade: Grade::new(1 + ((n + queue) % 3) as u32).expect("a proper grade"),
             };
-            // Everybody serves all queues but one.
+            // Each agent serves all queues but one.
             let served = (0..QUEUES).filter(|queue| *queue != n % QUEUES);
             let (name, queues) = (label(agent.as_str()), served.map(assigned).collect());
             let config = AgentConfig { queues, ..AgentConfig::new(agent, name, home) };
@@ -149,7 +150,7 @@ impl Player {
         }
     }
 
-    /// Removes the nodes and the front end that do not exist, so that the leader does not look for them.
+    /// Removes the fictitious nodes and ingress, so that the leader does not try to reach them.
     async fn remove_nodes(&mut self) {
         let (ingress, node) = (self.lab.clone(), NodeId(1));
         self.submit(self.leader.clone(), ContactCommand::Detach { ingress, node }).await;
@@ -183,7 +184,7 @@ impl Player {
         }
     }
 
-    /// Does everything that is planned, and lets deadlines expire as a leader does.
+    /// Runs all scheduled steps, writing ticks for due deadlines as a leader would.
     async fn run(&mut self) {
         while let Some(at) = self.people.next() {
             if let Some(due) = self.replica.next_deadline().filter(|due| *due <= at) {

@@ -1,25 +1,26 @@
-//! Who came again to a queue, found by comparing each contact of a customer with all others.
+//! Reference model of repeat contacts per queue, comparing all of a customer's contacts pairwise.
 
 use std::collections::BTreeMap;
 
 use acd::time::{LogTime, Millis};
 use proto::api::v1::RepeatCounters;
 
-/// The ends of contacts in their order, and whether an agent had answered.
+/// End times of contacts in order, each with whether the contact was answered.
 type Ends = Vec<(LogTime, bool)>;
 
-/// Contacts by queue and customer. None: nothing tells the customer from others.
+/// Contacts by queue and customer. The customer is `None` if unidentified.
 #[derive(Default)]
 pub struct Came(BTreeMap<String, BTreeMap<Option<String>, Ends>>);
 
 impl Came {
-    /// Notes the end of a contact that was in a queue.
+    /// Records the end of a contact that was in `queue`.
     pub fn add(&mut self, queue: &str, customer: Option<String>, at: LogTime, is_answered: bool) {
         let queue = self.0.entry(queue.to_owned()).or_default();
         queue.entry(customer).or_default().push((at, is_answered));
     }
 
-    /// Counts contacts by when they ended. `count` gets the queue, the time and the counter.
+    /// Counts contacts by end time, calling `count` with the queue, the time and a function that
+    /// updates the counters.
     pub fn count<'a>(
         &'a self,
         within: Millis,

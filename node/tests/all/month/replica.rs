@@ -1,5 +1,6 @@
-//! The replica of a node that is stopped. Entries are applied to it as by Raft, with records, index
-//! and snapshots on disk, but without a log, whose syncs would take most of the time.
+//! Drives the replica of a stopped node. Entries are applied as Raft would apply them, with
+//! records, index and snapshots on disk, but bypass the log, whose syncs would dominate the run
+//! time.
 
 use std::mem;
 use std::path::Path;
@@ -20,10 +21,10 @@ use node::storage::events::{EventStore, KeepEvents};
 use node::storage::{FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
 
-/// The events for watches that are kept in memory. Nobody watches.
+/// Size of the in-memory event buffer for watches, which are unused here.
 const WATCH_EVENTS: usize = 100;
 
-/// What came of the last entries.
+/// The results of the most recently applied entries.
 #[derive(Default)]
 struct Outcome {
     events: Vec<Event>,
@@ -61,8 +62,8 @@ pub struct Replica {
 }
 
 impl Replica {
-    /// Opens the data folder of a node that has led its cluster alone, and is stopped. `keep`: the events
-    /// that are written there.
+    /// Opens the data directory of a stopped single-node cluster. `keep` sets the retention of
+    /// events on disk.
     pub async fn open(data: &Path, keep: KeepEvents) -> Self {
         let disk = RealDisk::new(data);
         let mut log = FileLog::<TokioRuntime>::open(&disk, LogSettings::default()).expect("a log");
@@ -86,7 +87,7 @@ impl Replica {
         .expect("a state");
         let state = machine.state();
 
-        // A node that starts does the same with the entries behind its snapshot.
+        // Replay the entries after the snapshot, as a starting node does.
         let from = state.view().applied().map_or(0, |applied| applied.index + 1);
         let end = log.get_log_state().await.expect("a log").last_log_id;
         let end = end.map_or(0, |last| last.index + 1);
@@ -98,17 +99,17 @@ impl Replica {
         Self { machine, state, seen, records, log, last }
     }
 
-    /// Log time.
+    /// Returns the current log time.
     pub fn now(&self) -> LogTime {
         self.state.view().centre().now()
     }
 
-    /// The time at which a leader would write a tick.
+    /// Returns the time at which a leader would next write a tick.
     pub fn next_deadline(&self) -> Option<LogTime> {
         self.state.view().centre().next_deadline()
     }
 
-    /// Applies a command in an entry of its own, and returns what happened. It must not be refused.
+    /// Applies a command in its own entry and returns the events. The command must not be rejected.
     pub async fn submit(&mut self, at: LogTime, submission: &Submission) -> Vec<Event> {
         self.last = LogId::new(self.last.leader_id, self.last.index + 1);
         let bytes = encode_entry(at, [encode_submission(submission)]);
@@ -119,7 +120,7 @@ impl Replica {
         events
     }
 
-    /// Writes a snapshot and the records before it, and completes their index.
+    /// Writes a snapshot and the preceding records, and completes their index.
     pub async fn save(&mut self) {
         let builder =
             RaftStateMachine::<Types<TokioRuntime>>::get_snapshot_builder(&mut self.machine);
@@ -129,13 +130,13 @@ impl Replica {
         tokio::task::spawn_blocking(tend).await.expect("an index");
     }
 
-    /// Lets the node start from here, with an empty log behind its snapshot.
+    /// Saves a snapshot and purges the log, so that the node can start from this state.
     pub async fn close(mut self) {
         self.save().await;
         self.log.purge(self.last).await.expect("room on the disk");
         let Self { machine, records, log, .. } = self;
         drop((machine, log));
-        // The task that writes records ends a moment after the replica.
+        // The record writer task exits shortly after the replica is dropped.
         while Arc::strong_count(&records) > 1 {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }

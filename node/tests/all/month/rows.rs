@@ -1,4 +1,4 @@
-//! Rows of reports: filled by quarters of an hour, and compared with those that a node tells.
+//! Expected report rows, accumulated per 15-minute interval and compared with a node's reports.
 
 use std::collections::BTreeMap;
 
@@ -9,19 +9,19 @@ use proto::stored::v1 as stored;
 use super::repeats::Came;
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
-/// The number of classes into which the node sorts waiting times.
+/// Number of buckets in the node's wait time histogram.
 const WAIT_CLASSES: usize = 12;
 
-/// What was counted.
+/// The expected statistics.
 #[derive(Default)]
 pub struct Rows {
-    /// By subject, quarter of an hour and id.
+    /// Rows by subject, interval start and id.
     rows: BTreeMap<(api::ReportSubject, u64, String), api::ReportRow>,
     pub came: Came,
 }
 
 impl Rows {
-    /// The row of whoever it is, in the quarter of an hour that a time is in.
+    /// Returns the row for `id` in the 15-minute interval that contains `time`.
     pub fn at(
         &mut self,
         subject: api::ReportSubject,
@@ -32,7 +32,7 @@ impl Rows {
         self.rows.entry((subject, quarter, id.to_owned())).or_default()
     }
 
-    /// The counters of contacts in that row.
+    /// Returns the contact counters of the row that `at` selects.
     pub fn contacts_at(
         &mut self,
         subject: api::ReportSubject,
@@ -42,7 +42,7 @@ impl Rows {
         self.at(subject, time, id).contacts.get_or_insert_with(no_contacts)
     }
 
-    /// The counters of agents' calls to customers in that row.
+    /// Returns the outbound call counters of the row that `at` selects.
     pub fn calls_at(
         &mut self,
         subject: api::ReportSubject,
@@ -52,11 +52,12 @@ impl Rows {
         self.at(subject, time, id).outgoing.get_or_insert_default()
     }
 
-    /// The rows that answer a request: those of each interval added up, by interval and id.
+    /// Returns the expected rows for a request, summed per requested interval and ordered by
+    /// interval and id.
     fn answer(&self, request: &api::GetReportRequest, now: LogTime) -> Vec<api::ReportRow> {
         let mut rows: BTreeMap<(u64, &str), api::ReportRow> = BTreeMap::new();
         let asked = self.rows.iter().filter(|((subject, ..), _)| *subject == request.subject());
-        // Days begin at midnight UTC, as nobody has set them otherwise.
+        // Reporting days start at midnight UTC by default.
         let from =
             |at: u64| request.interval_ms.map_or(request.from_ms, |every| at / every * every);
         for ((_, quarter, id), row) in asked {
@@ -73,11 +74,11 @@ impl Rows {
             .collect()
     }
 
-    /// Compares the answer of a node with what was counted.
+    /// Compares a node's report with the expected rows.
     ///
     /// # Errors
     ///
-    /// The first difference, for people.
+    /// Returns a human-readable description of the first difference.
     pub fn compare(
         &self,
         request: &api::GetReportRequest,
@@ -88,7 +89,7 @@ impl Rows {
         }
         let now = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
         let counted = self.answer(request, LogTime(now));
-        // A wrap-up or a call that took no time may leave a row without any number.
+        // A zero-length wrap-up or call may leave an all-zero row.
         let told: Vec<_> = answer.rows.iter().filter(|row| !is_empty(row)).collect();
         for (told, counted) in told.iter().zip(&counted) {
             if *told != counted {
@@ -103,7 +104,8 @@ impl Rows {
     }
 }
 
-/// The reports since a time that are compared: of all subjects, as a whole and by half hours.
+/// Returns the report requests to compare, starting at `from`: every subject, in total and per half
+/// hour.
 pub fn requests(from: LogTime) -> Vec<api::GetReportRequest> {
     let subjects =
         [api::ReportSubject::Queues, api::ReportSubject::Agents, api::ReportSubject::Sites];
@@ -119,7 +121,7 @@ pub fn requests(from: LogTime) -> Vec<api::GetReportRequest> {
     subjects.into_iter().flat_map(each).chain([repeats]).collect()
 }
 
-/// Adds time in which an agent was not ready. Reasons are in their order, each once.
+/// Adds not-ready time to a row, keeping the reasons sorted and unique.
 pub fn add_not_ready(row: &mut api::ReportRow, reason: &str, ms: u64) {
     match row.not_ready.binary_search_by(|time| time.reason.as_str().cmp(reason)) {
         Ok(at) => row.not_ready[at].ms += ms,
@@ -158,7 +160,7 @@ fn merge(sum: &mut api::ReportRow, row: &api::ReportRow) {
     }
 }
 
-/// Adds the counters that a played centre has. All others stay 0, and must be 0 in the report.
+/// Adds the counters that the simulation exercises. All others stay 0 and must be 0 in the report.
 fn add(sum: &mut stored::QueueCounters, more: &stored::QueueCounters) {
     sum.offered += more.offered;
     sum.answered += more.answered;

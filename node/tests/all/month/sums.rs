@@ -1,8 +1,8 @@
-//! The figures of contacts, counted from events.
+//! Reference model of contact statistics, computed from events.
 //!
-//! Each agent who has a contact does one thing at a time with it. Whatever is told of the contact
-//! ends that, and its time is added up. So this has nothing in common with the node's own reports,
-//! which follow the way in the record of a contact once that is closed.
+//! An agent is in one activity at a time per contact. Each contact event ends that activity and
+//! adds up its duration. This is independent of the node's reports, which are derived from the
+//! history in a closed contact's record.
 
 use std::collections::BTreeMap;
 
@@ -17,51 +17,51 @@ use proto::stored::v1::{OutgoingCounters, QueueCounters};
 use super::agents::Agents;
 use super::rows::Rows;
 
-/// The service target of all queues that are played.
+/// The service level threshold of all simulated queues.
 pub const TARGET_MS: u64 = 20_000;
-/// Whoever gives up earlier has misdialled.
+/// The short abandon threshold.
 pub const SHORT_MS: u64 = 5_000;
-/// The longest waits of all classes but the last one.
+/// Upper bounds of all wait time buckets but the last.
 const WAITS_MS: [u64; 11] =
     [5_000, 10_000, 15_000, 20_000, 30_000, 45_000, 60_000, 120_000, 300_000, 600_000, 1_800_000];
 
-/// Everything that was counted so far.
+/// The statistics accumulated so far.
 #[derive(Default)]
 pub struct Sums {
     open: BTreeMap<ContactId, Open>,
-    /// Those who have passed on a contact that was closed since, and may still wrap up.
+    /// Agents who may still be in wrap-up after transferring a contact that has since closed.
     left: BTreeMap<ContactId, Vec<Part>>,
     agents: Agents,
     rows: Rows,
 }
 
-/// A contact that is not closed.
+/// A live contact.
 struct Open {
     queue: QueueId,
-    /// The site of its media.
+    /// The site that holds the contact's media.
     site: SiteId,
-    /// The time at which it came into this queue.
+    /// When the contact entered its current queue.
     entered: LogTime,
-    /// All queues that it was in.
+    /// All queues that the contact has been in.
     queues: Vec<QueueId>,
     /// Whether an agent has talked with the customer.
     is_answered: bool,
-    /// Whether the customer called or wrote.
+    /// Whether the customer initiated the contact.
     is_theirs: bool,
-    /// Whether the customer did not call, but is called by an agent, and with nobody else yet.
+    /// Whether this is an outbound call that is still with its first agent.
     is_called: bool,
-    /// The agent who is asked, or has it.
+    /// The agent who is offered or is handling the contact.
     with: Option<Part>,
-    /// Those who have passed it on and wrap up.
+    /// Agents in wrap-up after transferring the contact.
     behind: Vec<Part>,
 }
 
-/// An agent's part in a contact.
+/// One agent's leg of a contact.
 struct Part {
     agent: AgentId,
     /// The site where the agent works.
     site: SiteId,
-    /// The queue from which it came.
+    /// The queue that routed the contact to the agent.
     queue: QueueId,
     /// Whether the agent called the customer.
     has_called: bool,
@@ -74,7 +74,7 @@ struct Part {
 
 #[derive(Clone, Copy)]
 enum Doing {
-    /// Nothing that is counted.
+    /// An activity that is not counted.
     Other,
     Talk,
     Hold,
@@ -82,12 +82,12 @@ enum Doing {
 }
 
 impl Sums {
-    /// The rows of all reports.
+    /// Returns the expected rows of all reports.
     pub fn into_rows(self) -> Rows {
         self.rows
     }
 
-    /// Counts what happened at a time.
+    /// Accounts for an event.
     pub fn see(&mut self, at: LogTime, event: &Event) {
         let Self { open, left, agents, rows } = self;
         agents.see(at, event, rows);
@@ -171,13 +171,13 @@ impl Open {
             (ContactEvent::Retrieved, Some(part)) => part.begin(at, Doing::Talk),
             (ContactEvent::Held, Some(part)) => part.begin(at, Doing::Hold),
             (ContactEvent::WrapUpStarted { .. }, Some(part)) => part.begin(at, Doing::WrapUp),
-            // The agent has just passed it on.
+            // The agent has just transferred the contact.
             (ContactEvent::WrapUpStarted { .. }, None) => {
                 if let Some(part) = self.behind.last_mut() {
                     part.begin(at, Doing::WrapUp);
                 }
             }
-            // It waits once more, and counts in both queues.
+            // The contact waits again, and counts in both queues.
             (ContactEvent::Transferred { to, .. }, with) => {
                 if let Some(mut part) = with.take() {
                     part.begin(at, Doing::Other);
@@ -190,7 +190,7 @@ impl Open {
                 self.is_called = false;
                 self.enter(at, to);
             }
-            // Nobody has had it, so it counts for no site.
+            // No agent has handled the contact, so it counts for no site.
             (ContactEvent::Overflowed { to, .. }, _) => {
                 let waited = at.since(self.entered).0;
                 let sum = rows.contacts_at(ReportSubject::Queues, at, self.queue.as_str());
@@ -210,7 +210,7 @@ impl Open {
         }
     }
 
-    /// Lets it wait in another queue.
+    /// Moves the contact to another queue.
     fn enter(&mut self, at: LogTime, to: &QueueId) {
         if !self.queues.contains(to) {
             self.queues.push(to.clone());
@@ -218,7 +218,7 @@ impl Open {
         (self.queue, self.entered) = (to.clone(), at);
     }
 
-    /// Returns those who may still wrap up.
+    /// Closes the contact and returns the legs that may still be in wrap-up.
     fn close(self, at: LogTime, outcome: Outcome, rows: &mut Rows) -> Vec<Part> {
         if let Some(mut part) = self.with {
             part.begin(at, Doing::Other);
@@ -247,7 +247,7 @@ fn end_wrap_up(behind: &mut Vec<Part>, at: LogTime, agent: &AgentId, rows: &mut 
 }
 
 impl Part {
-    /// Ends what the agent does, and begins something else.
+    /// Ends the current activity and starts `doing`.
     fn begin(&mut self, at: LogTime, doing: Doing) {
         let spent = at.since(self.since).0;
         match self.doing {
@@ -259,14 +259,14 @@ impl Part {
         (self.doing, self.since) = (doing, at);
     }
 
-    /// Counts something of the queue, the agent and the site.
+    /// Applies `add` to the contact counters of the queue, the agent and the site.
     fn count(&self, at: LogTime, rows: &mut Rows, add: impl Fn(&mut QueueCounters)) {
         add(rows.contacts_at(ReportSubject::Queues, at, self.queue.as_str()));
         add(rows.contacts_at(ReportSubject::Agents, at, self.agent.as_str()));
         add(rows.contacts_at(ReportSubject::Sites, at, self.site.as_str()));
     }
 
-    /// Counts something of the agent's own call, for the same.
+    /// Applies `add` to the outbound call counters of the queue, the agent and the site.
     fn count_call(&self, at: LogTime, rows: &mut Rows, add: impl Fn(&mut OutgoingCounters)) {
         add(rows.calls_at(ReportSubject::Queues, at, self.queue.as_str()));
         add(rows.calls_at(ReportSubject::Agents, at, self.agent.as_str()));
@@ -292,7 +292,7 @@ impl Part {
         });
     }
 
-    /// Counts the wrap-up of an agent who has passed the contact on; the rest was counted then.
+    /// Counts the wrap-up after a transfer. The rest of the leg was counted at the transfer.
     fn count_wrap_up(mut self, at: LogTime, rows: &mut Rows) {
         self.begin(at, Doing::Other);
         if self.wrap_up_ms == 0 {

@@ -1,4 +1,4 @@
-//! Sessions of agents.
+//! Agent sessions.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use proto::api::v1::desktop_request::{LogOut, NotReady, UsePhone};
 use super::*;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_session_elsewhere_takes_over_with_what_the_agent_has() {
+async fn new_session_takes_over_agent_contacts() {
     let cluster = centre(&["anna"]).await;
     let anna = cluster.identity("anna");
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
@@ -32,7 +32,7 @@ async fn a_session_elsewhere_takes_over_with_what_the_agent_has() {
     assert!(epoch > old);
     assert_eq!(items, [("c-1".to_owned(), Stage::Connected)]);
     assert_eq!(first.ended().await, Why::TakenOver);
-    // Commands of the old desktop are refused on every path.
+    // The old desktop's commands are rejected on every path.
     let (contact, token) = (ContactId::new("c-1").unwrap(), OfferToken(token));
     let hold: Command = WorkCommand::Hold { contact, token }.into();
     let late = Submission { session: Some(old), ..submission("anna", hold) };
@@ -50,7 +50,7 @@ async fn a_session_elsewhere_takes_over_with_what_the_agent_has() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_cut_stream_makes_unreachable_and_a_new_session_goes_on() {
+async fn broken_stream_marks_agent_unreachable_until_new_session() {
     let cluster = centre(&["anna"]).await;
     let anna = cluster.identity("anna");
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
@@ -79,16 +79,16 @@ async fn a_cut_stream_makes_unreachable_and_a_new_session_goes_on() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_starts_ends_what_is_left_of_its_last_life() {
+async fn restarted_node_ends_its_stale_sessions() {
     let mut cluster = centre(&["anna"]).await;
     let killed = 3;
     cluster.stop(killed).await;
-    // As if the node had been killed with an open session and stream, which the state still has.
+    // Simulate a node that was killed with an open session and stream, both still in the state.
     let node = NodeId(killed);
     let log_in_there = AgentCommand::LogIn { agent: AgentId::new("anna").unwrap(), node };
     let attach_there = ContactCommand::Attach { ingress: principal(EDGE), node };
     let streams = |centre: &Centre| centre.streams_of(&principal(EDGE)).to_vec();
-    // On a busy machine, the leader may find the node lost meanwhile, and end them itself.
+    // On a loaded machine the leader may mark the node as down in the meantime and end them itself.
     answered("the state has both", async || {
         cluster.reply(1, DESK, log_in_there.clone()).await;
         cluster.reply(1, EDGE, attach_there.clone()).await;
@@ -100,7 +100,7 @@ async fn a_node_that_starts_ends_what_is_left_of_its_last_life() {
     cluster.start(killed).await;
     until("the session is over", || is_unreachable(&cluster, 1, "anna")).await;
     assert_eq!(read(&cluster, 1, streams), []);
-    // After that it accepts new ones.
+    // The node then accepts new sessions.
     let mut session = log_in(cluster.channel(killed, &cluster.identity("anna")), "anna").await;
     session.opened().await;
     session.must(Ask::Ready(Ready {})).await;
@@ -108,7 +108,7 @@ async fn a_node_that_starts_ends_what_is_left_of_its_last_life() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_ends_says_so_and_the_agents_go_elsewhere() {
+async fn stopping_node_notifies_agents_to_reconnect_elsewhere() {
     let mut cluster = centre(&["anna"]).await;
     let anna = cluster.identity("anna");
     let mut session = log_in(cluster.channel(3, &anna), "anna").await;
@@ -122,7 +122,7 @@ async fn a_node_that_ends_says_so_and_the_agents_go_elsewhere() {
     let stop = cluster.stop(3);
     let (_, (why, status)) = tokio::join!(stop, ending);
     assert_eq!((why, status), (Why::NodeEnding, Code::Unavailable));
-    // The client ended its stream properly, so no timeout is needed.
+    // The client closed its stream cleanly, so no timeout is involved.
     until("unreachable", || is_unreachable(&cluster, 1, "anna")).await;
     let streams = |centre: &Centre| centre.streams_of(&principal(EDGE)).len();
     until("detached", || read(&cluster, 1, streams) == 0).await;
@@ -131,7 +131,7 @@ async fn a_node_that_ends_says_so_and_the_agents_go_elsewhere() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_leaves_is_answered_and_whoever_is_sent_away_is_told() {
+async fn voluntary_and_forced_logouts_end_session_with_reason() {
     let cluster = centre(&["anna", "petro"]).await;
     let mut anna = log_in(cluster.channel(2, &cluster.identity("anna")), "anna").await;
     anna.opened().await;
@@ -148,7 +148,7 @@ async fn whoever_leaves_is_answered_and_whoever_is_sent_away_is_told() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_agent_is_told_who_changed_their_state_and_when() {
+async fn agent_sees_who_changed_their_state_and_when() {
     let cluster = centre(&["petro"]).await;
     let mut petro = log_in(cluster.channel(2, &cluster.identity("petro")), "petro").await;
     petro.opened().await;
@@ -164,7 +164,7 @@ async fn an_agent_is_told_who_changed_their_state_and_when() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_agent_with_a_conversation_cannot_leave_and_the_session_goes_on() {
+async fn logout_during_conversation_is_rejected() {
     let cluster = centre(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
     edge.attached().await;
@@ -198,11 +198,11 @@ async fn an_agent_with_a_conversation_cannot_leave_and_the_session_goes_on() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn many_requests_may_be_sent_at_once_and_each_is_answered_once() {
+async fn pipelined_requests_are_each_answered_once() {
     let cluster = centre(&["anna"]).await;
     let mut anna = log_in(cluster.channel(2, &cluster.identity("anna")), "anna").await;
     anna.opened().await;
-    // More than the limit of requests in flight: the node reads the rest as answers go out.
+    // Exceed the in-flight limit: the node reads the remaining requests as it sends responses.
     for tag in 1..=500 {
         let request = match tag % 2 {
             0 => Ask::Ready(Ready {}),
@@ -220,7 +220,7 @@ async fn many_requests_may_be_sent_at_once_and_each_is_answered_once() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_gateway_opens_many_sessions_on_one_connection_and_loses_them_with_it() {
+async fn gateway_sessions_share_one_connection_and_end_with_it() {
     let names: Vec<String> = (0..200).map(|n| format!("agent-{n}")).collect();
     let agents: Vec<&str> = names.iter().map(String::as_str).collect();
     let cluster = centre(&agents).await;
@@ -244,7 +244,7 @@ async fn a_gateway_opens_many_sessions_on_one_connection_and_loses_them_with_it(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_no_session_is_refused_with_words() {
+async fn invalid_session_requests_are_rejected_with_reason() {
     let cluster = centre(&["anna", "petro"]).await;
     let anna = cluster.channel(1, &cluster.identity("anna"));
     let status = refused(anna.clone(), Ask::Ready(Ready {})).await;
@@ -271,14 +271,14 @@ async fn what_is_no_session_is_refused_with_words() {
     line.send(DesktopRequest { tag: 9, request: None }).await;
     let answer = line.answer(9).await;
     assert!(matches!(&answer, Answer::Refused { code, .. } if code == "malformed"), "{answer:?}");
-    // The end of the requests ends the session.
+    // Closing the request stream ends the session.
     let Line { to, mut from, .. } = line;
     drop(to);
     assert!(matches!(from.message().await, Ok(None)));
     until("that one is over", || is_unreachable(&cluster, 1, "anna")).await;
 }
 
-/// A connection whose streams accept very little data before it is read.
+/// A connection with a very small per-stream flow-control window.
 #[derive(Clone)]
 struct Narrow(hyper::client::conn::http2::SendRequest<tonic::body::Body>);
 
@@ -319,7 +319,7 @@ impl tower_service::Service<hyper::Request<tonic::body::Body>> for Narrow {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_does_not_read_is_cut_off() {
+async fn stalled_desktop_is_disconnected() {
     let cluster = centre(&["anna"]).await;
     let narrow = Narrow::open(&cluster, 2, &cluster.identity("anna")).await;
     let (to, requests) = requests(DesktopRequest { tag: 0, request: Some(open("anna")) });
@@ -327,7 +327,7 @@ async fn whoever_does_not_read_is_cut_off() {
     let from = client.session(requests).await.unwrap().into_inner();
     let mut anna = Line { to, from, seen: VecDeque::new(), tag: 0 };
     let (epoch, _) = anna.opened().await;
-    // An agent with a hanging desktop gets far more events than the window and the queue can hold.
+    // Send the stalled desktop far more events than its window and queue can hold.
     let agent = AgentId::new("anna").unwrap();
     let mut toggles = 0;
     while !is_unreachable(&cluster, 2, "anna") {
@@ -336,7 +336,7 @@ async fn whoever_does_not_read_is_cut_off() {
         let reason = label(&format!("{toggles:0>200}"));
         let not_ready = AgentCommand::NotReady { agent: agent.clone(), epoch, reason };
         let not_ready = submission("anna", not_ready);
-        // Refused once the session is lost.
+        // Rejected once the session is lost.
         let _ = cluster.node(2).call(&not_ready).await;
     }
     let status = anna.end().await;

@@ -1,4 +1,4 @@
-//! Calls by agents, conferences of three, and the playback of recordings.
+//! Outbound calls, three-way conferences and playback of recordings.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use stored::{contact_command, work_command};
 
 use super::*;
 
-/// The front end also rings phones, and Lina listens to recordings.
+/// Like `centre`, but the ingress also rings phones and Lina may listen to recordings.
 async fn calling(agents: &[&str]) -> Cluster {
     let cluster = centre(agents).await;
     cluster.grant(EDGE, &[Role::Ingress, Role::Gateway], Some("kyiv")).await;
@@ -30,7 +30,7 @@ fn call(contact: &str, number: &str) -> Ask {
 }
 
 impl Desktop {
-    /// Waits until a contact matches. Returns it.
+    /// Waits until the desktop's item for `contact` satisfies `is`, and returns it.
     async fn shown(&mut self, contact: &str, is: impl Fn(&Item) -> bool) -> Item {
         self.find(&format!("{contact} in another way"), |message| match &message.event {
             Some(Told::Changed(item)) if item.contact == contact && is(item) => Some(item.clone()),
@@ -41,11 +41,11 @@ impl Desktop {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_agent_calls_a_customer_and_leaves_them_with_a_colleague() {
+async fn agent_hands_outbound_call_to_colleague() {
     let cluster = calling(&["anna", "bohdan"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
     edge.attached().await;
-    // Anna works in the front end's city.
+    // Anna works at the site of the ingress.
     let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
     anna.opened().await;
     let bad = anna.ask(call("out-1", "*21*0441234567#")).await;
@@ -119,7 +119,7 @@ async fn an_agent_calls_a_customer_and_leaves_them_with_a_colleague() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_may_listens_to_the_recording_of_a_contact_that_is_over() {
+async fn listener_can_play_recording_of_closed_contact() {
     let cluster = calling(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
     edge.attached().await;
@@ -176,7 +176,7 @@ async fn whoever_may_listens_to_the_recording_of_a_contact_that_is_over() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_node_tells_of_a_customer_who_was_erased() {
+async fn erased_customer_is_hidden_on_all_nodes() {
     let cluster = calling(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
     edge.attached().await;
@@ -234,7 +234,7 @@ async fn no_node_tells_of_a_customer_who_was_erased() {
         assert_eq!(callback.outcome(), stored::Outcome::Withdrawn);
         assert!(callback.attributes.is_empty(), "nobody knows whom to call: {callback:?}");
     }
-    // The connector deletes the recording, but does not learn whose it was.
+    // The connector learns which recording to delete, but not whose it was.
     let ask = api::ListErasuresRequest { linearizable: true, after: None };
     for who in [EDGE, ADMIN] {
         let told = reads(3, who).list_erasures(ask).await.unwrap().into_inner();
@@ -248,7 +248,7 @@ async fn no_node_tells_of_a_customer_who_was_erased() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_recording_of_a_customer_who_is_erased_is_named_to_connectors() {
+async fn all_recordings_of_erased_customer_are_listed_for_connectors() {
     const CALLS: usize = ERASED_RECORDINGS_MAX + 1;
 
     let cluster = calling(&["anna"]).await;
@@ -287,7 +287,7 @@ async fn each_recording_of_a_customer_who_is_erased_is_named_to_connectors() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn agents_read_what_they_choose_from_and_nothing_else() {
+async fn agents_can_read_only_their_code_lists() {
     let cluster = centre(&["anna"]).await;
     let lunch = Choice {
         list: ChoiceList::Breaks,

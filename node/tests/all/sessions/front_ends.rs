@@ -1,4 +1,4 @@
-//! Streams of front ends.
+//! Ingress streams.
 
 use acd::ids::NodeId;
 use prost::Message;
@@ -9,7 +9,7 @@ use proto::api::v1::commands_client::CommandsClient;
 use super::*;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_call_is_put_in_at_one_node_and_answered_at_another() {
+async fn call_enqueued_at_one_node_is_answered_at_another() {
     let cluster = centre(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
     assert_eq!(edge.attached().await, []);
@@ -43,14 +43,14 @@ async fn a_call_is_put_in_at_one_node_and_answered_at_another() {
     };
     let record = edge.happened("c-1", closed).await;
     assert_eq!((record.agent.as_deref(), record.resolved), (Some("anna"), Some(true)));
-    // The events come in log order, and only once.
+    // Events arrive in log order, exactly once.
     let indexes: Vec<u64> = edge.seen.iter().map(|message| message.index).collect();
     assert!(indexes.is_sorted(), "{indexes:?}");
     cluster.agree().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_front_end_that_lost_its_stream_claims_its_contacts_at_another_node() {
+async fn ingress_reclaims_contacts_at_another_node() {
     let cluster = centre(&["anna"]).await;
     let who = cluster.identity(EDGE);
     let mut edge = attach(cluster.channel(2, &who), EDGE, &[]).await;
@@ -76,7 +76,8 @@ async fn a_front_end_that_lost_its_stream_claims_its_contacts_at_another_node() 
     anna.item("c-1", Stage::Connected).await;
 }
 
-/// Whether an answer says that the contact which was put in is over. None: there is no leader yet.
+/// Returns whether the response reports the enqueued contact as closed, or `None` if there is no
+/// leader yet.
 fn is_over(answer: Option<api::Answer>) -> Option<bool> {
     match answer?.answer? {
         Outcome::Committed(committed) => Some(committed.over),
@@ -85,8 +86,8 @@ fn is_over(answer: Option<api::Answer>) -> Option<bool> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_puts_in_again_what_has_ended_hears_of_it_on_every_stream() {
-    /// Puts the same contact in by the front end's stream.
+async fn enqueueing_closed_contact_reports_it_on_every_stream() {
+    /// Enqueues the same contact again on the ingress stream.
     async fn again(edge: &mut FrontEnd) -> bool {
         answered("put in", async || {
             let tag = edge.begin(enqueue("c-1")).await;
@@ -109,7 +110,7 @@ async fn whoever_puts_in_again_what_has_ended_hears_of_it_on_every_stream() {
     edge.happened("c-1", |event| matches!(event, Happened::Closed(_)).then_some(())).await;
     assert!(again(&mut edge).await, "nobody gets it");
 
-    // The stream of commands says so, too.
+    // The command stream reports the same.
     let enqueue = stored::ContactCommand { command: Some(enqueue("c-1")) };
     let submission = stored::Submission {
         principal: EDGE.to_owned(),
@@ -128,7 +129,7 @@ async fn whoever_puts_in_again_what_has_ended_hears_of_it_on_every_stream() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_streams_are_told_the_same_and_the_last_one_counts() {
+async fn parallel_streams_get_same_events_until_last_one_closes() {
     let cluster = centre(&[]).await;
     let who = cluster.identity(EDGE);
     let mut first = attach(cluster.channel(1, &who), EDGE, &[]).await;
@@ -153,7 +154,7 @@ async fn two_streams_are_told_the_same_and_the_last_one_counts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_not_for_streams_of_front_ends_is_refused_with_words() {
+async fn invalid_ingress_requests_are_rejected_with_reason() {
     let cluster = centre(&["anna"]).await;
     let channel = cluster.channel(1, &cluster.identity(EDGE));
     let first = Report::Command(stored::ContactCommand { command: Some(enqueue("c-1")) });
@@ -192,7 +193,7 @@ async fn what_is_not_for_streams_of_front_ends_is_refused_with_words() {
     }
     edge.call("c-1").await;
 
-    // A gateway handles the front end's contacts, and enqueues its own ones under its own name.
+    // A gateway may handle the contacts of the ingress, but enqueues only under its own name.
     let gateway = cluster.channel(2, &cluster.identity(DESK));
     let mut for_edge = attach(gateway.clone(), EDGE, &["c-1"]).await;
     assert_eq!(for_edge.attached().await, [acd::reply::Verdict::Waiting]);

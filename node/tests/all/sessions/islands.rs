@@ -1,4 +1,4 @@
-//! A city that is cut off serves its own callers, and gives everything back.
+//! Island mode: a partitioned site serves its own callers, then merges.
 
 use std::fs;
 use std::future::pending;
@@ -22,7 +22,7 @@ use stored::{contact_command, work_command};
 
 use super::*;
 
-/// Calls to an island.
+/// Returns the origin that routes calls to an island.
 fn on(island: u64) -> Uri {
     format!("https://{}", proto::island_authority(island)).parse().unwrap()
 }
@@ -31,7 +31,7 @@ fn islands(cluster: &Cluster, node: u64, who: &str) -> IslandsClient<Net> {
     IslandsClient::with_origin(cluster.channel(node, &cluster.identity(who)), origin())
 }
 
-/// Lets Kyiv serve its own callers when it is cut off.
+/// Enables island mode for Kyiv.
 async fn may_serve_alone(cluster: &Cluster) {
     let mut config = SiteConfig::new(site("kyiv"), label("Kyiv"));
     config.return_mode = ReturnMode::After(Millis(300));
@@ -41,7 +41,7 @@ async fn may_serve_alone(cluster: &Cluster) {
     cluster.agree().await;
 }
 
-/// What a node says of itself.
+/// Returns a node's island status.
 async fn told(cluster: &Cluster, node: u64) -> api::GetIslandResponse {
     let ask = async || {
         let told = islands(cluster, node, ADMIN).get_island(api::GetIslandRequest {}).await;
@@ -54,7 +54,7 @@ fn epoch_of(status: &api::IslandStatus) -> u64 {
     status.island.as_ref().expect("an island").epoch
 }
 
-/// None: it is too early.
+/// Returns the island status, or `None` if the request came too early.
 fn is_due(answer: Result<tonic::Response<api::IslandStatus>, Status>) -> Option<api::IslandStatus> {
     match answer {
         Ok(status) => Some(status.into_inner()),
@@ -65,7 +65,7 @@ fn is_due(answer: Result<tonic::Response<api::IslandStatus>, Status>) -> Option<
     }
 }
 
-/// Has a node begin an island as soon as it may.
+/// Starts an island on a node as soon as that is allowed.
 async fn begun(cluster: &Cluster, node: u64) -> u64 {
     begun_for(cluster, node, EDGE).await
 }
@@ -78,7 +78,7 @@ async fn begun_for(cluster: &Cluster, node: u64, front_end: &str) -> u64 {
     epoch_of(&answered("an island begins", begin).await)
 }
 
-/// Why a node begins no island for a front end.
+/// Returns the reason why a node rejects the request of an ingress to start an island.
 async fn refusal(cluster: &Cluster, node: u64) -> String {
     let begin = api::BeginIslandRequest::default();
     let refused = islands(cluster, node, EDGE).begin(begin).await.unwrap_err();
@@ -86,7 +86,7 @@ async fn refusal(cluster: &Cluster, node: u64) -> String {
     refused.message().to_owned()
 }
 
-/// Has a node end its island as soon as it may, and waits until the cluster has all of it.
+/// Ends a node's island as soon as that is allowed, and waits until the merge is complete.
 async fn given_back(cluster: &Cluster, node: u64, epoch: u64) {
     let end = async || {
         let ask = api::EndIslandRequest { epoch, ..Default::default() };
@@ -95,7 +95,7 @@ async fn given_back(cluster: &Cluster, node: u64, epoch: u64) {
     assert_eq!(answered("the island ends", end).await.state(), State::GivenBack);
 }
 
-/// The front end comes to one side of node 1 with what it has on the line.
+/// Attaches the ingress to node 1's cluster or island side, claiming the calls in `held`.
 async fn edge_comes(
     cluster: &Cluster,
     side: Uri,
@@ -121,7 +121,7 @@ async fn comes_to(
     (edge, verdicts)
 }
 
-/// Anna comes to one side of node 1, ready for work.
+/// Logs Anna in to node 1's cluster or island side and makes her ready.
 async fn anna_comes(cluster: &Cluster, side: Uri) -> (Desktop, Vec<(String, Stage)>) {
     let channel = cluster.channel(1, &cluster.identity("anna"));
     let mut anna = talk_to(side, channel, open("anna")).await.unwrap();
@@ -130,7 +130,7 @@ async fn anna_comes(cluster: &Cluster, side: Uri) -> (Desktop, Vec<(String, Stag
     (anna, items)
 }
 
-/// The same customer calls.
+/// Returns an enqueue command for a call from a fixed customer number.
 fn from_olha(contact: &str) -> OfContact {
     let attributes = Attributes::default().behind("from", "+380441234567").unwrap();
     let OfContact::Enqueue(call) = enqueue(contact) else { unreachable!() };
@@ -138,7 +138,7 @@ fn from_olha(contact: &str) -> OfContact {
     OfContact::Enqueue(stored::Enqueue { attributes, ..call })
 }
 
-/// Anna answers a call.
+/// Has Anna answer a call.
 async fn connect(edge: &mut FrontEnd, anna: &mut Desktop, contact: &str) -> u64 {
     let token = anna.item(contact, Stage::Offered).await;
     anna.must(accept(contact, token)).await;
@@ -159,7 +159,7 @@ async fn complete(anna: &mut Desktop, contact: &str, token: u64) {
     anna.gone(contact).await;
 }
 
-/// Cuts Kyiv off from the others by a drill.
+/// Partitions Kyiv from the other sites with a drill.
 async fn cut_off(cluster: &Cluster) {
     let is_well = |node: u64| {
         read(cluster, node, |centre| {
@@ -173,7 +173,7 @@ async fn cut_off(cluster: &Cluster) {
     let scenario = Scenario::SiteLoss { site: site("kyiv") };
     let (duration, objective, stop) = (Millis::minutes(30), None, StopRule::default());
     let plan = DrillPlan { scenario, duration, objective, stop, overload: true };
-    // The leader may be cut off before it can answer.
+    // The leader may be partitioned before it can reply.
     let asked = pin!(async {
         cluster.reply(2, ADMIN, DrillCommand::Isolate { plan, expected: None }).await;
         pending::<()>().await;
@@ -185,7 +185,8 @@ async fn cut_off(cluster: &Cluster) {
     select(asked, pin!(until("it is cut off", is_cut_off))).await;
 }
 
-/// The `incomplete` flags of the contacts, the queue report, an agent's states and the audit log up to `to_ms`.
+/// Returns the `incomplete` flags of the contact list, the queue report, an agent's states and the
+/// audit log up to `to_ms`.
 async fn incomplete_flags(cluster: &Cluster, node: u64, to_ms: Option<u64>) -> [bool; 4] {
     let channel = cluster.channel(node, &cluster.identity(ADMIN));
     let mut reads = ReadsClient::with_origin(channel, origin());
@@ -282,7 +283,7 @@ async fn results_are_incomplete_until_the_island_is_merged() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_city_that_is_cut_off_serves_its_callers_and_gives_them_back() {
+async fn partitioned_site_serves_callers_and_merges() {
     let cluster = centre(&["anna"]).await;
     may_serve_alone(&cluster).await;
     let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
@@ -346,7 +347,7 @@ async fn a_city_that_is_cut_off_serves_its_callers_and_gives_them_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_island_outlives_its_process_and_nothing_is_lost_between_two() {
+async fn consecutive_islands_survive_restart_without_loss() {
     let mut cluster = centre(&[]).await;
     may_serve_alone(&cluster).await;
     cluster.stop(2).await;
@@ -355,7 +356,7 @@ async fn an_island_outlives_its_process_and_nothing_is_lost_between_two() {
     let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
     edge.call("c-1").await;
 
-    // Another one was being made when the process died.
+    // Simulate a crash while another island was being created.
     let folder = cluster.setup(1).config.data.join("island");
     cluster.stop(1).await;
     fs::create_dir(folder.join("new")).unwrap();
@@ -397,15 +398,15 @@ async fn an_island_outlives_its_process_and_nothing_is_lost_between_two() {
     let (_edge, verdicts) = edge_comes(&cluster, origin(), &held).await;
     assert_eq!(verdicts, [Verdict::Waiting, Verdict::Waiting]);
     until("their folders are gone", || fs::read_dir(&folder).unwrap().count() == 0).await;
-    // Whoever asks again gets the same answer.
+    // A retry gets the same response.
     given_back(&cluster, 1, first).await;
     cluster.agree().await;
 }
 
-/// The second connector of Kyiv.
+/// Kyiv's second connector.
 const OTHER: &str = "other-edge";
 
-/// Nodes 1 and 2 are in Kyiv, and the three others have stopped.
+/// Sets up a cluster with nodes 1 and 2 in Kyiv, and stops the other three.
 async fn two_nodes_alone() -> Cluster {
     let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
     let mut cluster = Cluster::found_as(How { sites: &sites, ..How::default() }).await;
@@ -420,7 +421,7 @@ async fn two_nodes_alone() -> Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_city_with_two_nodes_has_one_island() {
+async fn site_with_two_nodes_has_one_island() {
     let cluster = two_nodes_alone().await;
     begun(&cluster, 1).await;
     let hears = "this node hears a majority";
@@ -431,8 +432,8 @@ async fn a_city_with_two_nodes_has_one_island() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_island_whose_front_end_has_gone_on_at_the_other_node_ends_by_itself() {
-    /// So many take more parts than are under way at a time.
+async fn island_ends_automatically_after_its_ingress_moves_on() {
+    /// Enough calls that the merge needs more parts than can be in flight at once.
     const CALLS: u32 = 800;
     let mut cluster = two_nodes_alone().await;
     let first = begun(&cluster, 1).await;
@@ -451,7 +452,8 @@ async fn an_island_whose_front_end_has_gone_on_at_the_other_node_ends_by_itself(
     let given = read(&cluster, 2, |centre| centre.given_back_by(second).cloned()).unwrap();
     assert!(given.live == CALLS && given.next > 8, "{given:?}");
 
-    // Nobody ends the first one. Otherwise the city would go back to it when the line is cut again.
+    // No client ends the first island, but it must end, or the site would return to it at the next
+    // partition.
     cluster.start(1).await;
     let is_whole = |centre: &acd::Centre| centre.given_back_by(first).is_some_and(|it| it.whole);
     until("it has ended", || read(&cluster, 1, is_whole)).await;
@@ -459,7 +461,7 @@ async fn an_island_whose_front_end_has_gone_on_at_the_other_node_ends_by_itself(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_connectors_keep_their_calls_if_the_line_breaks_when_only_one_island_is_back() {
+async fn connectors_keep_calls_if_partition_recurs_between_merges() {
     let mut cluster = two_nodes_alone().await;
     let first = begun(&cluster, 1).await;
     let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
@@ -478,7 +480,7 @@ async fn two_connectors_keep_their_calls_if_the_line_breaks_when_only_one_island
         cluster.stop(gone).await;
     }
 
-    // The nodes hear each other now, and each connector needs an island that knows its call.
+    // The nodes can now reach each other, and each connector needs an island that has its call.
     cluster.start(1).await;
     assert_eq!(told(&cluster, 1).await.island.expect("it is kept").state(), State::Ended);
     let fourth = begun_for(&cluster, 2, OTHER).await;

@@ -1,11 +1,11 @@
-//! Callers whom nobody answers.
+//! Alarms for unanswered callers.
 
 use acd::event::NotReadyReason;
 
 use super::*;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_caller_is_an_alarm_once_all_agents_have_let_the_call_ring_until_one_is_ready() {
+async fn alarm_lasts_from_all_agents_missing_call_until_one_is_ready() {
     let cluster = centre(&["anna", "boris"]).await;
     let mut config = QueueConfig::new(QueueId::new(QUEUE).unwrap(), label("Sales"));
     config.offer_timeout = Millis::seconds(1);
