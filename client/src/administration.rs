@@ -1,4 +1,4 @@
-//! Commands of administration, each over the gRPC method that carries it.
+//! Administrative commands, each sent through its gRPC method.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -21,8 +21,7 @@ use super::{Bearer, Client, ClientError, Committed, Outcome, outcome, reads};
 const NO_ACT: &str = "this is no act of administration";
 
 impl Client {
-    /// Hands leadership to another node, under a new request, as
-    /// [`transfer_leader_as`](Self::transfer_leader_as) does.
+    /// Like [`transfer_leader_as`](Self::transfer_leader_as), with a new request id.
     pub async fn transfer_leader(
         &self,
         to: &LeaderChoice,
@@ -31,9 +30,11 @@ impl Client {
         self.transfer_leader_as(self.new_request().await, to, reason).await
     }
 
-    /// Hands leadership to another node. Returns the new leader too, if the node that was asked
-    /// knows it. Repeated until its outcome is known: a node that gets a repeat does only what is
-    /// left to do.
+    /// Transfers leadership to another node. Also returns the new leader, if the responding node
+    /// knows it.
+    ///
+    /// Retries until the outcome is known. A node that receives a retry performs only the remaining
+    /// steps.
     pub async fn transfer_leader_as(
         &self,
         request: stored::Request,
@@ -66,8 +67,9 @@ impl Client {
         Ok((committed, leader.into_inner().unwrap_or_else(PoisonError::into_inner)))
     }
 
-    /// Ends a rolling upgrade: the cluster switches to the rules of version `to`. Repeated until
-    /// its outcome is known: a repeat gets the first answer.
+    /// Finalises a rolling upgrade by raising the feature level to `to`.
+    ///
+    /// Retries until the outcome is known. Retries are idempotent.
     pub async fn finalize_upgrade(
         &self,
         to: u32,
@@ -83,8 +85,9 @@ impl Client {
         .await
     }
 
-    /// Plays the recording of a contact to a phone, at the recording's site unless `site` names
-    /// another. Repeated until its outcome is known: a repeat gets the first answer.
+    /// Plays a contact's recording to a phone at `site`, which defaults to the recording's site.
+    ///
+    /// Retries until the outcome is known. Retries are idempotent.
     pub async fn play_recording(
         &self,
         contact: &ContactId,
@@ -108,7 +111,9 @@ impl Client {
         self.looked_up(id, sent.await).await
     }
 
-    /// Forgets a customer. Repeated until its outcome is known: a repeat gets the first answer.
+    /// Erases a customer's data.
+    ///
+    /// Retries until the outcome is known. Retries are idempotent.
     pub async fn erase_customer(
         &self,
         customer: &str,
@@ -128,8 +133,7 @@ impl Client {
         self.looked_up(id, sent.await).await
     }
 
-    /// Carries out a command of administration as this client's principal, under a new request, as
-    /// [`administer_as`](Self::administer_as) does.
+    /// Like [`administer_as`](Self::administer_as), with a new request id.
     pub async fn administer(
         &self,
         command: &Command,
@@ -138,8 +142,8 @@ impl Client {
         self.administer_traced(command, reason).await.1
     }
 
-    /// Like [`administer`](Self::administer), but also returns the id of the request, by which the
-    /// audit trail and [`outcome_of`](Self::outcome_of) know it.
+    /// Like [`administer`](Self::administer), but also returns the request id, which identifies the
+    /// command in the audit log and to [`outcome_of`](Self::outcome_of).
     pub async fn administer_traced(
         &self,
         command: &Command,
@@ -148,7 +152,7 @@ impl Client {
         let request = self.new_request().await;
         let id = request.id.clone();
         match self.administer_as(request, command, reason).await {
-            // Clients may have moved log time by more than ten minutes since it was last read.
+            // Clients may have advanced log time by more than ten minutes since it was last read.
             Err(ClientError::Refused { code, .. }) if code == REQUEST_TOO_OLD => {
                 self.clock.forget();
                 let request = self.new_request().await;
@@ -158,12 +162,13 @@ impl Client {
         }
     }
 
-    /// Carries out a command of administration as this client's principal. It is repeated under the
-    /// same request until its outcome is known; the cluster carries it out once. At the deadline
-    /// the client looks the outcome up once, by the request.
+    /// Executes an administrative command as this client's principal.
     ///
-    /// Takes only what the Administration service offers: commands of sites, identities, drills,
-    /// people on duty and configuration, and what supervisors do with agents and contacts.
+    /// Retries with the same request until the outcome is known; the cluster applies the command
+    /// only once. If the deadline passes, the client looks up the outcome once by request id.
+    ///
+    /// Accepts only the commands of the Administration service: sites, identities, drills,
+    /// operations, configuration, and supervisor actions on agents and contacts.
     pub async fn administer_as(
         &self,
         request: stored::Request,
@@ -175,7 +180,7 @@ impl Client {
         self.looked_up(id, sent).await
     }
 
-    /// Looks the outcome of a request up once, if it was not known at the deadline.
+    /// Looks up a request's outcome once, if it was still unknown at the deadline.
     async fn looked_up(
         &self,
         id: Bytes,
@@ -188,15 +193,17 @@ impl Client {
                     let last = format!("{last}; the cluster does not know its request (yet)");
                     Err(ClientError::Unknown { last })
                 }
-                // The error of the look-up says nothing about the command.
+                // A failed lookup says nothing about the command's outcome.
                 Err(_) => Err(ClientError::Unknown { last }),
             },
             known => known,
         }
     }
 
-    /// The outcome of a command of administration, by the id of its request. None: it has not been
-    /// carried out yet, or more than ten minutes ago. The log index is not kept, and is 0.
+    /// Looks up the outcome of an administrative command by request id.
+    ///
+    /// Returns `None` if the command has not been applied yet, or was applied more than ten minutes
+    /// ago. The log index is not retained and is reported as 0.
     pub async fn outcome_of(
         &self,
         id: Bytes,
@@ -209,8 +216,8 @@ impl Client {
         Ok(known(told.await?))
     }
 
-    /// Like [`outcome_of`](Self::outcome_of), on behalf of whoever made the request. The next
-    /// [new request](Self::new_request) has the time of the answer.
+    /// Like [`outcome_of`](Self::outcome_of), on behalf of the request's owner. Also updates the
+    /// clock offset used by the next [new request](Self::new_request).
     pub async fn outcome_for(
         &self,
         owner: &Bearer,
@@ -241,11 +248,12 @@ impl Client {
     }
 }
 
-/// Sends a command of administration to one node, on behalf of `owner` if there is one. Each group of commands has a method.
+/// Sends an administrative command to one node, on behalf of `owner` if given, using the method for
+/// the command's group.
 ///
 /// # Errors
 ///
-/// The node did not answer, or this is no act of administration.
+/// Fails if the node does not respond or the command is not administrative.
 pub async fn administer_at(
     channel: Channel,
     owner: Option<&Bearer>,
@@ -276,7 +284,7 @@ pub async fn administer_at(
     )
 }
 
-/// The first answer to a request. None: the cluster does not know it, or not yet.
+/// Extracts the stored outcome of a request, or `None` if the cluster does not know it (yet).
 fn known(told: api::GetOutcomeResponse) -> Option<Result<Committed, ClientError>> {
     match told.answer.map(outcome) {
         Some(Outcome::Known(known)) => Some(known),

@@ -10,17 +10,18 @@ use tonic::{Code, Streaming};
 
 use super::{Client, ClientError, failed, is_elsewhere, is_too_early, words};
 
-/// Time limit for the first piece: the node writes its state down first.
+/// Timeout for the first chunk, which is long because the node first writes out its state.
 const FIRST_PIECE_WITHIN: Duration = Duration::from_secs(150);
-/// Time limit for each later piece.
+/// Timeout for each subsequent chunk.
 const PIECE_WITHIN: Duration = Duration::from_secs(60);
-/// Rounds over all nodes before the client gives up: a node that is behind may have caught up.
+/// Number of passes over all nodes before giving up. A lagging node may catch up between passes.
 const ROUNDS: usize = 3;
 const PAUSE: Duration = Duration::from_secs(2);
-/// Identifies the error of a node without the CA key. Nodes of earlier releases give no other sign of it.
+/// Identifies the error of a node without the CA key. Nodes of earlier releases signal this only in
+/// the message.
 const NO_CA_KEY: &str = "does not keep the authority's key";
 
-/// A backup that a node is sending.
+/// A backup being streamed from a node.
 pub struct Backup {
     endpoint: String,
     stream: Streaming<api::SaveBackupResponse>,
@@ -28,9 +29,10 @@ pub struct Backup {
 }
 
 impl Client {
-    /// Asks one node after the other for a backup, until one begins to send it. `passphrase` seals
-    /// the authority's key; without one, the backup leaves the key out. `reason` is for the audit
-    /// trail.
+    /// Requests a backup from each node in turn until one starts sending.
+    ///
+    /// `passphrase` encrypts the CA key; without it, the backup omits the key. `reason` is recorded
+    /// in the audit log.
     pub async fn backup(
         &self,
         passphrase: Option<&str>,
@@ -69,7 +71,7 @@ impl Client {
             last.clear();
             are_all_too_early = true;
             for (endpoint, channel) in self.nodes() {
-                // Each node sends its own backup, and each has its own entry in the audit trail.
+                // Use a new request per node, so that each node's backup gets its own audit entry.
                 let ask = api::SaveBackupRequest {
                     passphrase: passphrase.map(str::to_owned),
                     request: Some(self.sign(self.new_request().await)),
@@ -113,12 +115,12 @@ impl Client {
 }
 
 impl Backup {
-    /// The node that sends the backup.
+    /// Returns the endpoint of the node that is sending the backup.
     pub fn endpoint(&self) -> &str {
         &self.endpoint
     }
 
-    /// The next bytes. None: the backup is complete.
+    /// Returns the next chunk, or `None` once the backup is complete.
     pub async fn piece(&mut self) -> Result<Option<Bytes>, ClientError> {
         if let Some(first) = self.first.take() {
             return Ok(Some(first));

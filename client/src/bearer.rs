@@ -1,4 +1,4 @@
-//! Secrets that a gateway sends with a call. The call then counts as one of their owner.
+//! Bearer secrets, which a gateway attaches to a call to make it on behalf of the secret's owner.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -9,10 +9,10 @@ use tonic::Request;
 use super::ProgramKey;
 use super::program_key::{carried, derived, is_secret, sha256};
 
-/// The prefix of the secrets of sessions.
+/// The prefix of session secrets.
 const PREFIX: &str = "qs_";
 
-/// The secret of a session: of a person who has signed in. `Debug` does not print it.
+/// The secret of a sign-in session. `Debug` redacts it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SessionSecret(String);
 
@@ -23,33 +23,33 @@ impl fmt::Debug for SessionSecret {
 }
 
 impl SessionSecret {
-    /// Parses a secret as a node gave it. None: the text is none.
+    /// Parses a secret issued by a node. Returns `None` if the format is invalid.
     pub fn parse(text: &str) -> Option<Self> {
         is_secret(text, PREFIX).then(|| Self(text.to_owned()))
     }
 
-    /// The secret itself, for the browser of its owner.
+    /// Returns the secret in clear, for sending to its owner's browser.
     pub fn reveal(&self) -> &str {
         &self.0
     }
 
-    /// The public half, a hash: all that the cluster keeps.
+    /// Returns the secret's hash, which is all that the cluster stores.
     pub fn public(&self) -> PublicKey {
         PublicKey::of_session(sha256(&self.0))
     }
 
-    /// A call as the person, over the connection of a gateway.
+    /// Creates a request authenticated as the session's owner, to send over a gateway's connection.
     pub fn request<T>(&self, message: T) -> Request<T> {
         carried(&self.0, message)
     }
 }
 
-/// The owner of a call that a gateway makes for somebody else.
+/// The credential of a principal on whose behalf a gateway makes a call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Bearer {
-    /// A program, by its key.
+    /// An integration's API key.
     Program(ProgramKey),
-    /// A person who has signed in.
+    /// A person's sign-in session.
     Person(SessionSecret),
 }
 
@@ -67,7 +67,7 @@ impl Bearer {
         }
     }
 
-    /// The public half of the secret.
+    /// Returns the secret's hash.
     pub fn public(&self) -> PublicKey {
         match self {
             Self::Program(key) => key.public(),
@@ -75,12 +75,13 @@ impl Bearer {
         }
     }
 
-    /// 32 hex digits derived from the secret and a text: always the same for both.
+    /// Deterministically derives 32 hex digits from the secret and `text`.
     pub fn derive(&self, text: &str) -> String {
         derived(self.secret(), text)
     }
 
-    /// The owner, who asks the gateway from this address. The session of a person says already from where they signed in.
+    /// Attaches the address from which the owner called the gateway. Has no effect on a session,
+    /// which already records its sign-in address.
     pub fn used_from(self, address: IpAddr) -> Self {
         match self {
             Self::Program(key) => Self::Program(key.used_from(address)),
@@ -88,7 +89,7 @@ impl Bearer {
         }
     }
 
-    /// A call as the owner, over the connection of a gateway.
+    /// Creates a request authenticated as the owner, to send over a gateway's connection.
     pub fn request<T>(&self, message: T) -> Request<T> {
         match self {
             Self::Program(key) => key.request(message),
@@ -97,7 +98,8 @@ impl Bearer {
     }
 }
 
-/// A call on behalf of `owner`, or else of whoever the connection belongs to.
+/// Creates a request on behalf of `owner`, or of the connection's own principal if `owner` is
+/// `None`.
 pub(super) fn on_behalf_of<T>(owner: Option<&Bearer>, message: T) -> Request<T> {
     match owner {
         Some(owner) => owner.request(message),
@@ -110,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_secret_of_a_session_is_no_key_and_is_not_printed() {
+    fn session_secret_is_not_an_api_key_and_is_redacted() {
         let digits = "a".repeat(32);
         let secret = SessionSecret::parse(&format!("qs_{digits}")).expect("a secret");
         assert!(secret.public().is_session());

@@ -1,4 +1,4 @@
-//! The board of a console, as one node sends it whenever it has changed.
+//! Dashboard snapshots, streamed from one node whenever they change.
 
 use futures::stream;
 use proto::api::v1 as api;
@@ -9,20 +9,20 @@ use tonic::{Code, Streaming};
 
 use super::{ClientError, answer_bytes_max, failed};
 
-/// A board at one node.
+/// A subscription to dashboard snapshots from one node.
 #[derive(Debug)]
 pub struct Boards {
-    /// The latest request. One that is replaced before it was sent is never sent.
+    /// The latest request. A request that is superseded before being sent is dropped.
     request: watch::Sender<api::FollowRequest>,
     responses: Streaming<api::FollowResponse>,
 }
 
 impl Boards {
-    /// Opens a board at a node, with these rows.
+    /// Subscribes at a node, starting with the rows selected by `first`.
     ///
     /// # Errors
     ///
-    /// The node's refusal. If the node is unavailable, another one may answer.
+    /// Returns the node's error. If the node is unavailable, another node may succeed.
     pub async fn open(channel: Channel, first: api::FollowRequest) -> Result<Self, ClientError> {
         let (request, mut asked) = watch::channel(first);
         // The first request must be sent, too.
@@ -37,18 +37,18 @@ impl Boards {
         Ok(Self { request, responses: responses.into_inner() })
     }
 
-    /// Asks for other rows. The last request counts; it is answered at once, though an answer that was
-    /// on its way may come first.
+    /// Selects different rows. The latest request wins and is answered immediately, although a
+    /// response already in flight may arrive first.
     pub fn look_at(&self, request: api::FollowRequest) {
         self.request.send_replace(request);
     }
 
-    /// Waits for the next answer. They come after changes, four a second at most, and at least once a
-    /// second. Cancel safe.
+    /// Waits for the next snapshot. Snapshots follow changes, at most four times and at least once
+    /// per second. Cancel safe.
     ///
     /// # Errors
     ///
-    /// The board has ended: open another, perhaps at another node.
+    /// Fails when the stream has ended. Subscribe again, possibly at another node.
     pub async fn next(&mut self) -> Result<api::FollowResponse, ClientError> {
         match self.responses.message().await {
             Ok(Some(response)) => Ok(response),
@@ -75,7 +75,7 @@ mod tests {
 
     use super::*;
 
-    /// The request at which the node ends the stream.
+    /// The request that makes the mock node end the stream.
     const LAST: u64 = 99;
 
     fn rows_from(skip: u64) -> api::FollowRequest {
@@ -83,7 +83,7 @@ mod tests {
         api::FollowRequest { rows: Some(Rows::Agents(window)), tag: skip, patient: false }
     }
 
-    /// A node that answers each request with the number of rows it skips.
+    /// A mock node that echoes the number of rows that each request skips.
     struct Echo;
 
     #[tonic::async_trait]
@@ -116,14 +116,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn of_what_is_asked_for_the_last_counts() {
+    async fn latest_request_wins() {
         let mut boards = Boards::open(echo().await, rows_from(1)).await.expect("it answers");
         assert_eq!(boards.next().await.expect("an answer").skipped, 1);
-        // Nothing is sent between the two.
+        // Nothing is sent between these two calls.
         boards.look_at(rows_from(2));
         boards.look_at(rows_from(3));
         assert_eq!(boards.next().await.expect("an answer").skipped, 3);
-        // Cancelling the wait loses no answer.
+        // Cancelling the wait does not lose a response.
         let gave_up = tokio::time::timeout(Duration::from_millis(1), boards.next()).await;
         assert!(gave_up.is_err(), "nothing was asked for");
         boards.look_at(rows_from(4));

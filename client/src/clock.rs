@@ -1,10 +1,10 @@
-//! The cluster's clock, as far as a client knows it.
+//! The client's estimate of the cluster's clock.
 //!
-//! A request of administration carries the time at which it was issued. The cluster refuses one
-//! that is over ten minutes old, because it could not tell it from a repeat. It measures that in
-//! log time, which differs from the time of this machine if the clock here is wrong, or if clients
-//! move the time of the cluster, as for a replay. Answers carry log time, so new requests are dated
-//! by it. A repeated request keeps its date.
+//! An administrative request carries its issue time. The cluster rejects requests older than ten
+//! minutes, because it could no longer detect them as retries. Age is measured in log time, which
+//! differs from the local clock if that clock is wrong or if clients advance the cluster's time, as
+//! in a replay. Responses carry log time, so new requests are timestamped with it. A retry keeps
+//! its original timestamp.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -18,22 +18,23 @@ use tonic::{Response, Status};
 use super::rounds::Reading;
 use super::{Client, ClientError, Fresh, is_current, new_request, reads};
 
-/// Time limit for one node to tell the time, before another one is asked.
+/// Timeout for one node to report the time before the next node is queried.
 const TOLD_WITHIN: Duration = Duration::from_secs(1);
-/// Time after which no further node is asked: a few of those that are known may be out of reach.
+/// Overall time after which no more nodes are queried. Allows for a few unreachable nodes.
 const ASKED_WITHIN: Duration = Duration::from_secs(3);
-/// A smaller difference between the clocks does not explain a refusal.
+/// The smallest clock offset that could explain a rejection.
 const OFF_MS_MIN: u64 = 60_000;
-/// Codes of refusals for the time at which a request was issued.
+/// Codes of the rejections caused by a request's timestamp.
 pub(super) const REQUEST_TOO_OLD: &str = "request-too-old";
 const REQUEST_FROM_FUTURE: &str = "request-from-future";
 
-/// The lead of log time over the clock here, in ms. None: not known yet. Clones share it.
+/// The offset of log time from the local clock in ms, or `None` if not yet known. Shared between
+/// clones.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ClusterClock(Arc<Mutex<Option<i64>>>);
 
 impl ClusterClock {
-    /// Takes log time from an answer that has just arrived.
+    /// Updates the offset from a response that has just arrived.
     pub(super) fn note(&self, answer: &impl Fresh) {
         if let Some(freshness) = answer.freshness().filter(|_| is_current(answer)) {
             let ahead = freshness.now_ms.cast_signed().wrapping_sub(wall_ms().cast_signed());
@@ -50,22 +51,25 @@ impl ClusterClock {
     }
 }
 
-/// The clock of this machine: ms since 1970. A clock before 1970 gives 0, which nodes refuse.
+/// Returns the local time in ms since the Unix epoch. An earlier clock yields 0, which nodes
+/// reject.
 pub(super) fn wall_ms() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
     now.map_or(0, |now| now.as_millis() as u64)
 }
 
 impl Client {
-    /// A new request of administration: a random id, dated by the cluster's clock if a node tells
-    /// it.
+    /// Creates an administrative request with a random id, timestamped with the cluster's clock if
+    /// a node reports it.
     pub async fn new_request(&self) -> stored::Request {
         self.compare_clocks().await;
         self.request_now()
     }
 
-    /// A new request for a certificate, which is valid from the date of its request. It is dated by
-    /// the cluster's clock, unless clients move that, as for a replay; then by the clock here.
+    /// Creates a request for a certificate, whose validity starts at the request's timestamp.
+    ///
+    /// Uses the cluster's clock, or the local clock if clients control the cluster's time, as in a
+    /// replay.
     pub async fn new_dated_request(&self) -> stored::Request {
         let told = self.ask_clocks(|node| async move {
             let ask = api::GetClusterRequest { linearizable: false };
@@ -88,20 +92,20 @@ impl Client {
         stored::Request { id, issued_at_ms, elevation: None }
     }
 
-    /// Asks the nodes for log time, unless an answer has told it. If none tells it, the clock here
-    /// counts.
+    /// Queries the nodes for log time unless the offset is already known. If no node reports it,
+    /// the local clock is used.
     async fn compare_clocks(&self) {
         if self.clock.ahead_ms().is_some() {
             return;
         }
-        // The cheapest read whose answer carries its freshness.
+        // The cheapest read whose response carries freshness.
         let told = self.ask_clocks(|node| async move {
             reads(node).list_drills(api::ListDrillsRequest::default()).await
         });
         drop(told.await);
     }
 
-    /// Asks the nodes for log time, each once. Returns the answer that tells it. None: none does.
+    /// Queries each node once for log time. Returns the first response that carries it, if any.
     async fn ask_clocks<T, F>(&self, ask: impl Fn(Channel) -> F) -> Option<T>
     where
         T: Fresh,
@@ -121,7 +125,7 @@ impl Client {
                         return Some(told);
                     }
                 }
-                // The next one may tell it.
+                // Try the next node.
                 Some(Err(_)) => {}
                 None => reading.note_silence(),
             }
@@ -129,7 +133,7 @@ impl Client {
         None
     }
 
-    /// Adds to a refusal for a request's time by how much the clock here is off.
+    /// Adds the local clock offset to the message of a rejection caused by a request's timestamp.
     pub(super) async fn with_clocks(&self, error: ClientError) -> ClientError {
         let ClientError::Refused { code, message } = error else { return error };
         if ![REQUEST_TOO_OLD, REQUEST_FROM_FUTURE].contains(&&*code) {
@@ -137,7 +141,7 @@ impl Client {
         }
         self.compare_clocks().await;
         let said = match self.clock.ahead_ms() {
-            // The clocks agree: it is that old.
+            // The clocks agree, so the request really is that old.
             Some(ahead) if ahead.unsigned_abs() < OFF_MS_MIN => {
                 return ClientError::Refused { code, message };
             }

@@ -1,4 +1,5 @@
-//! A stream of commands to one node: many in flight, each answered as soon as its outcome is known.
+//! A pipelined command stream to one node. Each command is answered as soon as its outcome is
+//! known.
 
 use bytes::Bytes;
 use futures::stream;
@@ -11,15 +12,15 @@ use tonic::{Response, Status, Streaming};
 
 use super::{Client, ClientError, Committed, failed, is_elsewhere, words};
 
-/// Commands that one stream may have in flight. A node reads no more until some are answered.
+/// Maximum number of commands in flight on one stream. At this limit the node applies backpressure.
 pub const IN_FLIGHT_MAX: usize = 4_096;
-/// Commands in one message.
+/// Maximum number of commands per message.
 const PER_MESSAGE_MAX: usize = 1_024;
-/// Messages on their way to the connection.
+/// Maximum number of messages queued for the connection.
 const MESSAGES_WAITING_MAX: usize = 16;
 
-/// A stream of commands of one principal. Its user keeps at most [`IN_FLIGHT_MAX`] commands
-/// unanswered.
+/// A command stream for one principal. The caller must keep at most [`IN_FLIGHT_MAX`] commands in
+/// flight.
 #[derive(Debug)]
 pub struct CommandStream {
     sink: CommandSink,
@@ -52,7 +53,7 @@ impl CommandStream {
         Ok(Self { sink: CommandSink { requests }, outcomes: Outcomes { responses } })
     }
 
-    /// Both halves, to send and receive at the same time.
+    /// Splits the stream into halves, for sending and receiving concurrently.
     pub fn split(self) -> (CommandSink, Outcomes) {
         (self.sink, self.outcomes)
     }
@@ -72,12 +73,12 @@ impl CommandStream {
 }
 
 impl CommandSink {
-    /// Sends encoded submissions, each with the tag that names its outcome. They take effect in
-    /// this order.
+    /// Sends encoded submissions, each with a tag that identifies its outcome. They are applied in
+    /// order.
     ///
     /// # Errors
     ///
-    /// The stream has ended. Commands in flight may or may not be carried out.
+    /// Fails if the stream has ended. Commands in flight may or may not be applied.
     pub async fn send(
         &self,
         commands: impl IntoIterator<Item = (u64, Bytes)>,
@@ -100,7 +101,7 @@ impl CommandSink {
 }
 
 impl Outcomes {
-    /// The next outcomes, by tag. Cancel safe.
+    /// Waits for the next outcomes and returns them with their tags. Cancel safe.
     ///
     /// # Errors
     ///
@@ -119,8 +120,9 @@ impl Outcomes {
 }
 
 impl Client {
-    /// Carries out one encoded submission of this client's principal, as a stream does. It is repeated at one node after the
-    /// other until its outcome is known, so it must be safe to repeat.
+    /// Executes one encoded submission as this client's principal.
+    ///
+    /// Retries on successive nodes until the outcome is known, so the command must be idempotent.
     pub async fn submit(&self, submission: Bytes) -> Result<Committed, ClientError> {
         self.command(|channel| submit(channel, submission.clone())).await
     }

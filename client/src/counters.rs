@@ -1,4 +1,5 @@
-//! Counters in JSON, with the ratios that are derived from them. Fields are added, never renamed.
+//! JSON representations of counters and their derived ratios. Fields may be added but never
+//! renamed.
 
 use std::collections::BTreeMap;
 

@@ -1,13 +1,14 @@
-//! An agent's desktop: one session after the other, at any node that works.
+//! An agent desktop client, which keeps a session open at any working node.
 //!
 //! ```text
-//!            ┌──────────── lost, the node ends ───────────┐
-//!  resting → opening → open (news, requests) ─────────────┤
-//!     ▲        │ failed: the next endpoint, after a       ▼
-//!     └────────┘ silent one in another city    over: logged out, taken over, forced
+//!            ┌────────── lost, node shuts down ───────────┐
+//!  backoff → opening → open (events, requests) ───────────┤
+//!     ▲        │ failed: next endpoint, or another        ▼
+//!     └────────┘ site after a timeout      ended: logged out, taken over, forced
 //! ```
-//! A new session begins with everything the agent has. Requests that the one before did not answer
-//! are sent again.
+//!
+//! Each new session starts with the agent's full state. Requests that the previous session left
+//! unanswered are resent.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -27,25 +28,26 @@ use super::islands::{NodeAdvice, Placement};
 use super::outbox::{Outbox, StreamId, has_room};
 use super::{ClientError, Committed, SessionSecret, answer_bytes_max, words};
 
-/// Requests in flight: as many as a node takes over one session.
+/// Maximum number of requests in flight, matching a node's limit per session.
 const IN_FLIGHT_MAX: usize = 64;
-/// Requests without an outcome, including those in flight.
+/// Maximum number of requests without an outcome, including those in flight.
 const PENDING_MAX: usize = 1_024;
-/// Time limit for a log-in: in a rush, nodes admit log-ins at a bounded rate, all within 30 s.
+/// Login timeout. Nodes rate-limit a burst of logins, but admit all of them within 30 s.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(40);
-/// Minimum age of a session before it moves by advice. Until then, the advice may predate the failure that opened it.
+/// Minimum age of a session before it follows placement advice. Until then, the advice may predate
+/// the failure that caused the session to be opened.
 const MOVE_AFTER: Duration = Duration::from_secs(3);
 
-/// Events of a desktop.
+/// An event from a `Desktop`.
 #[derive(Debug)]
 pub enum DesktopNews {
-    /// A session is open, or the node sent the whole list again. Replaces everything known before.
+    /// A session was opened, or the node resent the full state. Replaces all earlier state.
     Opened {
         /// Log index of this state.
         index: u64,
-        /// Position of the session's endpoint.
+        /// Index of the session's endpoint.
         endpoint: usize,
-        /// Everything the agent has.
+        /// The agent's full state.
         all: Opened,
     },
     /// The agent has a new contact, or one of the agent's contacts has changed.
@@ -55,7 +57,7 @@ pub enum DesktopNews {
         /// The contact.
         item: Item,
     },
-    /// A contact is no longer the agent's.
+    /// A contact is no longer assigned to the agent.
     Gone {
         /// Log index of this change.
         index: u64,
@@ -69,28 +71,28 @@ pub enum DesktopNews {
         /// The new presence.
         standing: Standing,
     },
-    /// A request has an outcome.
+    /// A request has completed.
     Answered {
         /// The tag that [`Desktop::ask`] returned.
         tag: u64,
         /// The request.
         request: Request,
-        /// Its outcome.
+        /// The request's outcome.
         result: Result<Committed, ClientError>,
     },
-    /// The session broke, or could not be opened. The desktop opens another by itself.
+    /// The session broke or could not be opened. The desktop reconnects automatically.
     Broken {
         /// Address of the node.
         endpoint: String,
         /// The error.
         why: String,
     },
-    /// The session has ended: logged out, taken over or ended by force. [`Desktop::reopen`] opens
+    /// The session ended by logout, takeover or forced logout. Call [`Desktop::reopen`] to open
     /// another.
     Over {
         /// The reason.
         why: Why,
-        /// The principal who logged the agent out by force, if it is known.
+        /// The principal who forced the logout, if known.
         by: Option<String>,
     },
 }
@@ -114,15 +116,16 @@ struct Begun {
 struct Opening {
     endpoint: usize,
     since: Instant,
-    /// The session moves by placement advice, so a failure leaves the present session in place.
+    /// Whether this is a move prompted by placement advice, in which case a failure leaves the
+    /// current session in place.
     is_advised: bool,
     begun: BoxFuture<'static, Result<Begun, String>>,
 }
 
-/// An agent's desktop.
+/// An agent desktop client.
 pub struct Desktop {
     agent: String,
-    /// The agent's own session, if the endpoints are those of a gateway.
+    /// The agent's sign-in secret, if the endpoints are a gateway's connections.
     secret: Option<SessionSecret>,
     endpoints: Vec<Tried>,
     placement: PlacementFeed,
@@ -135,9 +138,10 @@ pub struct Desktop {
 }
 
 impl Desktop {
-    /// A desktop of `agent`, over the first endpoint that works; after a silent one, another site is
-    /// next. [`next`](Self::next) opens the first session. `patience` is the time limit of each
-    /// request.
+    /// Creates a desktop for `agent`. `patience` is the timeout of each request.
+    ///
+    /// [`next`](Self::next) opens the first session, at the first endpoint that works. After an
+    /// unresponsive endpoint, another site is tried.
     pub fn new(agent: &str, endpoints: Vec<Endpoint>, patience: Duration) -> Self {
         Self {
             agent: agent.to_owned(),
@@ -153,54 +157,55 @@ impl Desktop {
         }
     }
 
-    /// This desktop for an agent who has signed in, over the connections of a gateway: nodes apply the
-    /// agent's roles, and not the gateway's.
+    /// Authenticates as a signed-in agent over a gateway's connections, so that nodes apply the
+    /// agent's roles instead of the gateway's.
     pub fn signed_in(self, secret: SessionSecret) -> Self {
         Self { secret: Some(secret), ..self }
     }
 
-    /// Makes this desktop follow a [`Placement`]. Without one, an idle session stays at a node that is cut off from the leader.
+    /// Makes this desktop follow a [`Placement`]. Without one, an idle session stays at a node that
+    /// is partitioned from the leader.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement: PlacementFeed::new(placement), ..self }
     }
 
-    /// Queues a request. Returns its tag, by which [`next`](Self::next) names the answer, or none
-    /// if 1,024 requests have no outcome yet.
+    /// Queues a request and returns the tag with which [`next`](Self::next) reports its outcome.
+    /// Returns `None` if 1,024 requests are already pending.
     pub fn ask(&mut self, request: Request) -> Option<u64> {
         self.outbox.ask(request)
     }
 
-    /// Ends a request before its time limit, and gives its outcome: it is not sent any more. None:
-    /// [`next`](Self::next) has given it, or will.
+    /// Cancels a request before its timeout, so that it is not sent again, and returns its outcome.
+    /// Returns `None` if [`next`](Self::next) has reported or will report the outcome.
     pub fn give_up(&mut self, tag: u64) -> Option<Result<Committed, ClientError>> {
         self.outbox.give_up(tag).map(|(_, _, result)| result)
     }
 
-    /// The endpoint of the session. None: no session is open.
+    /// Returns the index of the session's endpoint, or `None` if no session is open.
     pub fn endpoint(&self) -> Option<usize> {
         self.session.as_ref().map(|session| session.endpoint)
     }
 
-    /// Whether a session is being opened.
+    /// Returns whether a session is being opened.
     pub fn is_opening(&self) -> bool {
         self.opening.is_some()
     }
 
-    /// The number of requests without an outcome.
+    /// Returns the number of requests without an outcome.
     pub fn pending(&self) -> usize {
         self.outbox.len()
     }
 
-    /// Opens a session at this endpoint, which takes over the present one. Does nothing while a
-    /// session is being opened.
+    /// Opens a session at `endpoint`, taking over the current session. Does nothing while a session
+    /// is being opened.
     pub fn move_to(&mut self, endpoint: usize) {
         if self.opening.is_none() && endpoint < self.endpoints.len() {
             self.open(endpoint, false);
         }
     }
 
-    /// Goes over to other nodes: from the cluster to an [island](crate::islands), or back. The session is left at once. Requests
-    /// without an answer are sent again in the next one.
+    /// Switches to other nodes, from the cluster to an [island](crate::islands) or back. Drops the
+    /// session immediately and resends unanswered requests in the next session.
     pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
         self.opening = None;
         if let Some(session) = self.session.take() {
@@ -215,8 +220,8 @@ impl Desktop {
         self.is_over = false;
     }
 
-    /// Waits for the next event. The session is kept open and requests are sent only while this
-    /// runs. Cancel safe.
+    /// Waits for the next event. This future also drives the session and sends requests, so it must
+    /// be polled. Cancel safe.
     pub async fn next(&mut self) -> DesktopNews {
         loop {
             if self.placement.apply(&mut self.endpoints) {
@@ -252,14 +257,16 @@ impl Desktop {
 
     // -- Sessions -------------------------------------------------------------------------------------
 
-    /// When the session is given up unless its node answers before. The next one has another epoch, so that a node which wakes
-    /// up carries out nothing that is late. None: the node owes no answer, or there is no other one.
+    /// Returns the time at which the session is abandoned unless its node responds, or `None` if no
+    /// response is outstanding or there is no other node.
+    ///
+    /// The next session has a new epoch, which fences late requests if the node resumes.
     fn silent_at(&self) -> Option<Instant> {
         let session = self.session.as_ref().filter(|_| self.endpoints.len() > 1)?;
         self.outbox.silent_at(session.id)
     }
 
-    /// Opens a session if there is none. Returns when to try again, if all endpoints rest.
+    /// Opens a session if there is none. Returns the retry time if all endpoints are in backoff.
     fn open_session(&mut self, now: Instant) -> Option<Instant> {
         if self.session.is_some() || self.opening.is_some() || self.is_over {
             return None;
@@ -284,7 +291,8 @@ impl Desktop {
         }
     }
 
-    /// Starts moving the session from a node to vacate to a preferred node. Returns when to try again, if it is too early.
+    /// Starts moving the session to a preferred node if its current node should be vacated. Returns
+    /// the retry time if it is too early to move.
     fn move_by_advice(&mut self, now: Instant) -> Option<Instant> {
         let session = self.session.as_ref()?;
         // The takeover would fence requests in flight.
@@ -321,7 +329,7 @@ impl Desktop {
             };
             let mut client =
                 DesktopClient::new(channel).max_decoding_message_size(answer_bytes_max());
-            // The answer begins at once, also if the log-in has to wait.
+            // The response headers arrive immediately, even if the login is queued.
             let events = timeout(says_within, client.session(sent)).await;
             let events = events.map_err(|_| "it says nothing")?.map_err(|status| words(&status))?;
             let mut events = events.into_inner();
@@ -366,7 +374,7 @@ impl Desktop {
         }
     }
 
-    /// Drops a broken session; another is opened.
+    /// Drops a broken session so that a new one is opened.
     fn lose(&mut self, why: String) {
         let Some(session) = self.session.take() else { return };
         self.outbox.lost(session.id, &why);
@@ -380,7 +388,7 @@ impl Desktop {
             Why::Unspecified | Why::Lost | Why::NodeEnding => {
                 self.lose(format!("the session is over: {}", why.as_str_name()));
             }
-            // The session that is being opened took it over.
+            // Taken over by our own session that is being opened.
             Why::TakenOver if self.opening.is_some() => {
                 if let Some(session) = self.session.take() {
                     self.outbox.lost(session.id, "another session took over");
@@ -403,7 +411,7 @@ impl Desktop {
         while let Some((tag, request)) = self.outbox.next(now) {
             let request = api::DesktopRequest { tag, request: Some(request.clone()) };
             if session.requests.try_send(request).is_err() {
-                // Full, or closed: then the events end, too.
+                // The channel is full or closed. If closed, the event stream ends too.
                 return;
             }
             self.outbox.sent(session.id);
@@ -444,7 +452,7 @@ impl Desktop {
             Some(Event::Gone(gone)) => DesktopNews::Gone { index, gone },
             Some(Event::Standing(standing)) => DesktopNews::Standing { index, standing },
             Some(Event::Ended(Ended { why, by })) => return self.ended(why_of(why), by),
-            // An event of a later version of the contract, which this program cannot act upon.
+            // Ignore events from a newer API version.
             None => return,
         };
         self.news.push_back(news);

@@ -1,4 +1,4 @@
-//! Duty: a console asks for an elevation before it changes something.
+//! Write access (elevation), which a console requests before making changes.
 
 use acd::codec::reply_to_stored;
 use acd::command::DutyCommand;
@@ -11,8 +11,8 @@ use tonic::Code;
 use super::{Client, ClientError};
 
 impl Client {
-    /// Asks for an elevation, which allows changes by this principal for 1 minute to 8 hours.
-    /// [`under`](Self::under) makes a client that uses it.
+    /// Requests write access for this principal, for between 1 minute and 8 hours. Pass the result
+    /// to [`under`](Self::under) to get a client that uses it.
     pub async fn elevate(
         &self,
         duration: Millis,
@@ -29,7 +29,7 @@ impl Client {
         }
     }
 
-    /// Ends an elevation early. One that has ended already is refused as `unknown`.
+    /// Drops write access early. An elevation that has already ended is rejected as `unknown`.
     pub async fn step_down(&self, number: u64) -> Result<(), ClientError> {
         let step_down = DutyCommand::StepDown { elevation: Seq(number) }.into();
         self.administer(&step_down, None).await.map(drop)

@@ -1,7 +1,8 @@
-//! Nodes that streams can be opened to, the pause after each failure (exponential backoff), and the node to try next.
+//! Endpoint selection for streams, with exponential backoff.
 //!
-//! A node that refuses costs nothing, so the next one of its city is tried at once. A node that takes connections and says
-//! nothing costs seconds, and its whole city may be like that: then another city is next.
+//! A refused connection fails fast, so the next node at the same site is tried immediately. An
+//! unresponsive node costs seconds, and its whole site may be affected, so another site is tried
+//! next.
 
 use std::time::Duration;
 
@@ -13,14 +14,15 @@ use crate::islands::{NodeAdvice, Placement};
 
 /// The reason given for leaving a stalled node.
 pub(super) const STALLED: &str = "the node is unreachable or has no quorum";
-/// The first pause after a failure, and the longest.
+/// Initial and maximum backoff after a failure.
 const REST: Duration = Duration::from_millis(100);
 const REST_MAX: Duration = Duration::from_secs(2);
-/// A failure that takes this long counts as silence.
+/// A failure that takes at least this long marks the node as unresponsive.
 const SILENT_AFTER: Duration = Duration::from_secs(1);
-/// Time limit for a node to say anything: more than a connection may take.
+/// Timeout for a node's first response. Longer than the connect timeout.
 const SAYS_WITHIN: Duration = Duration::from_secs(8);
-/// The same for a node whose neighbour has failed, if there is a city where none has.
+/// The shorter timeout used when a node at the same site has failed and another site has had no
+/// failures.
 const NEIGHBOUR_SAYS_WITHIN: Duration = Duration::from_secs(2);
 
 /// A node that streams can be opened to.
@@ -28,9 +30,9 @@ const NEIGHBOUR_SAYS_WITHIN: Duration = Duration::from_secs(2);
 pub struct Endpoint {
     /// The node's site.
     pub site: String,
-    /// The address that it listens at: host:port.
+    /// The node's listening address, as `host:port`.
     pub address: String,
-    /// A connection to it, opened on first use.
+    /// A connection to the node, established on first use.
     pub channel: Channel,
 }
 
@@ -38,11 +40,11 @@ pub struct Endpoint {
 #[derive(Debug)]
 pub(super) struct Tried {
     pub node: Endpoint,
-    /// Failures in a row.
+    /// Number of consecutive failures.
     pub failures: u32,
-    /// End of the pause.
+    /// End of the backoff.
     pub not_before: Instant,
-    /// When it was silent, since a stream was open last.
+    /// Time at which the node was last unresponsive. Cleared when any stream opens.
     silent_at: Option<Instant>,
     /// The latest placement advice for the node.
     pub advice: NodeAdvice,
@@ -73,7 +75,7 @@ impl Tried {
         self.not_before = now + rest;
     }
 
-    /// Takes note of an attempt that failed after so much time.
+    /// Records an attempt that failed after `took`.
     pub fn not_opened(&mut self, took: Duration) {
         let now = Instant::now();
         self.failed(now);
@@ -129,8 +131,10 @@ impl PlacementFeed {
     }
 }
 
-/// The endpoint to try next, of those that have rested and are not stalled: a preferred one, then the first one in a city that
-/// was not silent, then the one whose city has been silent for the longest time.
+/// Returns the endpoint to try next, skipping those that are stalled or in backoff.
+///
+/// Preferred endpoints come first. Ties go to the first endpoint at a responsive site, then to the
+/// site that was unresponsive least recently.
 pub(super) fn next(endpoints: &[Tried], now: Instant) -> Option<usize> {
     let city_silent_at = |site: &str| {
         endpoints.iter().filter(|tried| tried.node.site == site).filter_map(|t| t.silent_at).max()
@@ -143,7 +147,7 @@ pub(super) fn next(endpoints: &[Tried], now: Instant) -> Option<usize> {
     })
 }
 
-/// The time limit for the first word of an endpoint.
+/// Returns the timeout for an endpoint's first response.
 pub(super) fn patience(endpoints: &[Tried], at: usize) -> Duration {
     let failed = |site: &str| {
         let mut there = endpoints.iter().filter(|tried| tried.node.site == site);
@@ -156,7 +160,8 @@ pub(super) fn patience(endpoints: &[Tried], at: usize) -> Duration {
     }
 }
 
-/// Takes note that a stream is open: the search for a node is over, and the next one begins with the first.
+/// Resets all failure history after a stream has opened, so that the next search starts from the
+/// first endpoint.
 pub(super) fn found(endpoints: &mut [Tried]) {
     for tried in endpoints {
         tried.worked();

@@ -1,4 +1,4 @@
-//! Errors of calls, and whether another node may answer instead.
+//! Client errors, and classification of failures that can be retried on another node.
 
 use std::time::Duration;
 
@@ -7,13 +7,13 @@ use tonic::{Code, Status};
 
 use super::ssh_login::SessionOver;
 
-/// An error of a call to a cluster.
+/// An error from a call to a cluster.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    /// Neither the caller nor the identity names a node.
+    /// Neither the caller nor the identity specifies an endpoint.
     #[error("no node is named: neither by --endpoint nor in the identity")]
     NoEndpoint,
-    /// An endpoint is not host:port.
+    /// An endpoint is not of the form `host:port`.
     #[error("{endpoint:?} is no HOST:PORT")]
     BadEndpoint {
         /// The endpoint as given.
@@ -28,60 +28,60 @@ pub enum ClientError {
     /// No node answered in time.
     #[error("no node answered within {within:?}: {last}")]
     Unavailable {
-        /// The time limit.
+        /// The timeout.
         within: Duration,
-        /// The last answer of each node.
+        /// The last response from each node.
         last: String,
     },
-    /// Every node answered that it is too early to ask it.
+    /// Every node asked the client to retry later.
     #[error("{last}")]
     NotYet {
-        /// The last answer of each node.
+        /// The last response from each node.
         last: String,
     },
-    /// A command may have been carried out, or may still be.
+    /// The outcome is unknown: the command may have been applied, or may still be.
     #[error("the outcome is not known: {last}")]
     Unknown {
-        /// The last answers or errors.
+        /// The last responses or errors.
         last: String,
     },
-    /// The cluster refused a command.
+    /// The cluster rejected the command.
     #[error("{message}")]
     Refused {
-        /// A stable code.
+        /// The stable rejection code.
         code: String,
-        /// The refusal in words.
+        /// Human-readable message.
         message: String,
     },
-    /// The call's key is not valid, or the session is over.
+    /// The API key is invalid, or the session has ended.
     #[error("{message}")]
     KeyNotGood {
-        /// The refusal in words.
+        /// Human-readable message.
         message: String,
     },
-    /// The principal may not do this.
+    /// The principal lacks permission.
     #[error("{message}")]
     NotPermitted {
-        /// The refusal in words.
+        /// Human-readable message.
         message: String,
     },
-    /// The thing that was asked for does not exist.
+    /// The requested object does not exist.
     #[error("{message}")]
     NotFound {
-        /// The node's answer in words.
+        /// Human-readable message.
         message: String,
     },
-    /// The node did not understand the call, or failed to do it.
+    /// The node did not understand the call, or failed to execute it.
     #[error("{code:?}: {message}")]
     Failed {
         /// The gRPC status code.
         code: Code,
-        /// The node's answer in words.
+        /// Human-readable message.
         message: String,
     },
 }
 
-/// Whether another node may answer instead.
+/// Returns whether the call can be retried on another node.
 pub(super) fn is_elsewhere(status: &Status) -> bool {
     let is_unavailable = matches!(
         status.code(),
@@ -94,22 +94,22 @@ pub(super) fn is_elsewhere(status: &Status) -> bool {
     is_unavailable && cause::<SessionOver>(status).is_none()
 }
 
-/// Whether a node says, in the metadata of its answer, that it is too early to ask it again.
+/// Returns whether the response metadata asks the client to retry later.
 pub(super) fn is_too_early(metadata: &MetadataMap) -> bool {
     metadata.contains_key(proto::RETRY_AFTER)
 }
 
-/// Whether a node may have begun the call that it answered with an error.
+/// Returns whether the node may have started executing a failed call.
 pub(super) fn may_be_begun(status: &Status) -> bool {
     !was_not_sent(status) && !status.metadata().contains_key(proto::NOT_DONE)
 }
 
-/// Whether no connection to the node was made. Otherwise the call broke on its way there or back.
+/// Returns whether the call failed to connect, as opposed to failing in transit.
 pub(super) fn was_not_sent(status: &Status) -> bool {
     cause::<tonic::ConnectError>(status).is_some()
 }
 
-/// The cause of this type, if the status has one.
+/// Returns the first error of type `E` in the status's source chain.
 fn cause<E: std::error::Error + 'static>(status: &Status) -> Option<&E> {
     let mut next = std::error::Error::source(status);
     while let Some(cause) = next {
@@ -134,7 +134,8 @@ pub(super) fn failed(status: &Status) -> ClientError {
     }
 }
 
-/// A status with its causes: tonic's own message is often just "transport error".
+/// Formats a status with its source chain, because tonic's own message is often just "transport
+/// error".
 pub(super) fn words(status: &Status) -> String {
     match std::error::Error::source(status) {
         Some(source) => format!("{}: {}", status.message(), chain(source)),
@@ -142,7 +143,7 @@ pub(super) fn words(status: &Status) -> String {
     }
 }
 
-/// An error with its causes.
+/// Formats an error with its source chain.
 pub(super) fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut next = error.source();

@@ -1,21 +1,24 @@
-//! Freshness: whether an answer is current, and complete.
+//! Freshness: whether a response is current and complete.
 
 use proto::api::v1 as api;
 
-/// Limit for a current answer, in ms: a follower's time since it heard its leader, or a leader's
-/// since it heard its quorum. On a fast network a site counts as lost after the same time.
+/// Maximum age of a current response, in ms.
+///
+/// Age is the time since a follower last had contact with its leader, or a leader with its quorum.
+/// On a fast network, a site is declared lost after the same time.
 pub const CURRENT_MS_MAX: u64 = 3_000;
 
-/// Limit for a current answer, in entries that its node knows of and has not applied. Under load a
-/// few are usual; a node that comes back after a week lacks many, while it hears the leader.
+/// Maximum number of known but unapplied entries for a response to be current. A few are normal
+/// under load, but a node that returns after a week lags far behind even though it reaches the
+/// leader.
 const LAG_MAX: u64 = 32;
 
-/// An answer that carries its freshness.
+/// A response that carries freshness information.
 pub trait Fresh {
-    /// The freshness. None: the answer does not carry it, and so is not current.
+    /// Returns the freshness. A response without one is not current.
     fn freshness(&self) -> Option<&api::Freshness>;
 
-    /// Whether its node lacks records that another one may have.
+    /// Returns whether the responding node lacks records that another node may have.
     fn is_incomplete(&self) -> bool {
         false
     }
@@ -57,13 +60,13 @@ fresh!(
     PreviewResponse,
 );
 
-/// The value of an answer.
+/// The quality of a response.
 pub(super) enum Worth {
-    /// It is current and complete.
+    /// Current and complete.
     Whole,
-    /// It is current, and another node may have what it lacks.
+    /// Current, but another node may have the missing records.
     Incomplete,
-    /// Its node may not know the present state.
+    /// Possibly out of date.
     Stale,
 }
 
@@ -75,7 +78,7 @@ pub(super) fn worth(answer: &impl Fresh) -> Worth {
     }
 }
 
-/// Whether an answer shows the present state.
+/// Returns whether a response reflects the current state.
 pub fn is_current(answer: &impl Fresh) -> bool {
     answer.freshness().is_some_and(|fresh| {
         fresh.halted.is_none()
@@ -85,8 +88,8 @@ pub fn is_current(answer: &impl Fresh) -> bool {
     })
 }
 
-/// Whether an answer that is not whole is better than another: a current one wins, then that of a node
-/// that has not halted, then that of the node that has applied more of the log.
+/// Compares two imperfect responses. Prefers a current response, then a node that has not halted,
+/// then the node that has applied more of the log.
 pub(super) fn is_better<T: Fresh>(answer: &T, than: &T) -> bool {
     let rank = |answer: &T| {
         let is_current = is_current(answer);
@@ -108,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_current_if_its_node_runs_and_hears_a_leader() {
+    fn response_is_current_if_node_runs_and_has_leader() {
         assert!(is_current(&answer(Some(200), Some(1), false)));
         for not in [
             answer(Some(3_001), Some(1), false),
@@ -122,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_of_a_node_that_is_far_behind_is_not_current() {
+    fn response_from_lagging_node_is_not_current() {
         let behind = |lag| {
             let mut answer = answer(Some(200), Some(1), false);
             answer.freshness.as_mut().unwrap().lag = lag;
@@ -132,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn of_answers_that_are_not_current_a_halted_nodes_is_the_last() {
+    fn response_from_halted_node_ranks_last() {
         let (stale, halted) = (answer(Some(9_000), None, false), answer(Some(0), Some(1), true));
         assert!(is_better(&stale, &halted) && !is_better(&halted, &stale));
         assert!(is_better(&halted, &api::GetClusterResponse::default()));

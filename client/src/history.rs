@@ -1,4 +1,4 @@
-//! History of the last hours, as nodes keep it.
+//! Queries of the recent history that nodes retain.
 
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
@@ -13,7 +13,8 @@ fn history(channel: Channel) -> HistoryClient<Channel> {
     HistoryClient::new(channel).max_decoding_message_size(ANSWER_BYTES_MAX)
 }
 
-/// Nodes of an earlier release have no history. Another node may.
+/// Maps `Unimplemented` to `Unavailable`: a node of an earlier release keeps no history, but
+/// another node may.
 fn elsewhere(status: Status) -> Status {
     match status.code() {
         Code::Unimplemented => {
@@ -24,7 +25,7 @@ fn elsewhere(status: Status) -> Status {
 }
 
 impl Client {
-    /// The boards at a moment of log time, from a node that has them. None: no node has.
+    /// Returns the dashboard snapshot at a given log time, or `None` if no node has it.
     pub async fn screen(&self, at_ms: u64) -> Result<Option<api::Screen>, ClientError> {
         let ask = |channel| async move {
             let request = api::GetScreenRequest { at_ms };
@@ -37,14 +38,14 @@ impl Client {
         Ok(self.read_preferring(ask, worth, |_, _| false).await?.screen)
     }
 
-    /// Points of a few figures over time, the oldest first.
+    /// Returns a time series of a few metrics, oldest first.
     pub async fn curve(&self, request: api::GetCurveRequest) -> Result<Vec<Point>, ClientError> {
         let ask =
             |channel| async move { history(channel).get_curve(request).await.map_err(elsewhere) };
         Ok(self.read(ask).await?.points)
     }
 
-    /// Past events, the latest first.
+    /// Returns past events, newest first.
     pub async fn events(
         &self,
         request: &api::ListEventsRequest,

@@ -1,4 +1,4 @@
-//! Certificates: issued by nodes that can sign them, and listed.
+//! Issuing and listing certificates.
 
 use std::collections::VecDeque;
 
@@ -16,18 +16,18 @@ use super::{
     may_be_begun, outcome, slow, too_late, words,
 };
 
-/// Limit of nodes that are asked because other nodes name them.
+/// Maximum number of additional nodes to try on referral from other nodes.
 const OTHERS_MAX: usize = 16;
 
 impl Client {
-    /// Asks one node after the other, including those that other nodes name, until one signs. The
-    /// ask is repeated: the same request gets the same certificate.
+    /// Requests a certificate from each node in turn, following referrals, until one signs it.
+    /// Retries are idempotent: the same request yields the same certificate.
     ///
-    /// `identity` is this client's own.
+    /// `identity` is this client's own identity.
     ///
     /// # Errors
     ///
-    /// As for commands; refused as `authority-elsewhere` if no node has the authority's key.
+    /// Fails like any command. Rejected as `authority-elsewhere` if no node has the CA key.
     pub async fn issue(
         &self,
         identity: &Identity,
@@ -40,7 +40,7 @@ impl Client {
         let mut nodes: Vec<(String, Channel)> = self.nodes.clone();
         let mut may_be_done = false;
         loop {
-            // Nodes of this round that only lack the authority's key.
+            // Number of nodes in this round that declined only because they lack the CA key.
             let mut keyless = 0;
             let mut round: VecDeque<(String, Channel)> =
                 slow::in_order(&nodes).into_iter().cloned().collect();
@@ -59,7 +59,7 @@ impl Client {
                     Err(other) => {
                         may_be_done = true;
                         heard.note(endpoint, NO_ANSWER.into());
-                        // The one that is there is next.
+                        // Try the node that responded next.
                         let next = other.and_then(|other| round.remove(other));
                         next.into_iter().for_each(|next| round.push_front(next));
                         continue;
@@ -75,7 +75,7 @@ impl Client {
                             if is_known || nodes.len() >= self.nodes.len() + OTHERS_MAX {
                                 continue;
                             }
-                            // A node may name something that is not an address.
+                            // A referral may not be a valid address.
                             if let Ok(there) = channel(identity, &address) {
                                 nodes.push((address.clone(), there.clone()));
                                 round.push_back((address, there));
@@ -110,7 +110,7 @@ impl Client {
         }
     }
 
-    /// A page of identities.
+    /// Returns a page of identities.
     pub async fn identities(
         &self,
         ask: api::ListIdentitiesRequest,

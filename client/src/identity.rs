@@ -1,5 +1,5 @@
-//! An identity: a file with a certificate, the authority's certificate and a private key, and the
-//! addresses of nodes.
+//! Client identities. An identity file holds a certificate, the CA certificate, a private key and
+//! node addresses.
 
 use std::fs::File;
 use std::io;
@@ -18,49 +18,50 @@ use crate::program_key::derived;
 use crate::ssh_login::Visit;
 use crate::tls::{Credential, SharedCredential};
 
-/// Bytes of the largest file that is read.
+/// Maximum size of an identity file.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
 /// The URI in a certificate: `spiffe://CLUSTER.quorumcall.internal/principal/NAME`.
 const SCHEME: &str = "spiffe://";
 const DOMAIN: &str = ".quorumcall.internal";
 
-/// The identity of this program in a cluster. Its key is never printed.
+/// This client's identity in a cluster. The private key is never printed.
 pub struct Identity {
-    /// The cluster's number: 32 hex digits.
+    /// The cluster id, as 32 hex digits.
     pub cluster: String,
     /// The principal.
     pub principal: PrincipalId,
-    /// The serial number of its certificate. None: it is too long for one that a cluster issued.
+    /// The certificate's serial number, or `None` if it is too long to have been issued by a
+    /// cluster.
     pub serial: Option<u128>,
-    /// Addresses of nodes: host:port each.
+    /// Node addresses, as `host:port`.
     pub endpoints: Vec<String>,
-    /// The certificate and key for new connections. None: an SSH session.
+    /// The certificate and key for new connections, or `None` for an SSH session.
     pub(super) credential: Option<SharedCredential>,
     pub(super) authority_der: Vec<u8>,
     /// The private key as first loaded, in PEM. Derived secrets stay stable when the identity is reloaded.
     pub(super) key: String,
-    /// Set if the identity logs in by SSH at the node on this machine, without a certificate.
+    /// Set if the identity is an SSH login at the local node, without a certificate.
     pub(super) visit: Option<Visit>,
-    /// Nodes that the cluster has named: to be asked when those of `endpoints` do not answer.
+    /// Nodes discovered from the cluster, used when those in `endpoints` do not respond.
     pub(super) known: Arc<Mutex<Vec<String>>>,
-    /// The file from which it was read. The nodes are remembered beside it.
+    /// The identity file. Discovered nodes are cached next to it.
     pub(super) path: Option<PathBuf>,
-    /// The address of this machine from which its clients connect. None: the system chooses.
+    /// The local address to connect from, or `None` to let the OS choose.
     pub(super) source: Option<IpAddr>,
-    /// The island to which its clients talk. None: to the nodes themselves.
+    /// The epoch of the island to address, or `None` to address the cluster.
     pub(super) island: Option<u64>,
 }
 
-/// Errors of reading an identity.
+/// An error from loading an identity.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
     /// The file cannot be read.
     #[error("{error}")]
     File {
-        /// The system's error.
+        /// The underlying I/O error.
         error: io::Error,
     },
-    /// Other users may read the file.
+    /// The file is readable by other users.
     #[error("others than its owner may read it (mode {mode:o})")]
     Exposed {
         /// The file's permissions.
@@ -69,7 +70,7 @@ pub enum IdentityError {
     /// The file is not an identity.
     #[error("{what}")]
     Malformed {
-        /// The defect.
+        /// Description of the error.
         what: &'static str,
     },
 }
@@ -79,7 +80,7 @@ fn malformed(what: &'static str) -> IdentityError {
 }
 
 impl Identity {
-    /// Reads an identity, as `quorumcall-node found` and `issue` write it.
+    /// Loads an identity file, as written by `quorumcall-node found` and `issue`.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
         let mut identity = Self::parse(&read_private(path)?)?;
         identity.known = Arc::new(known_nodes::read(path, &identity.cluster).into());
@@ -88,7 +89,7 @@ impl Identity {
     }
 
     pub(super) fn parse(text: &str) -> Result<Self, IdentityError> {
-        // The parser's own error may quote the key.
+        // Discard the parser's error, which may quote the key.
         let parts = pem::parse_many(text).map_err(|_| malformed("it is no PEM"))?;
         let [certificate, authority, key] = &parts[..] else {
             return Err(malformed("it must have two certificates and a private key"));
@@ -124,7 +125,7 @@ impl Identity {
         })
     }
 
-    /// The identity of a person who came in by SSH.
+    /// Creates the identity of a person who logged in over SSH.
     pub fn of_visit(visit: Visit) -> Self {
         Self {
             cluster: visit.cluster.clone(),
@@ -142,13 +143,15 @@ impl Identity {
         }
     }
 
-    /// This identity for clients that connect from this address of the machine.
+    /// Sets the local address from which clients connect.
     pub fn from_address(self, source: IpAddr) -> Self {
         Self { source: Some(source), ..self }
     }
 
-    /// This identity for clients that talk to an island. Its node answers them beside those of the cluster, at the same address. It
-    /// remembers no nodes.
+    /// Returns a copy of this identity that addresses the island with `epoch`.
+    ///
+    /// A node serves its island at the same address as the cluster. The copy does not cache
+    /// discovered nodes.
     pub fn on_island(&self, epoch: u64) -> Self {
         Self {
             cluster: self.cluster.clone(),
@@ -166,23 +169,24 @@ impl Identity {
         }
     }
 
-    /// 32 hex digits derived from its private key and a text: always the same for both, and nobody else finds them.
+    /// Deterministically derives 32 hex digits from the private key and `text`. The result cannot
+    /// be computed without the key.
     pub fn derive(&self, text: &str) -> String {
         derived(&self.key, text)
     }
 
-    /// The authority's certificate, DER.
+    /// Returns the CA certificate in DER form.
     pub fn authority_der(&self) -> &[u8] {
         &self.authority_der
     }
 
-    /// The name that is in the certificate of every node of the cluster.
+    /// Returns the name that every node certificate in the cluster contains.
     pub(super) fn any_node(&self) -> String {
         format!("nodes.{}{DOMAIN}", self.cluster)
     }
 }
 
-/// Reads a file, and refuses one that other users may read.
+/// Reads a file, failing if other users can access it.
 pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
     let file = File::open(path).map_err(|error| IdentityError::File { error })?;
     let metadata = file.metadata().map_err(|error| IdentityError::File { error })?;
@@ -193,7 +197,7 @@ pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
     proto::text_file::read_from(file, FILE_BYTES_MAX).map_err(|error| IdentityError::File { error })
 }
 
-/// The cluster, the principal and the serial number of a certificate.
+/// Extracts the cluster, principal and serial number from a certificate.
 pub(super) fn holder(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
     let certificate = CertificateDer::from(certificate);
     let parsed = EndEntityCert::try_from(&certificate).ok()?;
@@ -213,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_identity_is_refused_without_being_quoted() {
+    fn invalid_identity_is_rejected_without_quoting_it() {
         for text in
             ["", "secret", "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n"]
         {

@@ -1,20 +1,21 @@
-//! A front end: its streams to the cluster, and the contacts it has.
+//! An ingress client, which manages an ingress's streams and tracks its contacts.
 //!
 //! ```text
-//!  ask(command) ─▶ outbox ─▶ the first of its streams ─▶ a node ─▶ the cluster
-//!  next() ◀─ news, in the order of the log, once ◀─ all of its streams
+//!  ask(command) ─▶ outbox ─▶ first stream ─▶ node ─▶ cluster
+//!  next() ◀─ events, deduplicated and in log order ◀─ all streams
 //! ```
-//! It keeps streams to nodes of several sites, preferring those that come first in its list. When
-//! one breaks, it opens another and tells the cluster which contacts it still has; commands without
-//! an answer are sent again. While none is open, the cluster keeps the places of its contacts and
-//! offers none of them.
 //!
-//! Every stream carries the same events, each at its own pace. Duplicates are recognised by the log
-//! index and the position among the events of that index.
+//! The client keeps streams to nodes at several sites, preferring earlier endpoints. When a stream
+//! breaks, it opens another, reports the contacts that it still holds and resends unanswered
+//! commands. While no stream is open, the cluster keeps the queue positions of those contacts but
+//! does not offer them.
 //!
-//! After a recovery or a restore, the log may be shorter than it was. So an index counts only in its
-//! life of the cluster, which the first message of a stream names. All streams belong to one life: the
-//! front end changes over once the last stream of the former one is gone.
+//! Every stream carries the same events, each at its own pace. Duplicates are detected by log index
+//! and position within the entry.
+//!
+//! A recovery or restore may shorten the log, so an index is valid only within the cluster epoch
+//! given in a stream's first message. All streams belong to one epoch. The client switches to a new
+//! epoch once the last stream of the old one has closed.
 
 mod streams;
 
@@ -39,58 +40,59 @@ use super::islands::Placement;
 use super::outbox::{Done, Outbox, StreamId, has_room};
 use super::{ClientError, Committed, words};
 
-/// Commands in flight: as many as a node takes over one stream.
+/// Maximum number of commands in flight, matching a node's limit per stream.
 const IN_FLIGHT_MAX: usize = 4_096;
-/// Commands without an outcome, including those in flight.
+/// Maximum number of commands without an outcome, including those in flight.
 const PENDING_MAX: usize = 65_536;
-/// Contacts named in one message, when a stream is opened or by a `reattach`.
+/// Maximum number of contacts listed in one `attach` or `reattach` message.
 const HELD_AT_ONCE_MAX: usize = 1_000;
-/// An event that is reported sooner than this is on time.
+/// An event reported within this time counts as on time.
 const LATE_AFTER: Duration = Duration::from_millis(500);
 
-/// Returns the age to send with the report of an event, in milliseconds. None: the report is on time.
+/// Returns the age in milliseconds to send when reporting an event, or `None` if the report is on
+/// time.
 pub fn event_age_ms(happened: Instant) -> Option<u64> {
     let age = happened.elapsed();
     (age >= LATE_AFTER).then(|| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
 }
 
-/// Events of a front end.
+/// An event from an `Ingress`.
 #[derive(Debug)]
 #[expect(clippy::large_enum_variant, reason = "most news are events, which have their full size")]
 pub enum IngressNews {
-    /// A stream is open.
+    /// A stream was opened.
     Attached {
         /// Address of the node.
         endpoint: String,
-        /// Streams that are open now.
+        /// Number of open streams.
         streams: usize,
     },
-    /// A stream broke, or could not be opened. The front end opens others by itself.
+    /// A stream broke or could not be opened. The ingress reconnects automatically.
     Detached {
         /// Address of the node.
         endpoint: String,
         /// The error.
         why: String,
-        /// Streams that are open now.
+        /// Number of open streams.
         streams: usize,
     },
-    /// A command has an outcome.
+    /// A command has completed.
     Answered {
         /// The tag that [`Ingress::ask`] returned.
         tag: u64,
         /// The command.
         command: Command,
-        /// Its outcome.
+        /// The command's outcome.
         result: Result<Committed, ClientError>,
     },
-    /// Something happened to one of its contacts.
+    /// An event occurred on one of the ingress's contacts.
     Happened {
         /// Index of the log entry.
         index: u64,
         /// The event.
         event: stored::ContactEvent,
     },
-    /// The cluster's verdict on a contact that the front end still has. Earlier events of the
+    /// The cluster's verdict on a contact that the ingress still holds. Earlier events of the
     /// contact may have been missed.
     Verdict {
         /// Log index of the verdict.
@@ -102,29 +104,29 @@ pub enum IngressNews {
     },
 }
 
-/// A contact that a front end has.
+/// A contact held by an ingress.
 #[derive(Clone, Copy, Debug, Default)]
 struct Held {
-    /// The offer by which an agent is connected.
+    /// Token of the offer under which an agent is connected.
     token: Option<u64>,
-    /// Log index of the latest news of the contact.
+    /// Log index of the contact's latest update.
     as_of: u64,
     /// Log index of the cluster's last verdict. All later events are delivered.
     judged: u64,
 }
 
-/// A front end.
+/// An ingress client.
 pub struct Ingress {
     name: String,
     endpoints: Vec<Tried>,
     placement: PlacementFeed,
     sites_wanted: usize,
-    /// In order of preference: that of their endpoints.
+    /// Open streams, in the preference order of their endpoints.
     streams: Vec<Stream>,
     streams_had: u64,
-    /// The life of the cluster that all log indexes here are of. None: not known yet.
+    /// The cluster epoch to which all log indexes here refer, or `None` if not yet known.
     epoch: Option<u64>,
-    /// Log index since when there has always been a stream.
+    /// Log index since which at least one stream has been open continuously.
     attached_since: u64,
     opening: Vec<Opening>,
     outbox: Outbox<Command>,
@@ -132,13 +134,13 @@ pub struct Ingress {
     event_times: BTreeMap<u64, Instant>,
     held: BTreeMap<String, Held>,
     told: Position,
-    /// News of one message. At most the verdicts on all contacts that it named.
+    /// Undelivered events from one message; at most one verdict per contact listed in it.
     news: VecDeque<IngressNews>,
 }
 
 impl Ingress {
-    /// The front end `name`, with streams to nodes of `sites` sites, preferred in the order of
-    /// their endpoints. `patience` is the time limit of each command.
+    /// Creates the ingress `name`, which keeps streams to `sites` sites, preferred in endpoint
+    /// order. `patience` is the timeout of each command.
     pub fn new(name: &str, endpoints: Vec<Endpoint>, sites: usize, patience: Duration) -> Self {
         Self {
             name: name.to_owned(),
@@ -158,22 +160,22 @@ impl Ingress {
         }
     }
 
-    /// Makes this front end avoid the nodes that a [`Placement`] reports as stalled.
+    /// Makes this ingress avoid the nodes that a [`Placement`] reports as stalled.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement: PlacementFeed::new(placement), ..self }
     }
 
-    /// Queues a command. Returns its tag, by which [`next`](Self::next) names the answer, or none
-    /// if 65,536 commands have no outcome yet.
+    /// Queues a command and returns the tag with which [`next`](Self::next) reports its outcome.
+    /// Returns `None` if 65,536 commands are already pending.
     ///
-    /// A contact that is enqueued counts as held from now on, until the cluster says that it has
-    /// ended.
+    /// An enqueued contact is held from this call until the cluster reports that it has ended.
     pub fn ask(&mut self, command: Command) -> Option<u64> {
         let arrival = match &command {
             Command::Enqueue(enqueue) => Some(enqueue.contact.clone()),
             _ => None,
         };
-        // The streams may be lost before the cluster hears of it.
+        // Record the token now, because the streams may be lost before the cluster receives the
+        // command.
         if let Command::Bridged(bridged) = &command
             && let Some(held) = self.held.get_mut(&bridged.contact)
         {
@@ -194,18 +196,20 @@ impl Ingress {
         Some(tag)
     }
 
-    /// Adds a contact that the front end has from before.
+    /// Registers a contact that the ingress already holds.
     pub fn hold(&mut self, contact: &str, token: Option<u64>) {
         self.held.entry(contact.to_owned()).or_default().token = token;
     }
 
-    /// Drops a contact that the front end no longer has, whatever the cluster thinks.
+    /// Stops tracking a contact, regardless of its state in the cluster.
     pub fn forget(&mut self, contact: &str) {
         self.held.remove(contact);
     }
 
-    /// Goes over to other nodes: from the cluster to an [island](crate::islands), or back. Open streams are left at once. The
-    /// contacts stay, and so do commands without an answer: the next stream names the ones and gets the others.
+    /// Switches to other nodes, from the cluster to an [island](crate::islands) or back.
+    ///
+    /// Drops all streams immediately. The next stream reattaches the held contacts and resends
+    /// unanswered commands.
     pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
         for stream in std::mem::take(&mut self.streams) {
             self.outbox.lost(stream.id, "the front end went over to other nodes");
@@ -215,24 +219,24 @@ impl Ingress {
         self.endpoints = endpoints.into_iter().map(Tried::new).collect();
     }
 
-    /// The life of the cluster that the indexes in its news are of: a recovery and a restore begin
-    /// another one. None: no node has told.
+    /// Returns the cluster epoch to which event indexes refer, or `None` if no node has reported
+    /// it. A recovery or restore starts a new epoch.
     pub fn epoch(&self) -> Option<u64> {
         self.epoch
     }
 
-    /// The number of contacts it has.
+    /// Returns the number of held contacts.
     pub fn held(&self) -> usize {
         self.held.len()
     }
 
-    /// The number of commands without an outcome.
+    /// Returns the number of commands without an outcome.
     pub fn pending(&self) -> usize {
         self.outbox.len()
     }
 
-    /// Waits for the next event. Streams are kept open and commands are sent only while this runs.
-    /// Cancel safe.
+    /// Waits for the next event. This future also drives the streams and sends commands, so it must
+    /// be polled. Cancel safe.
     pub async fn next(&mut self) -> IngressNews {
         loop {
             if self.placement.apply(&mut self.endpoints) {
@@ -269,8 +273,8 @@ impl Ingress {
 
     // -- Streams --------------------------------------------------------------------------------------
 
-    /// When the first stream, over which commands are sent, is closed unless it answers before. None: it owes no answer, or
-    /// there is no other one.
+    /// Returns the time at which the first stream, which carries commands, is closed unless it
+    /// responds. Returns `None` if no response is outstanding or there is no other stream.
     fn first_is_silent_at(&self) -> Option<Instant> {
         let first = self.streams.first().filter(|_| self.streams.len() > 1)?;
         self.outbox.silent_at(first.id)
@@ -286,7 +290,7 @@ impl Ingress {
         }
     }
 
-    /// Opens missing streams. Returns when to try again, if an endpoint rests.
+    /// Opens missing streams. Returns the retry time if an endpoint is in backoff.
     fn open_streams(&mut self, now: Instant) -> Option<Instant> {
         let mut sites: Vec<&str> = Vec::new();
         for tried in &self.endpoints {
@@ -304,8 +308,8 @@ impl Ingress {
                 good += 1;
                 continue;
             }
-            // A site where a node has failed does not count, so that another one is tried meanwhile: all of its nodes may
-            // be silent, and each costs seconds.
+            // Do not count a site with a failed node, so that another site is tried in parallel.
+            // All of its nodes may be unresponsive, and each costs seconds.
             let has_failed =
                 self.endpoints.iter().any(|tried| tried.node.site == site && tried.failures > 0);
             if self.opening.iter().any(|opening| there(opening.endpoint)) {
@@ -363,7 +367,7 @@ impl Ingress {
         self.streams.push(Stream { id, endpoint, requests, events, told: Position::default() });
         self.streams.sort_by_key(|stream| stream.endpoint);
         while self.streams.len() > self.sites_wanted {
-            // A stream to a preferred site is back.
+            // A preferred site is back, so drop the least preferred stream.
             if let Some(last) = self.streams.pop() {
                 self.outbox.lost(last.id, "the stream is no longer needed");
             }
@@ -378,8 +382,8 @@ impl Ingress {
         }
     }
 
-    /// Whether a stream that names this life of the cluster can join the others. If there are none,
-    /// this life is the front end's from now on.
+    /// Returns whether a stream in `epoch` may join the open streams. Adopts the epoch if no stream
+    /// is open.
     fn lives_with(&mut self, epoch: Option<u64>) -> bool {
         let Some(new) = epoch else { return true };
         if self.epoch.is_none_or(|known| known == new) {
@@ -387,8 +391,8 @@ impl Ingress {
             return true;
         }
         if !self.streams.is_empty() {
-            // The nodes of these streams may be left over, and never decide anything again. Without an
-            // outcome of this command, the streams are given up.
+            // The open streams may lead to leftover nodes that will never commit again. Probe them
+            // with a command; if it gets no outcome, the streams are closed.
             let held = self.held.iter().take(HELD_AT_ONCE_MAX).map(held_contact);
             self.outbox.ask(Command::Reattach(Reattach { contacts: held.collect() }));
             return false;
@@ -401,12 +405,12 @@ impl Ingress {
         true
     }
 
-    /// Names the contacts that did not fit into the opening of the stream.
+    /// Reattaches the contacts that did not fit into the stream's first message.
     fn claim_rest(&mut self) {
         let rest: Vec<_> = self.held.iter().skip(HELD_AT_ONCE_MAX).map(held_contact).collect();
         for contacts in rest.chunks(HELD_AT_ONCE_MAX) {
-            // May find no room. Then the outbox is full of commands about these very contacts, and
-            // their answers bring out the same.
+            // If the outbox is full, it is full of commands about these same contacts, whose
+            // replies reveal the same information.
             self.outbox.ask(Command::Reattach(Reattach { contacts: contacts.to_vec() }));
         }
     }
@@ -430,7 +434,7 @@ impl Ingress {
             let request = Some(Request::Command(command));
             let request = api::IngressRequest { tag, request, age_ms };
             if stream.requests.try_send(request).is_err() {
-                // Full, or closed: then the events end, too.
+                // The channel is full or closed. If closed, the event stream ends too.
                 return;
             }
             self.outbox.sent(stream.id);
@@ -451,7 +455,7 @@ impl Ingress {
             ) => {
                 self.held.remove(&enqueue.contact);
             }
-            // The offer was over before: the cluster has told what followed.
+            // The offer had already ended, and the cluster has reported what followed.
             (Command::Bridged(bridged), Err(ClientError::Refused { .. })) => {
                 let held = self.held.get_mut(&bridged.contact);
                 if let Some(held) = held.filter(|held| held.token == Some(bridged.token)) {
@@ -472,11 +476,12 @@ impl Ingress {
         self.news.push_back(IngressNews::Answered { tag, command, result });
     }
 
-    /// Takes the cluster's verdict on a contact, as of a log index.
+    /// Applies the cluster's verdict on a contact as of log index `index`.
     ///
-    /// A claim can share its log entry with another one, or with an event that another stream has
-    /// delivered. The verdict may then be the older one. It counts only if something may have been
-    /// missed before: if the contact had no verdict since the first of the present streams.
+    /// A claim can share its log entry with another claim, or with an event already delivered by
+    /// another stream, so the verdict may be the older of the two. In that case it applies only if
+    /// events may have been missed, that is, if the contact has had no verdict since
+    /// `attached_since`.
     fn judge(&mut self, index: u64, contact: String, verdict: Verdict) {
         let since = self.attached_since;
         let is_new = |held: &&mut Held| {
@@ -524,7 +529,7 @@ impl Ingress {
                 self.close(at, "the node does not know what happened meanwhile".to_owned());
             }
             Some(Event::Attached(_)) => self.close(at, "it was attached twice".to_owned()),
-            // An event of a later version of the contract, which this program cannot act upon.
+            // Ignore events from a newer API version.
             None => {}
         }
     }
@@ -545,7 +550,7 @@ impl Ingress {
             }
             held.as_of = index;
             match &event.event {
-                // The present streams tell all that follows.
+                // The current streams deliver all subsequent events.
                 Some(Happened::Enqueued(_)) => held.judged = held.judged.max(self.attached_since),
                 Some(Happened::Closed(_)) => {
                     self.held.remove(&event.contact);
@@ -553,9 +558,9 @@ impl Ingress {
                 Some(Happened::Connected(connected)) => held.token = Some(connected.token),
                 Some(Happened::Queued(_) | Happened::OfferEnded(_)) => held.token = None,
                 Some(Happened::StrandedUntilMs(_)) => {
-                    // The front end still has the contact.
+                    // The ingress still holds the contact, so claim it.
                     let contacts = vec![held_contact((&event.contact, held))];
-                    // Without room now, it is claimed when the next stream is opened.
+                    // If the outbox is full, the contact is claimed when the next stream opens.
                     self.outbox.ask(Command::Reattach(Reattach { contacts }));
                 }
                 _ => {}

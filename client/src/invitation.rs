@@ -1,4 +1,4 @@
-//! Invitations of people: a secret that is shown once, by which they choose a password.
+//! Invitations: secrets, shown only once, with which people set their password.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use super::program_key::drawn;
 /// The prefix of all invitations, so that people and secret scanners recognise one.
 const PREFIX: &str = "qi_";
 
-/// An invitation, with its secret. `Debug` does not print it.
+/// An invitation's secret. `Debug` redacts it.
 pub struct Invitation(String);
 
 impl fmt::Debug for Invitation {
@@ -20,20 +20,20 @@ impl fmt::Debug for Invitation {
 }
 
 impl Invitation {
-    /// A new invitation, from the system's entropy.
+    /// Generates a random invitation from the system's entropy source.
     pub fn draw() -> Self {
         Self(drawn(PREFIX))
     }
 
-    /// The public half, a hash: all that the cluster keeps.
+    /// Returns the secret's hash, which is all that the cluster stores.
     pub fn public(&self) -> PublicKey {
         let mut hash = [0; 32];
         hash.copy_from_slice(digest(&SHA256, self.0.as_bytes()).as_ref());
         PublicKey::of_invitation(hash)
     }
 
-    /// The link that the person opens, at the address of a gateway's pages. Browsers send nothing of it
-    /// behind the `#`, so the secret is in no log.
+    /// Returns the invitation link for the web app at `address`. The secret is in the URL fragment,
+    /// which browsers do not send, so it never appears in a log.
     pub fn link(&self, address: &str) -> String {
         format!("{}/#welcome={}", address.trim_end_matches('/'), self.0)
     }
@@ -44,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_has_the_secret_whose_hash_the_cluster_knows() {
+    fn link_contains_secret_matching_public_hash() {
         let invitation = Invitation::draw();
         let link = invitation.link("https://kyiv.desk.example/");
         let secret = link.strip_prefix("https://kyiv.desk.example/#welcome=").expect("a link");

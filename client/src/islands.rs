@@ -1,9 +1,11 @@
-//! Islands: a city that is cut off from the majority of the nodes serves its own callers.
+//! Island mode (local survivability): a site partitioned from the quorum serves its own callers.
 //!
-//! A front end looks every second on which side it works. It asks all nodes ([`Client::islands`]), adds their answers to what it
-//! saw before ([`Looks`]), and [decides](decide). When it changes sides, its clients go over with all they have:
-//! [`Ingress::go_over`](crate::Ingress::go_over), [`Desktop::go_over`](crate::Desktop::go_over). Calls to an island have an
-//! identity of their own, [`Identity::on_island`](crate::Identity::on_island).
+//! Every second, an ingress re-evaluates which side to work on. It queries all nodes
+//! ([`Client::islands`]), merges the responses with earlier observations ([`Looks`]) and
+//! [decides](decide). When it changes sides, its clients switch with all their state: see
+//! [`Ingress::go_over`](crate::Ingress::go_over) and [`Desktop::go_over`](crate::Desktop::go_over).
+//! Calls to an island use a separate identity from
+//! [`Identity::on_island`](crate::Identity::on_island).
 
 mod decision;
 mod looks;
@@ -26,8 +28,8 @@ pub use placement::{NodeAdvice, Placement, PlacementTracker};
 use super::{Client, ClientError, NO_ANSWER, failed, is_elsewhere, may_be_begun, too_late, words};
 
 impl Client {
-    /// What the nodes know of the majority and of islands, each by its endpoint. All are asked at once. Those that do not answer
-    /// within this time are left out, and so are those whose programs know no islands.
+    /// Queries all nodes concurrently for their quorum and island status, and returns the responses
+    /// by endpoint. Omits nodes that do not respond in time or do not support islands.
     pub async fn islands(&self, within: Duration) -> Vec<(String, api::GetIslandResponse)> {
         let asked = self.nodes().map(|(endpoint, channel)| async move {
             let mut node = IslandsClient::new(channel.clone());
@@ -37,8 +39,9 @@ impl Client {
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// Has the node at this endpoint begin an island, or tell which one serves there. People say `why`, perhaps in no words,
-    /// and stand in the audit trail.
+    /// Starts an island on `node`, or returns the one already serving there.
+    ///
+    /// `why` is `Some`, possibly empty, for a human operator, whose request is audited.
     pub async fn begin_island(
         &self,
         node: &str,
@@ -50,8 +53,10 @@ impl Client {
             .await
     }
 
-    /// Has the node at this endpoint end its island. The answer comes when the cluster has all of it; if a person ends one while
-    /// the city is cut off, at once. It may be repeated.
+    /// Ends the island on `node`. Idempotent.
+    ///
+    /// Returns once the island is fully merged, or immediately if an operator ends it while the
+    /// site is still partitioned.
     pub async fn end_island(
         &self,
         node: &str,
@@ -63,14 +68,14 @@ impl Client {
         self.ask_at(node, |channel| async move { IslandsClient::new(channel).end(ask).await }).await
     }
 
-    /// The request and the reason of a person. Front ends have neither.
+    /// Returns the request and reason for an operator's call. An ingress sends neither.
     async fn of_person(&self, why: Option<&str>) -> (Option<stored::Request>, Option<String>) {
         let Some(why) = why else { return (None, None) };
         let request = self.sign(self.new_request().await);
         (Some(request), Some(why.to_owned()).filter(|why| !why.is_empty()))
     }
 
-    /// Asks one node alone: no other one can answer instead.
+    /// Calls one specific node, without failover.
     async fn ask_at<T, F>(
         &self,
         node: &str,

@@ -1,15 +1,18 @@
-//! The nodes of a cluster, remembered beside the identity that names only some of them.
+//! A cache of the cluster's nodes, stored next to an identity that lists only some of them.
 //!
 //! ```text
 //! operator.identity         endpoint: kyiv-1.example:7400
-//! operator.identity.nodes   the others, as the cluster has named them last
+//! operator.identity.nodes   the other nodes, as last reported by the cluster
 //! ```
 //!
-//! Clients ask these nodes when those of the identity do not answer. The file has no secrets, and TLS proves that a node
-//! belongs to the cluster. So it may be lost, old or wrong: that costs time and nothing else. Each answer replaces the whole
-//! list, so that it follows the cluster to other addresses, and to the nodes that remain after a recovery. Programs replace
-//! the file in one step, and so do not disturb each other. A service that may write nowhere else has the file in a folder of
-//! its own. Where it cannot be written, nothing is remembered.
+//! Clients fall back to these nodes when the identity's endpoints do not respond. The file holds no
+//! secrets, and TLS proves that a node belongs to the cluster, so a missing, stale or wrong file
+//! only costs time.
+//!
+//! Each update replaces the whole list, so the cache follows address changes and recoveries. The
+//! file is replaced atomically, so concurrent clients do not interfere. A service with restricted
+//! write access can keep the file in its own directory. If the file cannot be written, nothing is
+//! persisted.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
@@ -19,25 +22,26 @@ use std::sync::{Arc, PoisonError};
 
 use super::Identity;
 
-/// Most nodes that are remembered. No cluster has more voters, and they lead to the other nodes.
+/// Maximum number of cached nodes. No cluster has more voters, and the voters lead to the other
+/// nodes.
 const NODES_MAX: usize = 20;
-/// Largest file in bytes: that many addresses of 260 bytes, with room.
+/// Maximum file size: enough for `NODES_MAX` addresses of 260 bytes, with headroom.
 const FILE_BYTES_MAX: u64 = 16 << 10;
 const HEAD: &str = "# The nodes of the cluster, for when those in the identity do not answer. `quorumcall` renews \
                     this file, and can do without it.\n";
 
-/// The file beside this identity.
+/// Returns the path of the cache file for an identity.
 fn beside(identity: &Path) -> PathBuf {
     let mut name = identity.as_os_str().to_owned();
     name.push(".nodes");
     name.into()
 }
 
-/// The addresses that are remembered for this cluster beside an identity. Empty: none are.
+/// Returns the addresses cached for `cluster` next to an identity, if any.
 pub(super) fn read(identity: &Path, cluster: &str) -> Vec<String> {
     let path = beside(identity);
     let mut text = String::new();
-    // Something else may have this name, such as a pipe, on which a program would wait.
+    // The path may be something else, such as a pipe, that would block the read.
     let is_file = fs::metadata(&path).is_ok_and(|found| found.is_file());
     let read = is_file.then(|| File::open(&path)?.take(FILE_BYTES_MAX).read_to_string(&mut text));
     if !matches!(read, Some(Ok(_))) || !text.lines().any(|line| line == cluster_line(cluster)) {
@@ -51,7 +55,7 @@ fn cluster_line(cluster: &str) -> String {
     format!("cluster: {cluster}")
 }
 
-/// The addresses of nodes, one of each city before the second one of any: a whole city may be silent.
+/// Orders node addresses round-robin by site, because a whole site may be unreachable.
 fn by_turns(nodes: &[(String, String)]) -> Vec<String> {
     let mut turns: Vec<(usize, &str)> = Vec::new();
     for (at, (site, address)) in nodes.iter().enumerate() {
@@ -64,8 +68,8 @@ fn by_turns(nodes: &[(String, String)]) -> Vec<String> {
     turns.into_iter().take(NODES_MAX).map(|(_, address)| address.to_owned()).collect()
 }
 
-/// Replaces the file. It belongs to the owner of the identity, also if the system's administrator runs this. In a folder of the
-/// program's own there is no identity.
+/// Replaces the cache file atomically. The file gets the identity's owner, even when run as root. A
+/// service's own directory contains no identity.
 fn write(identity: &Path, text: &str) -> io::Result<()> {
     let path = beside(identity);
     let mut new = path.clone().into_os_string();
@@ -77,19 +81,21 @@ fn write(identity: &Path, text: &str) -> io::Result<()> {
     let written =
         given.and_then(|()| file.write_all(text.as_bytes())).and_then(|()| fs::rename(&new, path));
     if written.is_err() {
-        // What could not be renamed is in the way of the next attempt.
+        // A leftover temporary file would block the next attempt.
         let _ = fs::remove_file(&new);
     }
     written
 }
 
 impl Identity {
-    /// Remembers the nodes of the cluster, each by its site and its address, as a current answer names them: for clients
-    /// that are made after this, and if the identity was read from a file, for the next start. Returns whether they are
-    /// others than before.
+    /// Caches the cluster's nodes, given as site and address pairs from a current response. Returns
+    /// whether the list changed.
+    ///
+    /// The list is used by clients created afterwards, and is persisted if the identity was loaded
+    /// from a file.
     pub fn remember(&self, nodes: &[(String, String)]) -> bool {
         let nodes = by_turns(nodes);
-        // The value is replaced as a whole.
+        // Poisoning is harmless because the value is replaced as a whole.
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         if nodes.is_empty() || nodes == *known {
             return false;
@@ -99,14 +105,14 @@ impl Identity {
             let nodes = known.iter().map(|node| format!("endpoint: {node}\n"));
             let text =
                 format!("{HEAD}{}\n{}", cluster_line(&self.cluster), nodes.collect::<String>());
-            // A folder or a disk that cannot be written: this program knows the nodes until it ends.
+            // If the file cannot be written, the list is kept in memory only.
             let _ = write(path, &text);
         }
         true
     }
 
-    /// This identity with its nodes remembered in a folder of the program's own, and not beside the file that it was read from:
-    /// a service may be able to write nowhere else.
+    /// Keeps the node cache in the directory `folder` instead of next to the identity file, for
+    /// services that cannot write elsewhere.
     pub fn remembering_in(mut self, folder: &Path) -> Self {
         if let Some(name) = self.path.as_deref().and_then(Path::file_name) {
             let path = folder.join(name);
@@ -116,13 +122,13 @@ impl Identity {
         self
     }
 
-    /// The addresses of the nodes that it names, and then of those that it remembers.
+    /// Returns the identity's endpoints, followed by the cached nodes.
     pub fn nodes(&self) -> Vec<String> {
         let others = self.known().into_iter().filter(|node| !self.endpoints.contains(node));
         self.endpoints.iter().cloned().chain(others).collect()
     }
 
-    /// The nodes that it remembers.
+    /// Returns the cached nodes.
     pub(super) fn known(&self) -> Vec<String> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -161,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn the_nodes_are_remembered_beside_the_identity_city_by_city() {
+    fn nodes_are_cached_next_to_identity_interleaved_by_site() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("operator.identity");
         fs::write(&path, "").expect("mine");
@@ -174,7 +180,7 @@ mod tests {
         assert!(identity(&path).remember(&all));
         assert_eq!(identity(&path).known(), ["kyiv-1:7400", "lviv-1:7400", "kyiv-2:7400"]);
         assert!(!identity(&path).remember(&all), "it knows them");
-        // The cluster has moved, or has lost the others for good.
+        // The cluster has moved, or has permanently lost the other nodes.
         assert!(identity(&path).remember(&nodes(&[("lviv", "10.0.0.2:7400")])));
         assert_eq!(identity(&path).known(), ["10.0.0.2:7400"]);
         assert_eq!(identity(&path).nodes(), ["kyiv-1:7400", "10.0.0.2:7400"]);
@@ -183,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_remembers_the_nodes_in_its_own_folder_and_leaves_that_of_the_identity_alone() {
+    fn service_caches_nodes_in_its_own_directory() {
         let [settings, own] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
         let path = settings.path().join("gateway.identity");
         fs::write(&path, "").expect("mine");
@@ -194,11 +200,11 @@ mod tests {
     }
 
     #[test]
-    fn without_a_place_to_write_the_nodes_are_known_until_the_program_ends() {
+    fn unwritable_cache_is_kept_in_memory() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("operator.identity");
         fs::write(&path, "").expect("mine");
-        // A folder stands where the file would be: nobody may replace it, not even the administrator.
+        // Put a directory at the file's path, which not even root can replace.
         fs::create_dir_all(beside(&path).join("full")).expect("mine");
         fs::set_permissions(&path, fs::Permissions::from_mode(0o400)).expect("mine");
         let identity = identity(&path);

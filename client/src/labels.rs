@@ -1,4 +1,4 @@
-//! Words for people, the same in every program.
+//! Human-readable labels shared by all clients.
 
 use proto::api::v1::CountedAs;
 use proto::stored::v1 as stored;
@@ -6,20 +6,20 @@ use stored::drill_plan::Scenario;
 use stored::not_ready_reason::Reason;
 use stored::site_state::State;
 
-/// The word for a value of an enum, from its name in the stored formats: `OUTCOME_TURNED_AWAY_FULL` is `turned-away-full`.
-/// `unspecified` for a value of a later release.
+/// Converts the name of a stored enum value to a label: `OUTCOME_TURNED_AWAY_FULL` becomes
+/// `turned-away-full`. A value from a newer release yields `unspecified`.
 pub fn word(name: &str, kind: &str) -> String {
     let name = name.strip_prefix(kind).unwrap_or(name);
     name.trim_start_matches('_').to_ascii_lowercase().replace('_', "-")
 }
 
-/// All values of an enum of the stored formats that this release knows.
+/// Returns all values of a stored enum that this release knows.
 pub fn all<T: TryFrom<i32>>() -> impl Iterator<Item = T> {
     (1..).map_while(|number| T::try_from(number).ok())
 }
 
-/// The state of a city: `active`, `suspect`, `lost`, `returning`, `draining`, `drained`; `unknown`
-/// for a state of a later release.
+/// Returns the label of a site's state: `active`, `suspect`, `lost`, `returning`, `draining` or
+/// `drained`, or `unknown` for a state from a newer release.
 pub fn site_state(state: Option<&stored::SiteState>) -> &'static str {
     match state.and_then(|state| state.state.as_ref()) {
         Some(State::Active(_)) => "active",
@@ -32,19 +32,21 @@ pub fn site_state(state: Option<&stored::SiteState>) -> &'static str {
     }
 }
 
-/// The city that a drill cuts off.
+/// Returns the site that a drill partitions.
 pub fn drilled_site(drill: &stored::Drill) -> &str {
     let scenario = drill.plan.as_ref().and_then(|plan| plan.scenario.as_ref());
     scenario.map_or("", |Scenario::SiteLoss(loss)| loss.site.as_str())
 }
 
-/// The city that a drill cuts off at this time, and the number of the drill. None: it comes back.
+/// Returns the site that a drill partitions at `now_ms` and the drill's id, or `None` if the
+/// simulated failure is over.
 pub fn drilled_now(drill: &stored::Drill, now_ms: u64) -> Option<(&str, u64)> {
     let fails = drill.aborted.is_none() && drill.until_ms > now_ms;
     fails.then(|| (drilled_site(drill), drill.id))
 }
 
-/// Why an agent is not ready: the kind of the reason, and what the agent or a supervisor has said. None: it is of a later release.
+/// Returns the kind of a not-ready reason and any text given by the agent or a supervisor. Returns
+/// `None` for a reason from a newer release.
 pub fn not_ready(why: &stored::NotReadyReason) -> Option<(&'static str, Option<&str>)> {
     Some(match why.reason.as_ref()? {
         Reason::LoggedIn(_) => ("logged-in", None),
@@ -56,8 +58,8 @@ pub fn not_ready(why: &stored::NotReadyReason) -> Option<(&'static str, Option<&
     })
 }
 
-/// The word for a number of reports whose contacts can be listed; `unknown` for one of a later
-/// release.
+/// Returns the label of a report figure that supports drill-down, or `unknown` for a figure from a
+/// newer release.
 pub fn counted_as(number: CountedAs) -> &'static str {
     match number {
         CountedAs::Offered => "offered",
@@ -85,7 +87,7 @@ pub fn counted_as(number: CountedAs) -> &'static str {
     }
 }
 
-/// Whether a number depends on the days within which customers come again.
+/// Returns whether a figure depends on the repeat-contact window.
 pub fn depends_on_days(number: CountedAs) -> bool {
     matches!(
         number,

@@ -1,46 +1,56 @@
-//! The client of a cluster. It calls any node, and another one if that does not answer.
+//! A client for a Quorumcall cluster, with automatic failover between nodes.
 //!
 //! ```text
-//! identity file → Client ─┬─ channel to endpoint 1 (mutual TLS, opened when first used)
+//! identity file → Client ─┬─ channel to endpoint 1 (mutual TLS, connected on first use)
 //!                         ├─ channel to endpoint 2
 //!                         └─ …
 //! ```
 //!
-//! [`Client`] makes calls. [`Ingress`] and [`Desktop`] keep the streams of front ends and agents
-//! open, and move to another node when one is gone. [`Boards`] and [`watch::Watch`] follow the
-//! state and the events at one node.
+//! [`Client`] makes individual calls. [`Ingress`] and [`Desktop`] maintain the streams of ingresses
+//! and agents, and move to another node when theirs fails. [`Boards`] and [`watch::Watch`] follow
+//! the state and the events at one node.
 //!
-//! A call is tried at one node after the other until the deadline, or for a second if every node
-//! says that it is too early to ask again; a command does not wait for nodes that are down then.
-//! A command carries what makes it safe to repeat (a contact id, a token, a request id), so the
-//! client repeats it until its outcome is known; at the deadline it reports the outcome as unknown.
-//! A node that hangs loses the call to another one within half a second, and later calls ask it last. One that works on a long
-//! answer gets a share of the time.
+//! # Retries
 //!
-//! An identity may name the nodes of one city only. The others are remembered beside it, and asked when none of those it
-//! names can answer.
+//! A call is tried on each node in turn until the deadline. If every node asks to retry later, the
+//! client retries for only one second, and a command does not then wait for nodes that are down.
 //!
-//! A node that has halted or is cut off still answers with the state it has. Reads therefore prefer
-//! an answer that is current, and take the best other one only if there is none.
+//! Commands are idempotent through a contact id, token or request id, so the client retries them
+//! until the outcome is known. At the deadline it reports the outcome as unknown.
 //!
-//! While a cluster is upgraded, its older nodes do not know every call. One that does not is asked once. The others are
-//! asked until one answers: for a second if it is a read, and until the deadline if it is a command. The error
-//! `Unimplemented` means that none of them could answer.
+//! If a node hangs, the call moves to another node within half a second, and later calls try the
+//! slow node last. A node that is working on a long response gets a share of the deadline.
 //!
-//! | module | what it is |
+//! An identity may list the nodes of only one site. The other nodes are cached next to it and tried
+//! when none of the listed nodes can respond.
+//!
+//! # Stale reads
+//!
+//! A halted or partitioned node still responds with the state that it has. Reads therefore prefer a
+//! current response, and fall back to the best stale response only if there is none.
+//!
+//! # Upgrades
+//!
+//! During an upgrade, older nodes do not implement every call. Such a node is tried only once. The
+//! other nodes are retried for one second for a read, and until the deadline for a command. An
+//! `Unimplemented` error means that none of them could respond.
+//!
+//! # Modules
+//!
+//! | module | purpose |
 //! |---|---|
 //! | `identity`, `new_key`, `token`, `invitation`, `program_key`, `bearer` | certificates, keys and secrets |
 //! | `tls`, `renewal` | mutual TLS to nodes; renewal and reloading of the client certificate |
-//! | `question` | what nodes can be asked |
-//! | `endpoint`, `known_nodes`, `rounds`, `silence`, `slow`, `fresh`, `outcome`, `error`, `refusals` | the node to ask next, and what its answer is worth |
-//! | `ingress`, `desktop` | the streams of a front end and of an agent |
-//! | [`commands`], `outbox`, `timeline` | commands over streams that may break; actions that are due later |
-//! | [`islands`] | cities that are cut off, and serve their own callers |
-//! | `boards`, [`watch`], `history`, `replicas` | the state, the events, the last hours; whether all nodes agree |
-//! | `administration`, `identities`, `duty`, [`webhook`], `backup` | what operators do |
-//! | `clock` | the cluster's time, for requests |
-//! | [`ssh_login`] | people who come in by SSH |
-//! | [`live`], [`counters`], [`record`], [`labels`] | the present, counters and closed contacts in JSON; words for people |
+//! | `question` | read-only queries |
+//! | `endpoint`, `known_nodes`, `rounds`, `silence`, `slow`, `fresh`, `outcome`, `error`, `refusals` | node selection and classification of responses |
+//! | `ingress`, `desktop` | ingress and agent streams |
+//! | [`commands`], `outbox`, `timeline` | commands over unreliable streams; scheduled actions |
+//! | [`islands`] | island mode for partitioned sites |
+//! | `boards`, [`watch`], `history`, `replicas` | dashboard snapshots, events, recent history and replica comparison |
+//! | `administration`, `identities`, `duty`, [`webhook`], `backup` | administration |
+//! | `clock` | the cluster's time, for request timestamps |
+//! | [`ssh_login`] | SSH logins |
+//! | [`live`], [`counters`], [`record`], [`labels`] | JSON types for live state, counters and closed contacts; human-readable labels |
 
 #![warn(missing_docs)]
 
@@ -129,49 +139,50 @@ pub use timeline::Timeline;
 pub use tls::{CertificateExpired, certificate_expiry_ms};
 pub use token::{ADDRESSES_MAX as TOKEN_ADDRESSES_MAX, Secret};
 
-/// Time limit for connecting to one node, before another one is asked.
+/// Timeout for connecting to one node before trying another.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Time limit for the TLS handshake after that. The system takes connections for a process that hangs.
+/// Timeout for the TLS handshake. The OS accepts connections even for a process that hangs.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Silence after which a connection with open streams is pinged, and the time limit for the answer. An agent notices a node
-/// that hangs by this alone, while nothing is asked.
+/// Keep-alive interval and timeout for connections with open streams. This is the only way for an
+/// idle agent to detect a hung node.
 const PING_AFTER: Duration = Duration::from_secs(1);
 const PONG_WITHIN: Duration = Duration::from_secs(5);
-/// The least time that a node gets for an answer before another one is asked, if that much is left.
+/// Minimum time that a node gets to respond before another is tried, deadline permitting.
 const ATTEMPT_MIN: Duration = Duration::from_secs(1);
-/// Time limit for all other nodes to contradict one that reports "not found" or "not permitted", or to
-/// complete the answer of one that lacks records. Also the time after which a read fails if some nodes do not know it and
-/// the others are gone.
+/// Time for the other nodes to contradict a "not found" or "not permitted" response, or to improve
+/// on an incomplete one. Also the time after which a read fails if some nodes do not implement it
+/// and the rest are down.
 const OBJECTION: Duration = Duration::from_secs(1);
-/// Time for which all nodes are asked again although each says that it is too early.
+/// How long to keep retrying while every node asks to retry later.
 const TOO_EARLY: Duration = Duration::from_secs(1);
 /// Pause before all endpoints are tried again.
 const PAUSE: Duration = Duration::from_millis(50);
-/// Largest answer in bytes: 1,000 agents of 1 KiB, with room.
+/// Maximum response size: 1,000 agents of 1 KiB each, with headroom.
 const ANSWER_BYTES_MAX: usize = 32 << 20;
 
-/// A client of a cluster. Clones share its connections.
+/// A cluster client. Clones share connections.
 #[derive(Clone, Debug)]
 pub struct Client {
-    /// The nodes by their endpoints, first those that its maker has named.
+    /// The nodes by endpoint, with the explicitly configured nodes first.
     nodes: Vec<(String, Channel)>,
-    /// The number of those. The others are asked when none of them can answer.
+    /// Number of explicitly configured nodes. The rest are tried only when none of these can
+    /// respond.
     named: usize,
     deadline: Duration,
-    /// The elevation under which it makes requests.
+    /// The elevation attached to requests.
     elevation: Option<u64>,
-    /// The beginning of the ids of its requests. None: they have nothing in common.
+    /// A common prefix for request ids, or `None` for fully random ids.
     act: Option<[u8; ACT_BYTES]>,
-    /// The clock that dates its requests.
+    /// The clock used to timestamp requests.
     clock: ClusterClock,
 }
 
 impl Client {
-    /// A client with the principal of `identity`. It uses `endpoints`, or those of the identity if
-    /// there are none; then it knows the other nodes, too, that are remembered beside the identity.
-    /// Connects on first use; each call takes at most `deadline`.
+    /// Creates a client that acts as the principal of `identity`. It connects lazily, and each call
+    /// takes at most `deadline`.
     ///
-    /// A log-in by SSH begins at the node of its machine, whatever the endpoints.
+    /// If `endpoints` is empty, the client uses the identity's endpoints and its cached nodes. An
+    /// SSH login always starts at the local node, regardless of `endpoints`.
     ///
     /// Must be called within a tokio runtime.
     pub fn new(
@@ -188,7 +199,8 @@ impl Client {
         }
     }
 
-    /// Like [`new`](Self::new), but it asks these nodes and no others, also for a log-in by SSH. There must be one at least.
+    /// Like [`new`](Self::new), but uses only `endpoints`, even for an SSH login. `endpoints` must
+    /// not be empty.
     pub fn only_at(
         identity: &Identity,
         endpoints: &[String],
@@ -216,8 +228,8 @@ impl Client {
         named.and_known(identity, known)
     }
 
-    /// This client with the nodes that its identity [remembers](Identity::remember) by now. It keeps the connections that it
-    /// has.
+    /// Returns a clone that uses the nodes currently [cached](Identity::remember) by `identity`.
+    /// Existing connections are kept.
     ///
     /// Must be called within a tokio runtime.
     pub fn with_known(&self, identity: &Identity) -> Result<Self, ClientError> {
@@ -240,52 +252,54 @@ impl Client {
         Ok(self)
     }
 
-    /// A client whose requests of administration name this elevation, as consoles must. They are
-    /// refused as `not-elevated` after it has ended. 0: a console that only looks. None: no
-    /// elevation is needed.
+    /// Sets the elevation attached to administrative requests, as consoles must.
+    ///
+    /// Requests are rejected as `not-elevated` once the elevation has ended. Pass `Some(0)` for a
+    /// read-only console, or `None` if no elevation is needed.
     pub fn under(self, elevation: Option<u64>) -> Self {
         Self { elevation, ..self }
     }
 
-    /// A client whose requests of administration are one act together, such as the move of several agents: their ids begin
-    /// with the same [`ACT_BYTES`], by which the audit trail finds all of them.
+    /// Groups this client's administrative requests into one action, such as moving several agents.
+    /// Their ids share the first [`ACT_BYTES`] bytes, which links them in the audit log.
     pub fn for_one_act(self) -> Self {
         Self { act: Some(rand::random()), ..self }
     }
 
-    /// This client with another deadline for each call.
+    /// Sets the deadline of each call.
     pub fn within(self, deadline: Duration) -> Self {
         Self { deadline, ..self }
     }
 
-    /// Puts this client's elevation into a request.
+    /// Attaches this client's elevation to a request.
     fn sign(&self, request: stored::Request) -> stored::Request {
         stored::Request { elevation: self.elevation, ..request }
     }
 
-    /// The nodes that it asks, by their endpoints.
+    /// Returns the client's nodes as pairs of endpoint and channel.
     pub fn nodes(&self) -> impl Iterator<Item = (&str, &Channel)> {
         self.nodes.iter().map(|(endpoint, channel)| (endpoint.as_str(), channel))
     }
 
-    /// The nodes in the order in which calls ask them: those that kept an earlier one waiting for nothing are the last.
+    /// Returns the nodes in the order in which calls try them. Nodes that recently stalled a call
+    /// come last.
     pub fn nodes_to_ask(&self) -> impl Iterator<Item = (&str, &Channel)> {
         let nodes = slow::in_order(&self.nodes).into_iter();
         nodes.map(|(endpoint, channel)| (endpoint.as_str(), channel))
     }
 
-    /// Takes note of a call that its user made over a node's channel: how long it took, and whether the node has answered.
-    /// This decides which nodes later calls ask first.
+    /// Records the duration and outcome of a call made directly over a node's channel. This affects
+    /// the order in which later calls try nodes.
     pub fn note_call(endpoint: &str, took: Duration, has_answered: bool) {
         slow::note(endpoint, took, has_answered);
     }
 
-    /// Whether its maker has named this node. The others are remembered.
+    /// Returns whether `endpoint` was explicitly configured rather than cached.
     fn is_named(&self, endpoint: &str) -> bool {
         self.nodes[..self.named].iter().any(|(named, _)| named == endpoint)
     }
 
-    /// Asks one node after the other until one answers.
+    /// Tries each node in turn until one responds.
     pub async fn read<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, ClientError>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -293,10 +307,12 @@ impl Client {
         self.read_preferring(ask, |_| Worth::Whole, |_, _| false).await
     }
 
-    /// Asks one node after the other until one gives a current answer: the node has not halted,
-    /// knows a leader, has heard of it a moment ago, and is not far behind. Without one, returns the
-    /// best other answer; its user should show how old it is. If the node lacks records, the others
-    /// get as long as it took, and a second at least, to give a complete answer.
+    /// Tries each node in turn until one returns a current response.
+    ///
+    /// A response is current if the node has not halted, has had recent contact with a leader and
+    /// is not far behind. If there is none, this returns the best stale response, whose age the
+    /// caller should display. If a node lacks records, the other nodes get as long as that node
+    /// took, and at least one second, to return a complete response.
     pub async fn read_fresh<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, ClientError>
     where
         T: Fresh,
@@ -307,9 +323,10 @@ impl Client {
         Ok(answer)
     }
 
-    /// Returns the first whole answer, or after a round the best other one. A node that is behind
-    /// may report "not found" or "not permitted": that counts unless another node has a current
-    /// answer.
+    /// Returns the first current and complete response, or the best other response after one round.
+    ///
+    /// A lagging node may report "not found" or "not permitted". That error stands unless another
+    /// node has a current response.
     async fn read_preferring<T, F>(
         &self,
         ask: impl Fn(Channel) -> F,
@@ -346,15 +363,15 @@ impl Client {
         }
     }
 
-    /// The deadline for one node's answer.
+    /// Returns the deadline for one node's response.
     fn attempt(&self, until: Instant) -> Instant {
         let nodes = u32::try_from(self.nodes.len()).unwrap_or(u32::MAX);
         let share = (self.deadline / nodes).max(ATTEMPT_MIN);
         until.min(Instant::now() + share)
     }
 
-    /// Sends a command to one node after the other until its outcome is known. `send` must send the
-    /// same command each time, with the ids that make it safe to repeat.
+    /// Sends a command to each node in turn until its outcome is known. `send` must send the same
+    /// command each time, including the ids that make it idempotent.
     pub async fn command<F>(&self, send: impl Fn(Channel) -> F) -> Result<Committed, ClientError>
     where
         F: Future<Output = Result<Response<api::Answer>, Status>>,
@@ -372,15 +389,16 @@ impl Client {
     }
 }
 
-/// Noted for a node that does not answer.
+/// The message recorded for a node that does not respond.
 const NO_ANSWER: &str = "no answer in time";
 
-/// The last answer of each node. Kept apart, so that a dead node does not hide another one's error.
+/// The last response of each node, kept separately so that a dead node does not mask another node's
+/// error.
 #[derive(Default)]
 struct Heard(BTreeMap<String, String>);
 
 impl Heard {
-    /// Silence does not replace an earlier answer, which says more.
+    /// Records a response. A timeout does not overwrite an earlier, more informative response.
     fn note(&mut self, endpoint: &str, words: String) {
         if words != NO_ANSWER || !self.0.contains_key(endpoint) {
             self.0.insert(endpoint.to_owned(), words);
@@ -396,24 +414,25 @@ impl Heard {
     }
 }
 
-/// Bytes with which the ids of requests begin that are one act. Those of other requests differ in them, as they are random.
+/// Length of the id prefix shared by the requests of one action. Unrelated requests have random,
+/// and thus different, prefixes.
 pub const ACT_BYTES: usize = 8;
 
-/// A new request of administration: a random id, dated by the clock of this machine.
-/// [`Client::new_request`] uses the cluster's clock.
+/// Creates an administrative request with a random id, timestamped with the local clock.
+/// [`Client::new_request`] uses the cluster's clock instead.
 pub fn new_request() -> stored::Request {
     let id: u128 = rand::random();
     let id = id.to_be_bytes().to_vec().into();
     stored::Request { id, issued_at_ms: clock::wall_ms(), elevation: None }
 }
 
-/// The channel of a log-in by SSH to a node.
+/// Creates the channel from an SSH login to a node.
 fn visit_channel(
     identity: &Identity,
     visit: &Visit,
     endpoint: &str,
 ) -> Result<Channel, ClientError> {
-    // A placeholder: the connector knows the address, and makes TLS.
+    // A placeholder URI: the connector knows the address and handles TLS.
     let node = tonic::transport::Endpoint::from_static("http://ssh")
         .http2_keep_alive_interval(PING_AFTER)
         .keep_alive_timeout(PONG_WITHIN);
@@ -427,7 +446,7 @@ fn visit_channel(
     Ok(node.connect_with_connector_lazy(elsewhere))
 }
 
-/// Has the node answer calls for an island that it has, if there is one, and not for itself.
+/// Routes calls to the island with the given epoch, if any, instead of to the node that hosts it.
 fn addressed(
     node: tonic::transport::Endpoint,
     island: Option<u64>,
@@ -438,7 +457,7 @@ fn addressed(
     Ok(node.origin(format!("https://{authority}").parse().map_err(|_| bad())?))
 }
 
-/// Whether it is host:port.
+/// Returns whether `text` has the form `host:port`.
 fn is_endpoint(text: &str) -> bool {
     text.rsplit_once(':').is_some_and(|(host, port)| {
         !host.is_empty() && port.parse::<u16>().is_ok() && !host.contains('/')
@@ -453,7 +472,8 @@ fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> 
     if !is_endpoint(endpoint) {
         return Err(bad());
     }
-    // The scheme `http` keeps tonic from adding TLS to the connector's. Requests name the `https` origin.
+    // The `http` scheme stops tonic from adding its own TLS on top of the connector's. Requests use
+    // the `https` origin.
     let node = tonic::transport::Endpoint::from_shared(format!("http://{endpoint}"));
     let origin = format!("https://{endpoint}").parse().map_err(|_| bad())?;
     Ok(addressed(node.map_err(|_| bad())?.origin(origin), identity.island)?
@@ -462,12 +482,12 @@ fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> 
         .connect_with_connector_lazy(tls::Connector::new(identity)?))
 }
 
-/// A client of a node's Reads service.
+/// Creates a client for a node's Reads service.
 pub fn reads(channel: Channel) -> ReadsClient<Channel> {
     ReadsClient::new(channel).max_decoding_message_size(ANSWER_BYTES_MAX)
 }
 
-/// Largest answer in bytes that clients should accept.
+/// Returns the maximum response size in bytes that clients should accept.
 pub const fn answer_bytes_max() -> usize {
     ANSWER_BYTES_MAX
 }

@@ -1,8 +1,10 @@
-//! What `-o json` and HTTP both tell of the present. Each flattens these types into its rows, so a new field goes here, once.
-//! The OpenAPI document has the comments on the fields: they are for people who write programs.
+//! JSON types for live state, shared by `-o json` and the HTTP API.
 //!
-//! The rows also have fields to which release 5d74c742 gave two names or forms, such as `with_agents` and `connected`. Programs
-//! read both, so those stay apart.
+//! Both flatten these types into their rows, so a new field needs adding only here. The field
+//! comments appear in the OpenAPI document and are written for API users.
+//!
+//! The rows also have fields that release 5d74c742 published under two names or forms, such as
+//! `with_agents` and `connected`. Clients depend on both, so those fields are not shared.
 
 use acd::limits::INTERVAL;
 use acd::metrics::QueueCounters as Sums;

@@ -1,14 +1,15 @@
-//! A private key that is made here and never sent, and the identity made of it and its certificate.
+//! Generates a private key that never leaves this machine, and builds an identity from the key and
+//! its certificate.
 //!
 //! ```text
-//! FILE.pending: key and request, on disk ─▶ a node signs ─▶ FILE, on disk ─▶ FILE.pending is
-//! removed
+//! FILE.pending: key and request, on disk ─▶ a node signs ─▶ FILE, on disk ─▶ FILE.pending removed
 //! ```
 //!
-//! After an interruption the same command continues: the same key, under the same request, gets the
-//! same certificate.
+//! Rerunning an interrupted command resumes it: the same key and request yield the same
+//! certificate.
 //!
-//! Keys are P-256, which every TLS library can use; nodes of the first release sign only Ed25519 keys.
+//! Keys are P-256, which every TLS library supports. Nodes of the first release sign only Ed25519
+//! keys.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -31,7 +32,7 @@ use webpki::EndEntityCert;
 use super::identity::read_private;
 use super::{Identity, IdentityError, new_request};
 
-/// Errors of making an identity.
+/// An error from creating an identity.
 #[derive(Debug, thiserror::Error)]
 pub enum NewKeyError {
     /// A file cannot be written.
@@ -39,7 +40,7 @@ pub enum NewKeyError {
     File {
         /// The file.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         error: io::Error,
     },
     /// The file exists already.
@@ -51,24 +52,24 @@ pub enum NewKeyError {
     /// A request for another certificate is pending.
     #[error("{} is of another certificate that was asked for and not got", path.display())]
     OtherPending {
-        /// The file with its key.
+        /// The pending key file.
         path: PathBuf,
     },
-    /// The key cannot be made or used.
+    /// The key cannot be generated or used.
     #[error("{what}")]
     Crypto {
         /// The reason.
         what: String,
     },
-    /// The certificate that arrived does not fit the request.
+    /// The received certificate does not match the request.
     #[error("the certificate that came {what}")]
     BadAnswer {
-        /// The defect.
+        /// Description of the mismatch.
         what: &'static str,
     },
 }
 
-/// A key that waits for its certificate.
+/// A private key awaiting its certificate.
 pub struct NewKey {
     pair: KeyPair,
     principal: PrincipalId,
@@ -82,9 +83,11 @@ pub struct NewKey {
 }
 
 impl NewKey {
-    /// A new key, or that of an interrupted run with the same arguments. It is on disk, beside
-    /// `out`. `replace` allows `out` to exist. `request` identifies the ask for a new key's
-    /// certificate, which is valid from the request's date.
+    /// Generates a key and stores it next to `out`, or resumes an interrupted run with the same
+    /// arguments.
+    ///
+    /// `replace` allows overwriting `out`. For a new key, `request` identifies the certificate
+    /// request, and its timestamp starts the certificate's validity.
     pub fn begin(
         out: &Path,
         principal: &PrincipalId,
@@ -127,17 +130,18 @@ impl NewKey {
         Ok(key)
     }
 
-    /// Whether the key is kept in the [pending](Self::pending) file, so that an interrupted run can be resumed.
+    /// Returns whether the key is kept in the [pending](Self::pending) file, so that an interrupted
+    /// run can be resumed.
     pub fn is_resumable(&self) -> bool {
         !self.is_streamed
     }
 
-    /// Whether the key is Ed25519, which not every TLS library can use.
+    /// Returns whether the key is Ed25519, which not every TLS library supports.
     pub fn is_ed25519(&self) -> bool {
         self.pair.is_compatible(&PKCS_ED25519)
     }
 
-    /// Starts again with an Ed25519 key, after a node of the first release refused the key as
+    /// Restarts with an Ed25519 key, after a node of the first release has rejected the key as
     /// `malformed`.
     pub fn use_ed25519(&mut self) -> Result<(), NewKeyError> {
         self.pair = generate(&PKCS_ED25519)?;
@@ -149,17 +153,18 @@ impl NewKey {
         write_private(&self.pending(), &self.to_text(), true)
     }
 
-    /// Whether the key is of an interrupted run: its certificate may exist already.
+    /// Returns whether the key comes from an interrupted run, in which case its certificate may
+    /// already exist.
     pub fn is_resumed(&self) -> bool {
         self.is_resumed
     }
 
-    /// The id of the request for the certificate, by which the audit trail knows it.
+    /// Returns the id of the certificate request, as it appears in the audit log.
     pub fn request_id(&self) -> &[u8] {
         &self.request.id
     }
 
-    /// The request for the certificate.
+    /// Builds the certificate request.
     pub fn ask(&self, reason: Option<&str>) -> Result<api::IssueCertificateRequest, NewKeyError> {
         let signed = CertificateParams::default().serialize_request(&self.pair);
         Ok(api::IssueCertificateRequest {
@@ -171,8 +176,8 @@ impl NewKey {
         })
     }
 
-    /// Writes the identity durably, readable by its owner only. The certificate must be by the same
-    /// authority as that of `of`.
+    /// Writes the identity durably, readable only by its owner. The certificate must come from the
+    /// same CA as that of `of`.
     pub fn write(
         &self,
         issued: &api::IssuedCertificate,
@@ -201,7 +206,7 @@ impl NewKey {
         Ok(identity)
     }
 
-    /// Deletes the pending key. The identity stays.
+    /// Deletes the pending key file, leaving the identity in place.
     pub fn end(self) -> Result<(), NewKeyError> {
         if self.is_streamed {
             return Ok(());
@@ -211,12 +216,12 @@ impl NewKey {
         removed.map_err(|error| NewKeyError::File { path, error })
     }
 
-    /// The file that holds the key until all is done.
+    /// Returns the path of the file that holds the key until the identity is complete.
     pub fn pending(&self) -> PathBuf {
         beside(&self.out, "pending")
     }
 
-    /// Checks that `out` can be written, before a certificate is asked for.
+    /// Checks that `out` can be written, before a certificate is requested.
     fn check_place(&self) -> Result<(), NewKeyError> {
         let is_free = fs::symlink_metadata(&self.out)
             .is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
@@ -226,7 +231,8 @@ impl NewKey {
         }
     }
 
-    /// Whether the identity is written with this key: only a later step was interrupted.
+    /// Returns whether the identity was already written with this key, meaning that only a later
+    /// step was interrupted.
     fn is_written(&self) -> bool {
         Identity::load(&self.out).is_ok_and(|identity| identity.key == self.key_text())
     }
@@ -283,7 +289,7 @@ pub(super) fn encode(tag: &str, der: &[u8]) -> String {
     pem::encode_config(&part, EncodeConfig::new().set_line_ending(LineEnding::LF))
 }
 
-/// The path with `.suffix` appended.
+/// Returns `path` with `.suffix` appended.
 pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".");
@@ -291,13 +297,13 @@ pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
     name.into()
 }
 
-/// Makes changes in the file's folder durable.
+/// Syncs the directory that contains `path`.
 fn sync_folder(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
 }
 
-/// Writes a file that only its owner may read. Atomic: the file is on disk whole, or not at all.
+/// Atomically writes a file that only its owner can read.
 pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
     let new = beside(path, "new");
     let write = || {
@@ -305,7 +311,7 @@ pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<()
             return files::Output::create_secret(path)?.commit_with(text.as_bytes());
         }
         match fs::remove_file(&new) {
-            // The rest of an interrupted run.
+            // Left over from an interrupted run.
             Ok(()) => {}
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => return Err(error),

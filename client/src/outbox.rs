@@ -1,12 +1,12 @@
-//! Outbox for commands over streams that may break. Each command is sent again, over another
-//! stream, until its outcome is known or its time limit has passed.
+//! An outbox for commands sent over unreliable streams. Each command is resent over another stream
+//! until its outcome is known or it times out.
 //!
 //! ```text
 //! ask → waiting ⇄ sent over a stream → answered
-//!          └──────────┴─ too late ───→ answered: unknown or unavailable
+//!          └──────────┴─ timeout ────→ answered: unknown or unavailable
 //! ```
-//! Commands are sent in the order in which they were asked for. One that is sent again may come
-//! after others that were asked for later.
+//!
+//! Commands are sent in submission order, but a resent command may arrive after later ones.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -17,15 +17,15 @@ use tokio::time::Instant;
 
 use super::{ClientError, Committed, Outcome, outcome, too_late};
 
-/// Pause before a command that was not accepted is sent again.
+/// Delay before resending a command that was not accepted.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// A stream without any outcome for this long is given up. After a cluster has lost a node, the
-/// clients that stayed with that node give it up after 3 s.
+/// A stream whose responses carry no final outcome for this long is abandoned, so clients leave a
+/// node that the cluster has lost after 3 s.
 const BARREN_AFTER: Duration = Duration::from_secs(3);
 
-/// A stream that leaves commands without any answer for this long is given up, if there is another one. It is longer than
-/// the commands wait while a leader is elected.
+/// A stream that does not respond at all for this long is abandoned, if there is another stream.
+/// This exceeds the time that commands wait during a leader election.
 const SILENT_AFTER: Duration = Duration::from_secs(5);
 
 /// The serial number of a client's stream.
@@ -35,31 +35,31 @@ pub(super) struct StreamId(pub u64);
 struct Pending<R> {
     request: R,
     until: Instant,
-    /// The stream it was sent over. None: it waits to be sent.
+    /// The stream that the command was sent over, or `None` if it is waiting to be sent.
     sent: Option<StreamId>,
     may_be_done: bool,
-    /// Reason for which its outcome is not known.
+    /// Why the outcome is still unknown.
     last: String,
 }
 
 /// Commands without an outcome.
 pub(super) struct Outbox<R> {
-    /// Time limit of each command.
+    /// Timeout of each command.
     patience: Duration,
-    /// Limit of commands in flight.
+    /// Maximum number of commands in flight.
     in_flight_max: usize,
-    /// Limit of commands in all.
+    /// Maximum total number of commands.
     pending_max: usize,
     next_tag: u64,
     pending: BTreeMap<u64, Pending<R>>,
     waiting: VecDeque<u64>,
-    /// Commands that were not accepted, each with the end of its pause; in order.
+    /// Commands that were not accepted, each with its retry time, in order.
     pausing: VecDeque<(Instant, u64)>,
     in_flight: usize,
-    /// A stream over which commands come back without an outcome, and the time of the first such
-    /// answer.
+    /// A stream that returns responses without a final outcome, and the time of the first such
+    /// response.
     barren: Option<(StreamId, Instant)>,
-    /// The stream over which commands were sent last, and since when it owes the next answer.
+    /// The stream last used for sending, and the time since which a response has been outstanding.
     owes: Option<(StreamId, Instant)>,
 }
 
@@ -82,7 +82,7 @@ impl<R: Clone> Outbox<R> {
         }
     }
 
-    /// Adds a command, and returns its tag. None: the outbox is full.
+    /// Adds a command and returns its tag, or `None` if the outbox is full.
     pub fn ask(&mut self, request: R) -> Option<u64> {
         if self.pending.len() >= self.pending_max {
             return None;
@@ -100,12 +100,12 @@ impl<R: Clone> Outbox<R> {
         self.pending.len()
     }
 
-    /// Whether a pending command matches.
+    /// Returns whether any pending command satisfies `is`.
     pub fn any(&self, is: impl Fn(&R) -> bool) -> bool {
         self.pending.values().any(|pending| is(&pending.request))
     }
 
-    /// The next command to send. The caller calls [`sent`](Self::sent) once it is sent.
+    /// Returns the next command to send. Call [`sent`](Self::sent) after sending it.
     pub fn next(&mut self, now: Instant) -> Option<(u64, &R)> {
         while let Some((at, tag)) = self.pausing.front().copied()
             && at <= now
@@ -138,7 +138,7 @@ impl<R: Clone> Outbox<R> {
         }
     }
 
-    /// Puts all that was sent over a lost stream back to the front of the queue.
+    /// Moves all commands sent over a lost stream back to the front of the queue.
     pub fn lost(&mut self, stream: StreamId, why: &str) {
         let mut again = Vec::new();
         for (tag, pending) in &mut self.pending {
@@ -156,7 +156,7 @@ impl<R: Clone> Outbox<R> {
         }
     }
 
-    /// Takes an answer. None: it is not final, or no command waits for it.
+    /// Processes a response. Returns `None` if it is not final or matches no pending command.
     pub fn answered(
         &mut self,
         over: StreamId,
@@ -166,7 +166,7 @@ impl<R: Clone> Outbox<R> {
     ) -> Option<Done<R>> {
         let pending = self.pending.get_mut(&tag).filter(|p| p.sent == Some(over));
         self.in_flight -= usize::from(pending.is_some());
-        // Also the answer to a command that was given up shows that the stream speaks.
+        // A response to a cancelled command also shows that the stream is alive.
         if self.owes.is_none_or(|(owing, _)| owing == over) {
             self.owes = (self.in_flight > 0).then_some((over, now));
         }
@@ -190,40 +190,43 @@ impl<R: Clone> Outbox<R> {
         }
     }
 
-    /// The reason to leave a stream, if there is one: all its commands come back without an
-    /// outcome, as from a node that has lost the others. Another node may still reach them.
+    /// Returns a reason to abandon `stream` if its commands keep coming back without an outcome, as
+    /// from a partitioned node. Another node may still reach the quorum.
     pub fn is_barren(&self, stream: StreamId, now: Instant) -> Option<String> {
         let (_, since) = self.barren.filter(|(barren, _)| *barren == stream)?;
         let words = || format!("nothing has had an outcome for {} s", BARREN_AFTER.as_secs());
         (now >= since + BARREN_AFTER).then(words)
     }
 
-    /// When a stream counts as silent unless it answers before. None: it owes no answer.
+    /// Returns the time at which `stream` counts as unresponsive, or `None` if no response is
+    /// outstanding.
     pub fn silent_at(&self, stream: StreamId) -> Option<Instant> {
         let (_, since) = self.owes.filter(|(owing, _)| *owing == stream)?;
         Some(since + SILENT_AFTER)
     }
 
-    /// Removes a command whose time limit has passed.
+    /// Removes and returns a command that has timed out.
     pub fn expired(&mut self, now: Instant) -> Option<Done<R>> {
-        // All have the same time limit, so the oldest command expires first.
+        // All commands have the same timeout, so the oldest expires first.
         let (tag, _) =
             self.pending.first_key_value().filter(|(_, pending)| pending.until <= now)?;
         self.give_up(*tag)
     }
 
-    /// Removes a command before its time limit. None: it has an outcome. The stream goes on owing its answer: a silent node may
-    /// still carry it out when it wakes, unless the stream is given up before.
+    /// Cancels a command before its timeout. Returns `None` if it already has an outcome.
+    ///
+    /// The stream's response stays outstanding, because a stalled node may still apply the command
+    /// when it resumes, unless the stream is abandoned first.
     pub fn give_up(&mut self, tag: u64) -> Option<Done<R>> {
         let pending = self.pending.remove(&tag)?;
         self.in_flight -= usize::from(pending.sent.is_some());
-        // An answer with its outcome may be on its way.
+        // A response with the outcome may be in flight.
         let may_be_done = pending.may_be_done || pending.sent.is_some();
         Some((tag, pending.request, Err(too_late(may_be_done, self.patience, pending.last))))
     }
 
-    /// The earliest time at which [`next`](Self::next) or [`expired`](Self::expired) may return
-    /// more.
+    /// Returns the earliest time at which [`next`](Self::next) or [`expired`](Self::expired) may
+    /// yield another command.
     pub fn next_due(&self) -> Option<Instant> {
         let late = self.pending.first_key_value().map(|(_, pending)| pending.until);
         let again = self.pausing.front().map(|(at, _)| *at);
@@ -274,7 +277,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_was_sent_over_a_stream_that_broke_is_sent_again_first() {
+    async fn commands_on_broken_stream_are_resent_first() {
         let mut outbox = outbox();
         let tags: Vec<_> = ["a", "b", "c"].map(|name| outbox.ask(name)).into_iter().collect();
         assert_eq!(tags, [Some(1), Some(2), Some(3)]);
@@ -290,7 +293,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_was_not_taken_is_sent_again_after_a_pause_until_it_is_too_late() {
+    async fn unaccepted_command_is_retried_until_timeout() {
         let mut outbox = outbox();
         let tag = outbox.ask("a").expect("room");
         assert_eq!(send(&mut outbox, FIRST), Some(tag));
@@ -308,7 +311,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_stream_over_which_everything_comes_back_is_to_be_left() {
+    async fn stream_without_outcomes_is_abandoned() {
         let mut outbox = outbox();
         let tag = outbox.ask("a").expect("room");
         let end = Instant::now() + BARREN_AFTER;
@@ -320,14 +323,14 @@ mod tests {
         }
         assert!(outbox.is_barren(FIRST, Instant::now()).is_some());
         assert_eq!(outbox.is_barren(SECOND, Instant::now()), None);
-        // One outcome is enough.
+        // One outcome resets the timer.
         assert_eq!(send(&mut outbox, FIRST), Some(tag));
         assert!(outbox.answered(FIRST, tag, committed(), Instant::now()).is_some());
         assert_eq!(outbox.is_barren(FIRST, Instant::now()), None);
     }
 
     #[tokio::test]
-    async fn what_is_given_up_is_not_sent_any_more() {
+    async fn cancelled_command_is_not_resent() {
         let mut outbox = outbox();
         let [first, second] = ["a", "b"].map(|name| outbox.ask(name).expect("room"));
         assert_eq!(send(&mut outbox, FIRST), Some(first));
@@ -340,7 +343,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_stream_that_leaves_what_was_given_up_without_an_answer_is_silent() {
+    async fn unanswered_cancelled_command_still_marks_stream_unresponsive() {
         let mut outbox = outbox();
         let [first, second] = ["a", "b"].map(|name| outbox.ask(name).expect("room"));
         let silent_at = Instant::now() + SILENT_AFTER;
@@ -348,7 +351,7 @@ mod tests {
         tokio::time::advance(Duration::from_secs(1)).await;
         assert!(outbox.give_up(first).is_some());
         assert_eq!(outbox.silent_at(FIRST), Some(silent_at));
-        // The answer comes after all.
+        // The response arrives after all.
         assert!(outbox.answered(FIRST, first, committed(), Instant::now()).is_none());
         assert_eq!(outbox.silent_at(FIRST), None);
 
@@ -359,7 +362,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_late_after_it_was_sent_may_have_been_done() {
+    async fn timeout_after_sending_yields_unknown_outcome() {
         let mut outbox = outbox();
         let tag = outbox.ask("a").expect("room");
         assert_eq!(send(&mut outbox, FIRST), Some(tag));

@@ -1,4 +1,4 @@
-//! Outcomes of commands: committed, refused, or not known yet.
+//! Command outcomes: committed, rejected or not yet known.
 
 use std::time::Duration;
 
@@ -12,21 +12,21 @@ use super::{ClientError, refusals};
 /// A committed command.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Committed {
-    /// Index of its log entry.
+    /// Index of the command's log entry.
     pub index: u64,
     /// The reply.
     pub reply: Reply,
 }
 
-/// The meaning of an answer to a command.
+/// The interpretation of a response to a command.
 pub(super) enum Outcome {
-    /// Its outcome is known.
+    /// The outcome is final.
     Known(Result<Committed, ClientError>),
-    /// Not known yet: the command should be repeated.
+    /// The outcome is not known yet; the command should be retried.
     Open {
         /// Whether the command may be in the log.
         may_be_done: bool,
-        /// Reason for which its outcome is not known.
+        /// Why the outcome is unknown.
         why: String,
     },
 }
@@ -63,7 +63,7 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
     }
 }
 
-/// The error of a command whose time limit has passed.
+/// Returns the error for a command that timed out.
 pub(super) fn too_late(may_be_done: bool, within: Duration, last: String) -> ClientError {
     match may_be_done {
         true => ClientError::Unknown { last },

@@ -1,4 +1,4 @@
-//! Keys of programs: a secret that is shown once. A gateway uses it to act for the program.
+//! API keys: secrets, shown only once, with which a gateway acts on behalf of an integration.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -12,19 +12,19 @@ use tonic::metadata::{Ascii, MetadataValue};
 
 /// The prefix of all keys, so that people and secret scanners recognise one.
 const PREFIX: &str = "qc_";
-/// Random bytes of a key: 160 bits cannot be guessed, and make 32 letters and digits.
+/// Random bytes per key. 160 bits cannot be guessed and encode as 32 base32 characters.
 const SECRET_BYTES: usize = 20;
 const SECRET_DIGITS: usize = 32;
 
-/// The key of a program, with its secret. `Debug` does not print it.
+/// An API key's secret. `Debug` redacts it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct ProgramKey {
     secret: String,
-    /// From where the program asks the gateway that uses it. None: nobody said so.
+    /// The address from which the integration called the gateway, if known.
     address: Option<IpAddr>,
 }
 
-/// A new secret with this prefix.
+/// Generates a random secret with the given prefix.
 pub(super) fn drawn(prefix: &str) -> String {
     let mut bytes = [0; SECRET_BYTES];
     rand::rng().fill_bytes(&mut bytes);
@@ -38,37 +38,37 @@ impl fmt::Debug for ProgramKey {
 }
 
 impl ProgramKey {
-    /// A new key, from the system's entropy.
+    /// Generates a random key from the system's entropy source.
     pub fn draw() -> Self {
         Self { secret: drawn(PREFIX), address: None }
     }
 
-    /// Parses a key as it was shown. None: the text is not a key.
+    /// Parses a key. Returns `None` if the format is invalid.
     pub fn parse(text: &str) -> Option<Self> {
         is_secret(text, PREFIX).then(|| Self { secret: text.to_owned(), address: None })
     }
 
-    /// The key with its secret, to be shown to its owner.
+    /// Returns the secret in clear, for showing to its owner.
     pub fn reveal(&self) -> &str {
         &self.secret
     }
 
-    /// The public half, a hash: all that the cluster keeps.
+    /// Returns the secret's hash, which is all that the cluster stores.
     pub fn public(&self) -> PublicKey {
         PublicKey::of_program(sha256(&self.secret))
     }
 
-    /// 32 hex digits derived from the key and a text: always the same for both.
+    /// Deterministically derives 32 hex digits from the key and `text`.
     pub fn derive(&self, text: &str) -> String {
         derived(&self.secret, text)
     }
 
-    /// The key with the address of the program, which its calls name for the audit trail.
+    /// Attaches the integration's address, which calls then pass on for the audit log.
     pub fn used_from(self, address: IpAddr) -> Self {
         Self { address: Some(address), ..self }
     }
 
-    /// A call as the program, over the connection of a gateway.
+    /// Creates a request authenticated with this key, to send over a gateway's connection.
     pub fn request<T>(&self, message: T) -> Request<T> {
         let mut request = carried(&self.secret, message);
         let address = self.address.map(|address| address.to_string());
@@ -80,7 +80,7 @@ impl ProgramKey {
     }
 }
 
-/// Whether a text is a prefix and as many digits as secrets have.
+/// Returns whether `text` is `prefix` followed by a well-formed secret.
 pub(super) fn is_secret(text: &str, prefix: &str) -> bool {
     let is_digit = |b: u8| matches!(b, b'a'..=b'z' | b'2'..=b'7');
     text.strip_prefix(prefix)
@@ -93,12 +93,12 @@ pub(super) fn sha256(text: &str) -> [u8; 32] {
     hash
 }
 
-/// 32 hex digits derived from a secret and a text.
+/// Derives 32 hex digits from `secret` and `text`.
 pub(super) fn derived(secret: &str, text: &str) -> String {
     HEXLOWER.encode(&sha256(&format!("{secret}\0{text}"))[..16])
 }
 
-/// A call with a secret.
+/// Creates a request with `secret` as its bearer token.
 pub(super) fn carried<T>(secret: &str, message: T) -> Request<T> {
     let mut request = Request::new(message);
     // Cannot fail: secrets have only letters, digits and `_`.
@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_read_as_it_was_shown_and_nothing_else_is() {
+    fn key_round_trips_and_invalid_text_is_rejected() {
         let key = ProgramKey::draw();
         assert_eq!(ProgramKey::parse(key.reveal()), Some(key.clone()));
         assert_ne!(ProgramKey::draw(), key);
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cluster_knows_it_by_its_hash() {
+    fn public_key_is_hash_of_secret() {
         let key = ProgramKey::parse("qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa").expect("a key");
         let hash = "17baa7f0f34f89bc0362e81be78c1b5c9564212eef7bcc73c0332cf7ef7848c3";
         assert_eq!(key.public().as_str(), format!("quorumcall-key {hash}"));

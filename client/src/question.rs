@@ -1,4 +1,4 @@
-//! Questions: the messages that nodes answer without changing anything, each with the method that takes it.
+//! Read-only queries, each mapped to its gRPC method.
 
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
@@ -11,12 +11,12 @@ use tonic::transport::Channel;
 use super::bearer::on_behalf_of;
 use super::{ANSWER_BYTES_MAX, Bearer, Client, ClientError};
 
-/// A message that nodes answer without changing anything.
+/// A read-only query.
 pub trait Question {
-    /// What they answer.
+    /// The response type.
     type Answer;
 
-    /// Asks one node after the other, on behalf of `owner` if there is one.
+    /// Sends the query to each node in turn, on behalf of `owner` if given.
     fn put(
         self,
         client: &Client,
@@ -25,8 +25,9 @@ pub trait Question {
 }
 
 impl Client {
-    /// Asks a question: one node after the other, until one gives a current answer, as
-    /// [`read_fresh`](Self::read_fresh) does. The first answer counts if it does not say how old it is.
+    /// Sends a query to each node in turn until one returns a current response, like
+    /// [`read_fresh`](Self::read_fresh). For a response type without freshness, the first response
+    /// is returned.
     pub async fn ask<Q: Question>(&self, question: Q) -> Result<Q::Answer, ClientError> {
         question.put(self, None).await
     }

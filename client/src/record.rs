@@ -1,4 +1,5 @@
-//! Closed contacts in JSON, as reports and records tell them. Fields are added, never renamed.
+//! JSON types for closed contacts, as used in reports and records. Fields may be added but never
+//! renamed.
 
 use proto::stored::v1 as stored;
 use schemars::JsonSchema;
@@ -85,7 +86,7 @@ pub struct ClosedContact {
 }
 
 impl ClosedContact {
-    /// What a record tells.
+    /// Converts a stored record.
     pub fn of(record: &stored::ContactRecord) -> Self {
         Self {
             channel: record.channel().into(),
@@ -132,7 +133,8 @@ pub struct Amendment {
 }
 
 impl Amendment {
-    /// None: it is of a later release, or a part of the contact's way, which the record has.
+    /// Converts a stored amendment. Returns `None` for an amendment from a newer release, or for
+    /// part of the contact's history, which the record covers.
     pub fn of(stored: &stored::Amendment) -> Option<Self> {
         use stored::amendment::What;
         let nothing = Self::default();
@@ -177,7 +179,7 @@ pub struct Moment {
 }
 
 impl Moment {
-    /// None: it is of a later release.
+    /// Converts a stored history event. Returns `None` for an event from a newer release.
     pub fn of(stored: &stored::Moment) -> Option<Self> {
         let at = |what: &str| Self {
             after_ms: stored.after_ms,
@@ -203,7 +205,7 @@ impl Moment {
             What::Consulted(consult) => Self { consult: Some(consult), ..at("consulted") },
             What::Conferred(consult) => Self { consult: Some(consult), ..at("conferred") },
             What::WrappedUp(agent) => Self { agent: Some(agent), ..at("wrapped-up") },
-            // The customer asked for it.
+            // The customer requested the callback.
             What::BecameCallback(0) => at("became-callback"),
             What::BecameCallback(cause) => {
                 let cause = cause.try_into().unwrap_or_default();

@@ -1,7 +1,8 @@
-//! What refusals name, beside their words.
+//! A side table for the template values of rejections.
 //!
-//! [`ClientError`] was released with the code and the words of a refusal, and programs match and make it by these fields alone.
-//! So what a node tells beside them is kept here for a while, and found by the words.
+//! [`ClientError`] was released with only a rejection's code and message, and callers construct and
+//! match it by those fields. The values that a node sends in addition are therefore cached here for
+//! a while, keyed by message.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -10,10 +11,10 @@ use proto::api::v1::answer::Refused;
 
 use super::ClientError;
 
-/// The refusals that are kept: more than a program puts into words at one time.
+/// Number of cached rejections; more than a client formats at one time.
 const KEPT_MAX: usize = 256;
 
-/// The latest refusals, each once, the last one last.
+/// The most recent distinct rejections, oldest first.
 static LATEST: Mutex<VecDeque<Refused>> = Mutex::new(VecDeque::new());
 
 fn latest() -> MutexGuard<'static, VecDeque<Refused>> {
@@ -21,7 +22,7 @@ fn latest() -> MutexGuard<'static, VecDeque<Refused>> {
     LATEST.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Keeps a refusal that names something.
+/// Caches a rejection if it has template values.
 pub(super) fn keep(refused: &Refused) {
     if refused.values.is_empty() {
         return;
@@ -35,8 +36,11 @@ pub(super) fn keep(refused: &Refused) {
 }
 
 impl ClientError {
-    /// The refusal as the node told it, with its code and with what its words name. It names nothing if the node is of an older
-    /// release, or has told it long ago. None: this is no refusal of a command.
+    /// Returns the rejection with its code and template values, or `None` if this error is not a
+    /// command rejection.
+    ///
+    /// The values are empty if the node runs an older release or the rejection has been evicted
+    /// from the cache.
     pub fn refusal(&self) -> Option<Refused> {
         let (code, message) = match self {
             Self::Refused { code, message } => (Some(code), message),
@@ -58,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_refusal_names_is_known_for_a_while() {
+    fn rejection_values_are_cached_temporarily() {
         let refused = |queue: &str| Refused {
             index: 7,
             code: "queue-closed".into(),

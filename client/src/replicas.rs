@@ -1,4 +1,4 @@
-//! Each node's own status: who leads, and whether all nodes have the same state.
+//! Per-node status: finding the leader and comparing state hashes.
 
 use std::time::Duration;
 
@@ -10,24 +10,24 @@ use tonic::transport::Channel;
 
 use super::{Client, ClientError, answer_bytes_max, failed};
 
-/// Time limit for the status of one node.
+/// Timeout for one node's status.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-/// Pause before the nodes are asked again.
+/// Delay before polling the nodes again.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(20);
 
-/// The states of all nodes, compared.
+/// The result of comparing the states of all nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// The log index up to which all had applied the log.
+    /// The log index that all nodes had applied.
     pub applied: u64,
-    /// The hash of the first node's state at that index: 32 hex digits.
+    /// The first node's state hash at that index, as 32 hex digits.
     pub state_hash: String,
     /// Whether all nodes have this hash.
     pub equal: bool,
 }
 
 impl Client {
-    /// The status of the cluster and of a node, by that node.
+    /// Returns one node's view of the cluster and of itself.
     pub async fn cluster_at(channel: Channel) -> Result<api::GetClusterResponse, ClientError> {
         let mut client = ReadsClient::new(channel).max_decoding_message_size(answer_bytes_max());
         let request = api::GetClusterRequest { linearizable: false };
@@ -41,7 +41,8 @@ impl Client {
         }
     }
 
-    /// The position of the node that reports itself as leader. Waits for one until the deadline.
+    /// Returns the index of the node that reports itself as leader, waiting until the deadline for
+    /// one.
     pub async fn leader(&self) -> Result<usize, ClientError> {
         let until = Instant::now() + self.deadline;
         let mut last = "no node leads".to_owned();
@@ -69,13 +70,13 @@ impl Client {
         }
     }
 
-    /// The connection to a node, by the position of its endpoint.
+    /// Returns the channel to the node at index `at`.
     pub fn node(&self, at: usize) -> Option<Channel> {
         self.nodes.get(at).map(|(_, channel)| channel.clone())
     }
 
-    /// Waits until all nodes have applied the same entries, at most until the deadline, and
-    /// compares their states. No client should be writing meanwhile.
+    /// Waits, until the deadline, for all nodes to reach the same log index, then compares their
+    /// state hashes. No client should write meanwhile.
     pub async fn compare_states(&self) -> Result<Comparison, ClientError> {
         let until = Instant::now() + self.deadline;
         loop {
@@ -102,9 +103,9 @@ impl Client {
     }
 }
 
-/// Compares states. None: the nodes have not applied the same entries.
+/// Compares the nodes' state hashes. Returns `None` if the nodes are at different log indexes.
 ///
-/// A node whose state differs halts, and never reaches the index of the others.
+/// A halted node counts as a mismatch, because a node that diverges halts and never catches up.
 fn compare(answers: &[api::GetClusterResponse]) -> Option<Comparison> {
     let halted = answers.iter().find(|answer| {
         answer.freshness.as_ref().is_some_and(|freshness| freshness.halted.is_some())
@@ -143,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn states_are_compared_at_the_same_entry_only() {
+    fn states_are_compared_only_at_same_index() {
         assert_eq!(compare(&[says(7, "a"), says(8, "a")]), None);
         assert!(compare(&[says(7, "a"), says(7, "a"), says(7, "a")]).is_some_and(|c| c.equal));
         assert!(compare(&[says(7, "a"), says(7, "b")]).is_some_and(|c| !c.equal));

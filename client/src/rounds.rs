@@ -1,6 +1,7 @@
-//! Asks one node after the other, round after round, until the deadline.
+//! The retry loop: tries each node in turn, in rounds, until the deadline.
 //!
-//! Which node is next, and what an answer means, is the same for all methods of [`Client::read`] and [`Client::command`].
+//! Node selection and response handling are shared by all callers of [`Client::read`] and
+//! [`Client::command`].
 
 use std::mem::take;
 use std::time::Duration;
@@ -22,18 +23,18 @@ struct Rounds<'a> {
     client: &'a Client,
     begun: Instant,
     until: Instant,
-    /// The nodes that each round asks: all but those that do not know the call.
+    /// The nodes tried in each round, excluding those that do not implement the call.
     nodes: Vec<&'a (String, Channel)>,
-    /// How many of them the client was given. The others are remembered, and may be out of reach from here.
+    /// Number of explicitly configured nodes. The rest are cached and may be unreachable from here.
     named: usize,
-    /// The number of nodes that this round has asked.
+    /// Number of nodes tried in this round.
     asked: usize,
-    /// The node that was asked last, and when.
+    /// The node tried last, and when.
     endpoint: &'a str,
     asked_at: Instant,
-    /// The last node of this round that has answered.
+    /// The last node that responded in this round.
     answered: Option<&'a (String, Channel)>,
-    /// Nodes of this round that do not know yet.
+    /// Number of nodes in this round that asked to retry later.
     too_early: usize,
     heard: Heard,
 }
@@ -56,7 +57,8 @@ impl<'a> Rounds<'a> {
         }
     }
 
-    /// The next node to ask, and the deadline for its answer. `others_until`: the time limit for those that are remembered.
+    /// Returns the next node to try and the deadline for its response. `others_until` is the
+    /// deadline for cached nodes.
     fn next_node(&mut self, others_until: Option<Instant>) -> Option<(Channel, Instant)> {
         let now = Instant::now();
         let is_too_late = others_until.is_some_and(|until| until <= now);
@@ -77,7 +79,7 @@ impl<'a> Rounds<'a> {
         Some((channel.clone(), latest.min(now + share.max(ATTEMPT_MIN))))
     }
 
-    /// The latest deadline for the nodes that the client was given: it leaves some time for the others.
+    /// Returns the latest deadline for configured nodes, which reserves some time for cached nodes.
     fn time_for_named(&self, now: Instant) -> Instant {
         if self.named == self.nodes.len() {
             return self.until;
@@ -86,8 +88,8 @@ impl<'a> Rounds<'a> {
         (now + ATTEMPT_MIN).max(self.until - left).min(self.until)
     }
 
-    /// Waits for the answer of the node that was asked last. None: there was none in time, or the node says nothing while
-    /// another one does.
+    /// Waits for the current node's response. Returns `None` on timeout, or if the node is
+    /// unresponsive while another is alive.
     async fn answer<T>(&mut self, until: Instant, asked: impl Future<Output = T>) -> Option<T> {
         tokio::select! {
             biased;
@@ -96,8 +98,10 @@ impl<'a> Rounds<'a> {
         }
     }
 
-    /// Returns when the node that was asked last need not be waited for any longer. If it is silent, the one that is there is
-    /// asked next. That may be one that has answered already, though not well.
+    /// Completes when the wait for the current node should end.
+    ///
+    /// If the node is unresponsive, the node that proved alive is tried next. That may be a node
+    /// that has already given an imperfect response.
     async fn given_up(&mut self, until: Instant) {
         let (asked, others) = self.nodes.split_at(self.asked);
         let Some(node) = asked.last() else { return sleep_until(until).await };
@@ -110,24 +114,24 @@ impl<'a> Rounds<'a> {
         }
     }
 
-    /// Takes note of what the node that was asked last has said, if that does not help.
+    /// Records an unusable response from the current node.
     fn note(&mut self, words: String) {
         slow::note(self.endpoint, self.asked_at.elapsed(), false);
         self.heard.note(self.endpoint, words);
     }
 
-    /// Takes note that the node that was asked last has answered.
+    /// Records that the current node responded.
     fn note_answer(&mut self) {
         self.answered = self.nodes[..self.asked].last().copied();
         slow::note(self.endpoint, self.asked_at.elapsed(), true);
     }
 
-    /// Takes note that the node that was asked last does not know the call, because its program is older. It has done
-    /// nothing, and is not asked again.
+    /// Records that the current node runs an older release that does not implement the call. The
+    /// call had no effect there, and the node is not tried again.
     ///
     /// # Errors
     ///
-    /// No node knows the call.
+    /// Fails if no node implements the call.
     fn note_older(&mut self, status: &Status) -> Result<(), ClientError> {
         self.asked -= 1;
         self.nodes.remove(self.asked);
@@ -143,7 +147,7 @@ impl<'a> Rounds<'a> {
     ///
     /// # Errors
     ///
-    /// The deadline is over, or no node knows yet.
+    /// Fails if the deadline has passed or the nodes keep asking to retry later.
     async fn begin_again(&mut self) -> Result<(), ClientError> {
         sleep(PAUSE).await;
         (self.asked, self.answered) = (0, None);
@@ -160,20 +164,20 @@ impl<'a> Rounds<'a> {
     }
 }
 
-/// A read on its way from node to node.
+/// The retry state of a read.
 pub(super) struct Reading<'a> {
     rounds: Rounds<'a>,
-    /// The time at which the last node was asked.
+    /// Time at which the current node was tried.
     begun: Instant,
-    /// Whether a node has answered in this round.
+    /// Whether any node has responded in this round.
     is_answered: bool,
-    /// What a node has refused in this round.
+    /// A "not found" or "not permitted" error from this round.
     refused: Option<ClientError>,
-    /// The answer of a node that does not know the call.
+    /// The error from a node that does not implement the call.
     unimplemented: Option<ClientError>,
-    /// The time limit for other nodes to say more than one that has answered.
+    /// Deadline for other nodes to improve on a response already received.
     objection: Option<Instant>,
-    /// The time limit for remembered nodes, once a node has answered that the client was given.
+    /// Deadline for cached nodes, set once a configured node has responded.
     others_until: Option<Instant>,
 }
 
@@ -190,11 +194,13 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// The next node to ask, and the deadline for its answer. None: the round is over.
+    /// Returns the next node to try and the deadline for its response, or `None` at the end of the
+    /// round.
     ///
     /// # Errors
     ///
-    /// The round is over, a node has refused, and no other one has contradicted it.
+    /// Fails at the end of a round in which a node returned an error that no other node
+    /// contradicted.
     pub fn next_node(&mut self) -> Result<Option<(Channel, Instant)>, ClientError> {
         let Some((node, until)) = self.rounds.next_node(self.others_until) else {
             (self.is_answered, self.objection, self.others_until) = (false, None, None);
@@ -204,20 +210,20 @@ impl<'a> Reading<'a> {
         Ok(Some((node, self.objection.map_or(until, |objection| until.min(objection)))))
     }
 
-    /// Waits for the answer of the node that was asked last. None: there is none.
+    /// Waits for the current node's response. Returns `None` if there is none.
     pub async fn answer<T>(&mut self, until: Instant, asked: impl Future<Output = T>) -> Option<T> {
         self.rounds.answer(until, asked).await
     }
 
-    /// Takes note that the node that was asked last has answered.
+    /// Records that the current node responded.
     pub fn note_heard(&mut self) {
         self.rounds.note_answer();
     }
 
-    /// Takes note of an answer that may not be the best one.
+    /// Records a response that another node may improve on.
     pub fn note_answer(&mut self, worth: &Worth) {
         self.is_answered = true;
-        // An old answer is worth a moment, and what a current one lacks is not.
+        // A stale response justifies a short wait for cached nodes; an incomplete one does not.
         self.limit_others(if matches!(worth, Worth::Stale) { OBJECTION } else { Duration::ZERO });
         if matches!(worth, Worth::Incomplete) {
             self.refused = None;
@@ -226,7 +232,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Leaves remembered nodes so much time, if the node that was asked last is not one itself.
+    /// Limits the time left for cached nodes, unless the current node is itself cached.
     fn limit_others(&mut self, left: Duration) {
         if self.rounds.client.is_named(self.rounds.endpoint) {
             let until = Instant::now() + left;
@@ -238,11 +244,11 @@ impl<'a> Reading<'a> {
         self.rounds.note(NO_ANSWER.into());
     }
 
-    /// Takes note of an error.
+    /// Records an error from the current node.
     ///
     /// # Errors
     ///
-    /// No other node can answer instead.
+    /// Fails if the error cannot be retried on another node.
     pub fn note_error(&mut self, status: &Status) -> Result<(), ClientError> {
         if is_elsewhere(status) {
             self.rounds.too_early += usize::from(is_too_early(status.metadata()));
@@ -254,11 +260,11 @@ impl<'a> Reading<'a> {
             self.unimplemented = Some(failed(status));
             return Ok(());
         }
-        // A node reports this only after it has asked a majority.
+        // This is authoritative: a node reports it only after checking with a quorum.
         if status.code() == Code::Unauthenticated {
             return Err(failed(status));
         }
-        // Another node has answered already, so this error does not matter.
+        // Another node has already responded, so ignore this error.
         if self.is_answered || self.refused.is_some() {
             return Ok(());
         }
@@ -277,24 +283,26 @@ impl<'a> Reading<'a> {
     ///
     /// # Errors
     ///
-    /// The deadline is over, no node knows yet, or some do not know the call and the others are gone.
+    /// Fails if the deadline has passed, the nodes keep asking to retry later, or some nodes do not
+    /// implement the call and the rest are down.
     pub async fn begin_again(&mut self) -> Result<(), ClientError> {
         let again = self.rounds.begin_again().await;
         if let Err(ClientError::NotYet { .. }) = again {
             return again;
         }
-        // Some callers can do without the answer. They must not wait for long, and must learn this at their deadline, too.
+        // Some callers can fall back if the call is unimplemented. Report that promptly, and also
+        // at the deadline.
         let is_over = again.is_err() || self.rounds.begun.elapsed() >= OBJECTION;
         self.unimplemented.take_if(|_| is_over).map_or(again, Err)
     }
 }
 
-/// A command on its way from node to node.
+/// The retry state of a command.
 pub(super) struct Sending<'a> {
     rounds: Rounds<'a>,
-    /// Whether the command may be in the log, judging by the answers so far.
+    /// Whether the command may be in the log, judging by the responses so far.
     may_be_done: bool,
-    /// Nodes of this round that could not be connected with.
+    /// Number of nodes in this round that could not be connected to.
     down: usize,
 }
 
@@ -303,17 +311,18 @@ impl<'a> Sending<'a> {
         Self { rounds: Rounds::new(client), may_be_done: false, down: 0 }
     }
 
-    /// The next node to ask, and the deadline for its answer. None: the round is over.
+    /// Returns the next node to try and the deadline for its response, or `None` at the end of the
+    /// round.
     pub fn next_node(&mut self) -> Option<(Channel, Instant)> {
         self.rounds.next_node(None)
     }
 
-    /// Waits for the answer of the node that was asked last. None: there is none.
+    /// Waits for the current node's response. Returns `None` if there is none.
     pub async fn answer<T>(&mut self, until: Instant, sent: impl Future<Output = T>) -> Option<T> {
         self.rounds.answer(until, sent).await
     }
 
-    /// The outcome, by the answer of the node that was asked last. None: it is not known yet.
+    /// Interprets the current node's response. Returns `None` if the outcome is not known yet.
     pub async fn outcome(
         &mut self,
         answer: Option<Result<Response<api::Answer>, Status>>,
@@ -339,7 +348,7 @@ impl<'a> Sending<'a> {
             }
             Err(status) if status.code() == Code::Unimplemented => {
                 let error = self.rounds.note_older(&status).err()?;
-                // A node may have done it before it got an older program.
+                // A node may have applied the command before it was downgraded.
                 return Some(Err(match self.may_be_done {
                     true => ClientError::Unknown { last: words(&status) },
                     false => error,
@@ -348,7 +357,7 @@ impl<'a> Sending<'a> {
             Err(status) => return Some(Err(failed(&status))),
         };
         self.may_be_done |= may_be_done;
-        // What may be done is repeated until the deadline: only its outcome tells.
+        // A command that may have been applied is retried until the deadline, to learn its outcome.
         self.rounds.too_early += usize::from(is_too_early && !self.may_be_done);
         self.rounds.note(why);
         None
@@ -358,10 +367,10 @@ impl<'a> Sending<'a> {
     ///
     /// # Errors
     ///
-    /// The deadline is over, or no node can do it yet.
+    /// Fails if the deadline has passed or no node can execute the command yet.
     pub async fn begin_again(&mut self) -> Result<(), ClientError> {
         let down = take(&mut self.down);
-        // If all others lack what it takes, nobody need wait for those that are down.
+        // If all reachable nodes ask to retry later, do not wait for those that are down.
         let is_hopeless = self.rounds.too_early + down >= self.rounds.nodes.len();
         if self.rounds.too_early > 0 && is_hopeless && !self.may_be_done {
             self.rounds.too_early += down;

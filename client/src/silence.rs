@@ -1,18 +1,19 @@
-//! Nodes that say nothing, told from those that work on a long answer.
+//! Distinguishes unresponsive nodes from nodes that are working on a slow response.
 //!
-//! A process that hangs and a city that is cut off look like a node that takes its time. So a node that has not answered yet is
-//! asked whether it is there. If it says nothing to that either, all others are asked, and the first one that is there gets the
-//! call:
+//! A hung process or a partitioned site looks the same as a slow node. A node that has not
+//! responded yet is therefore sent a health probe. If the probe also goes unanswered, all other
+//! nodes are probed, and the first to respond gets the call:
 //!
 //! ```text
-//! call ──200 ms──▶ is it there? ──200 ms──▶ are the others? ──▶ the first one that is
+//! call ──200 ms──▶ probe the node ──200 ms──▶ probe the others ──▶ first to respond
 //! ```
 //!
-//! Hedged requests (Dean and Barroso, "The Tail at Scale") would ask a second node at once. That saves some of the time, but
-//! has several nodes work on each long report, just when they are busy.
+//! Hedged requests (Dean and Barroso, "The Tail at Scale") would call a second node immediately.
+//! That saves some time, but makes several nodes compute each long report just when they are busy.
 //!
-//! Over a slow line, a node may seem silent that is not. The last node of a round has no others, and gets all of its time, unless
-//! one has answered already: if that one says sooner that it is there, its answer counts.
+//! Over a slow link, a live node may appear unresponsive. The last node of a round has no
+//! alternatives and gets its full time, unless an earlier node has responded. If that earlier node
+//! answers a probe first, its response is used.
 
 use std::error::Error as _;
 use std::future::pending;
@@ -28,15 +29,18 @@ use tonic::transport::Channel;
 
 use super::slow;
 
-/// Time for the answer to a call, before the node is asked whether it is there.
+/// Time to wait for a call's response before probing the node.
 pub(super) const PATIENCE: Duration = Duration::from_millis(200);
-/// Time to say so, before the others are asked.
+/// Time to wait for the probe before probing the other nodes.
 const SAYS_WITHIN: Duration = Duration::from_millis(200);
-/// The pause before a node that was there is asked again.
+/// Interval between probes of a live node.
 const AGAIN_AFTER: Duration = Duration::from_millis(500);
 
-/// Returns once a node is silent and another one is there: the place of that one among the others. Later calls ask the silent
-/// one last. Never returns if the node is there, or if there is no other. `patience`: the time before the node is asked.
+/// Completes when the given node is unresponsive and one of `others` is alive, and returns that
+/// node's index in `others`.
+///
+/// The first probe is sent after `patience`. Later calls try the unresponsive node last. Never
+/// completes while the node is alive, or if `others` is empty.
 pub async fn until_silent(
     (endpoint, node): &(String, Channel),
     others: &[&(String, Channel)],
@@ -51,16 +55,18 @@ pub async fn until_silent(
     other
 }
 
-/// Completes once a node says anything. Never if it cannot be reached: then the call itself fails, too.
+/// Completes when `node` responds to a probe. Never completes if the node is unreachable, in which
+/// case the call itself fails too.
 async fn is_there(node: Channel) {
     let said = HealthClient::new(node).check(HealthCheckRequest::default()).await;
-    // A refusal is a sign of life as well. Only an error of the connection has a cause.
+    // An error response is also a sign of life. Only connection errors have a source.
     if said.is_err_and(|status| status.source().is_some()) {
         pending::<()>().await;
     }
 }
 
-/// `is_there` asks a node by its place: 0 for the one that got the call, then the others.
+/// Implements `until_silent`. `is_there` probes a node by index: 0 is the node that has the call,
+/// followed by the others.
 async fn first_other<F: Future<Output = ()>>(
     patience: Duration,
     others: usize,
@@ -102,9 +108,9 @@ mod tests {
     const MINUTE: Duration = Duration::from_secs(60);
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_node_loses_its_call_to_the_first_one_that_is_there() {
+    async fn unresponsive_node_loses_call_to_first_live_node() {
         let begun = Instant::now();
-        // Its neighbour hangs, too.
+        // The next node hangs too.
         let is_there = |place| async move {
             match place {
                 2 => sleep(Duration::from_millis(80)).await,
@@ -117,9 +123,9 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_falls_silent_later_loses_its_call_within_a_second() {
+    async fn node_that_hangs_later_loses_call_within_one_second() {
         let begun = Instant::now();
-        // It is there when it is asked first.
+        // The node answers the first probe.
         let is_there = |place: usize| async move {
             if place == 0 && begun.elapsed() > 2 * PATIENCE {
                 pending::<()>().await;
@@ -130,16 +136,16 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_works_on_a_long_answer_keeps_its_call() {
+    async fn busy_node_keeps_its_call() {
         let is_there = |place| async move { assert_eq!(place, 0, "nobody else is troubled") };
         assert!(timeout(MINUTE, first_other(PATIENCE, 3, is_there)).await.is_err());
-        // Over a slow line, all take long, and it was asked first.
+        // Over a slow link all probes are slow, and the current node was probed first.
         let is_far = |_| sleep(Duration::from_millis(900));
         assert!(timeout(MINUTE, first_other(PATIENCE, 3, is_far)).await.is_err());
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_last_node_has_nobody_to_lose_its_call_to() {
+    async fn last_node_keeps_its_call() {
         assert!(timeout(MINUTE, first_other(PATIENCE, 0, |_| pending())).await.is_err());
     }
 }

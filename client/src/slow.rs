@@ -1,7 +1,8 @@
-//! Nodes that kept a call waiting for nothing, as one does whose process hangs: its system still takes connections.
+//! Tracks nodes that stalled a call, such as a hung process whose OS still accepts connections.
 //!
-//! Calls ask the other nodes first, so that such a node costs its time once, and not each call. Now and then one call asks
-//! it first again. All clients of this process share what they learn: the console opens one for each command.
+//! Calls try other nodes first, so that such a node delays one call instead of every call.
+//! Occasionally one call tries it first again. The table is shared by all clients in the process,
+//! because the console creates a client per command.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -10,20 +11,20 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tonic::transport::Channel;
 
-/// A call that takes this long for nothing makes its node a slow one.
+/// A call that fails after this long marks its node as slow.
 const SLOW_AFTER: Duration = Duration::from_secs(1);
-/// Time after which one call asks a slow node first again.
+/// Time after which one call tries a slow node first again.
 const AGAIN_AFTER: Duration = Duration::from_secs(15);
 
-/// By address: until when others are asked first.
+/// Maps each slow node's address to the time until which it is tried last.
 static SLOW: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
 
 fn slow() -> MutexGuard<'static, BTreeMap<String, Instant>> {
-    // Consistent after every statement, so also after a panic.
+    // The map is consistent after every statement, so poisoning is harmless.
     SLOW.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Takes note of a call to a node: how long it took, and whether the node has answered it.
+/// Records the duration and outcome of a call to a node.
 pub(super) fn note(endpoint: &str, took: Duration, has_answered: bool) {
     if has_answered {
         slow().remove(endpoint);
@@ -32,12 +33,12 @@ pub(super) fn note(endpoint: &str, took: Duration, has_answered: bool) {
     }
 }
 
-/// Takes note of a node that says nothing.
+/// Marks a node as slow.
 pub(super) fn silent(endpoint: &str) {
     slow().insert(endpoint.to_owned(), Instant::now() + AGAIN_AFTER);
 }
 
-/// The nodes in the order in which a call asks them: the slow ones last.
+/// Returns the nodes in the order in which a call should try them, with slow nodes last.
 pub(super) fn in_order<'a>(
     nodes: impl IntoIterator<Item = &'a (String, Channel)>,
 ) -> Vec<&'a (String, Channel)> {
@@ -46,7 +47,7 @@ pub(super) fn in_order<'a>(
     for node in nodes {
         match slow.get_mut(&node.0) {
             Some(until) if *until > now => last.push(node),
-            // Only this call asks it, until it has answered.
+            // Let only this call try the node until it has responded.
             Some(until) => {
                 *until = now + AGAIN_AFTER;
                 first.push(node);

@@ -1,5 +1,7 @@
-//! The SSH log-in of the node on this machine, for people who come in by SSH: it knows them, so they need
-//! no certificate. Its session is good at the [other nodes](elsewhere), too.
+//! SSH login through the local node.
+//!
+//! The node knows users who log in over SSH, so they need no certificate. Their session is also
+//! valid on [other nodes](elsewhere).
 
 pub(super) mod elsewhere;
 
@@ -20,35 +22,37 @@ use tokio::net::UnixStream;
 use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
-/// The endpoint of the node at which somebody has logged in.
+/// The pseudo-endpoint of the node at which the user logged in.
 pub const THIS_MACHINE: &str = "this machine";
-/// Time limit for an answer: the node asks a majority whether a key is still valid.
+/// Response timeout, which allows the node to check with a quorum that a key is still valid.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
-/// The longest answer to a session, in bytes.
+/// Maximum length in bytes of the reply to a `session` line.
 const ANSWER_BYTES_MAX: usize = 1_024;
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
-/// The node's word that a session is over: with its time, its key, or because the node restarted while
-/// it alone knew it.
+/// The node reported that the session has ended: it expired, its key was removed, or the only node
+/// that knew it restarted.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub(super) struct SessionOver(String);
 
-/// The session of a person who came in by SSH. The secret is never printed.
+/// The session of a user who logged in over SSH. `Debug` redacts the secret.
 #[derive(Clone)]
 pub struct Visit {
     socket: PathBuf,
     secret: String,
-    /// The person.
+    /// The user.
     pub principal: PrincipalId,
-    /// The cluster's number: 32 hex digits.
+    /// The cluster id, as 32 hex digits.
     pub cluster: String,
-    /// The authority's certificate, DER.
+    /// The CA certificate, in DER form.
     pub authority: Vec<u8>,
-    /// Held open: when it closes, however this program ends, the node ends the session.
+    /// A connection held open so that the node ends the session when this process exits for any
+    /// reason.
     held: Option<Arc<BlockingStream>>,
-    /// The nodes that the cluster has named. All identities of the visit share them, as it has no file for them.
+    /// Nodes discovered from the cluster. Shared by all identities of the session, which has no
+    /// cache file.
     pub(super) known: Arc<Mutex<Vec<String>>>,
 }
 
@@ -58,7 +62,7 @@ impl std::fmt::Debug for Visit {
     }
 }
 
-/// Sends one line to the node. Returns the answer with its connection, or the reason why there is none.
+/// Sends one line to the node and returns the reply with the connection, or an error message.
 fn ask(socket: &Path, line: &str) -> Result<(String, BlockingStream), String> {
     let asked = || {
         let mut stream = BlockingStream::connect(socket)?;
@@ -78,31 +82,32 @@ fn ask(socket: &Path, line: &str) -> Result<(String, BlockingStream), String> {
     }
 }
 
-/// The ticket for the holder of an SSH key; `sshd` asks for it. `uid` is the account used to log
-/// in.
+/// Requests a ticket for the owner of an SSH key, on behalf of `sshd`. `uid` is the account used to
+/// log in.
 ///
 /// # Errors
 ///
-/// The reason why there is no ticket.
+/// Returns the reason why no ticket was issued.
 pub fn ticket_for_key(socket: &Path, uid: u32, key: &str) -> Result<String, String> {
     ask(socket, &format!("key {uid} {key}")).map(|(ticket, _)| ticket)
 }
 
-/// The ticket for the name in a certificate of OpenSSH, which is valid until this time, in seconds since
-/// 1970.
+/// Requests a ticket for the name in an OpenSSH certificate that is valid until `until`, in seconds
+/// since the Unix epoch.
 ///
 /// # Errors
 ///
-/// The reason why there is no ticket.
+/// Returns the reason why no ticket was issued.
 pub fn ticket_for_name(socket: &Path, uid: u32, name: &str, until: u64) -> Result<String, String> {
     ask(socket, &format!("name {uid} {name} {until}")).map(|(ticket, _)| ticket)
 }
 
-/// The same, also with the time from which it is valid: one from before somebody of this name was removed is no good.
+/// Like `ticket_for_name`, but also passes the start of validity, so that a certificate issued
+/// before a principal of that name was removed is rejected.
 ///
 /// # Errors
 ///
-/// The reason why there is no ticket.
+/// Returns the reason why no ticket was issued.
 pub fn ticket_for_certificate(
     socket: &Path,
     uid: u32,
@@ -111,18 +116,19 @@ pub fn ticket_for_certificate(
     until: u64,
 ) -> Result<String, String> {
     let asked = ask(socket, &format!("name {uid} {name} {until} {from}"));
-    // A node that still runs the release before does not know the last word.
+    // A node of the previous release does not accept the last argument.
     asked.map(|(ticket, _)| ticket).or_else(|_| ticket_for_name(socket, uid, name, until))
 }
 
 impl Visit {
-    /// Opens a session with a ticket. After its first use, a ticket works only for the same SSH
-    /// connection: one word that tells connections apart. `from`: how and from where, for the audit
-    /// trail.
+    /// Opens a session with a ticket.
+    ///
+    /// After its first use, a ticket is bound to `connection`, a single word that identifies the
+    /// SSH connection. `from` gives the login method and source address for the audit log.
     ///
     /// # Errors
     ///
-    /// The reason for the refusal.
+    /// Returns the reason for the rejection.
     pub fn begin(
         socket: &Path,
         ticket: &str,
@@ -147,11 +153,13 @@ impl Visit {
         })
     }
 
-    /// Ends the session. That takes a moment if the node of this machine is silent. One that is not ended ends by its time.
+    /// Ends the session. Blocks briefly if the local node is unresponsive. A session that cannot be
+    /// ended expires on its own.
     pub fn leave(&self) {
         self.leave_elsewhere();
-        // The node ends it when this connection closes, as it does now. A second sign-out would be refused, and stand in the
-        // audit trail. A node that was restarted has closed the connection.
+        // The node ends the session when the held connection closes, which is about to happen. A
+        // second sign-out would be rejected and audited. If the node has restarted, the connection
+        // is already closed.
         let is_held = self.held.as_ref().is_some_and(|held| {
             let read = held.set_nonblocking(true).and_then(|()| (&mut &**held).read(&mut [0]));
             read.is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
@@ -165,14 +173,14 @@ impl Visit {
         drop(left);
     }
 
-    /// Tells a node whose connection this is.
+    /// Authenticates a new connection with the session secret.
     async fn greet<S>(&self, mut stream: S) -> Result<TokioIo<S>, BoxError>
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
         stream.write_all(format!("session {}\n", self.secret).as_bytes()).await?;
         stream.flush().await?;
-        // Nothing after the line is read, as gRPC follows it.
+        // Read byte by byte so as not to consume the gRPC data that follows the line.
         let mut answer = Vec::new();
         while answer.len() < ANSWER_BYTES_MAX {
             match stream.read_u8().await? {
@@ -215,7 +223,7 @@ mod tests {
     use crate::{Client, ClientError, Identity, reads};
 
     #[tokio::test]
-    async fn a_session_that_is_over_is_told_at_once_and_not_asked_for_again() {
+    async fn ended_session_fails_immediately_without_retry() {
         let folder = tempfile::tempdir().expect("a folder");
         let socket = folder.path().join("ssh");
         let node = UnixListener::bind(&socket).expect("a socket");
@@ -237,7 +245,7 @@ mod tests {
             held: None,
             known: Arc::default(),
         };
-        // Programs name endpoints that count for other identities only.
+        // Callers pass endpoints that apply only to other identities.
         let named = ["127.0.0.1:9".to_owned()];
         let client = Client::new(&Identity::of_visit(visit), &named, Duration::from_secs(60));
         let ask =

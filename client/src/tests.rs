@@ -1,4 +1,4 @@
-//! How a client weighs the answers of several nodes. No network is used.
+//! Tests of how a client ranks responses from several nodes, without a network.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -23,7 +23,7 @@ use tonic::transport::{Endpoint, Server};
 
 use super::*;
 
-/// Connects to a node in memory. None: it cannot be reached.
+/// An in-memory connector. `None` simulates an unreachable node.
 #[derive(Clone)]
 struct Dial(Option<mpsc::UnboundedSender<DuplexStream>>);
 
@@ -50,7 +50,7 @@ fn channel_by(dial: Dial) -> Channel {
     Endpoint::from_static("http://node").connect_with_connector_lazy(dial)
 }
 
-/// A node that knows no call at all. That is enough to say that it is there.
+/// Returns a channel to a node that implements no calls, which is enough to answer a probe.
 fn living() -> Channel {
     let (dialled, incoming) = mpsc::unbounded_channel();
     let incoming = stream::unfold(incoming, |mut incoming| async move {
@@ -61,9 +61,9 @@ fn living() -> Channel {
     channel_by(Dial(Some(dialled)))
 }
 
-/// A client of three nodes, of which the test has named so many.
+/// Returns a client of three nodes, of which the first `named` are explicitly configured.
 fn client_of(named: usize) -> Client {
-    // Each test has its own nodes: this process remembers which of them were slow.
+    // Use distinct names per test, because slow nodes are tracked process-wide.
     static CLIENTS: AtomicU64 = AtomicU64::new(0);
     let client = CLIENTS.fetch_add(1, Ordering::Relaxed);
     let channel = channel_by(Dial(None));
@@ -79,7 +79,7 @@ fn client() -> Client {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_is_behind_does_not_say_what_is_missing() {
+async fn not_found_from_lagging_node_is_overruled() {
     let asked = Cell::new(0);
     let knows_later = |_| {
         let is_first = asked.replace(asked.get() + 1) == 0;
@@ -95,7 +95,7 @@ async fn a_node_that_is_behind_does_not_say_what_is_missing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_missing_is_told_soon_though_other_nodes_are_silent() {
+async fn not_found_is_reported_promptly_despite_unresponsive_nodes() {
     let (asked, begun) = (Cell::new(0), Instant::now());
     let missing = |_| {
         let is_first = asked.replace(asked.get() + 1) == 0;
@@ -112,7 +112,7 @@ async fn what_is_missing_is_told_soon_though_other_nodes_are_silent() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_no_node_knows_yet_is_asked_again_for_a_moment_only() {
+async fn read_is_retried_only_briefly_if_no_node_is_ready() {
     let missing = || {
         let mut status = Status::unavailable("records are on their way");
         status.metadata_mut().insert(proto::RETRY_AFTER, MetadataValue::from_static("10"));
@@ -123,7 +123,7 @@ async fn what_no_node_knows_yet_is_asked_again_for_a_moment_only() {
     assert!(matches!(refused, Err(ClientError::NotYet { .. })), "{refused:?}");
     assert_eq!(begun.elapsed().as_secs(), TOO_EARLY.as_secs());
 
-    // One is restarted, and has the records.
+    // One node is restarting and has the records.
     let (asked, begun) = (Cell::new(0), Instant::now());
     let third_starts = |_| {
         let is_third = asked.replace(asked.get() + 1) % 3 == 2;
@@ -144,7 +144,7 @@ fn found(incomplete: bool) -> api::GetContactResponse {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_one_node_lacks_is_asked_of_the_others_for_a_moment() {
+async fn incomplete_response_is_briefly_retried_on_other_nodes() {
     let asked = Cell::new(0);
     let second_has_all = |_| {
         let is_first = asked.replace(asked.get() + 1) == 0;
@@ -169,7 +169,7 @@ async fn what_one_node_lacks_is_asked_of_the_others_for_a_moment() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_outcome_is_known_when_no_node_has_begun() {
+async fn outcome_is_known_if_no_node_started_command() {
     let not_begun = |_| async {
         let mut status = Status::unavailable("no majority");
         status.metadata_mut().insert(proto::NOT_DONE, MetadataValue::from_static("1"));
@@ -183,7 +183,7 @@ async fn the_outcome_is_known_when_no_node_has_begun() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_no_node_can_do_yet_is_repeated_for_a_moment_only_unless_it_may_be_done() {
+async fn deferred_command_is_retried_briefly_unless_possibly_applied() {
     let begun = Instant::now();
     let error = client().command(|_| async { Ok(not_yet()) }).await.expect_err("nobody does it");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
@@ -196,7 +196,7 @@ async fn what_no_node_can_do_yet_is_repeated_for_a_moment_only_unless_it_may_be_
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_command_does_not_wait_for_a_node_that_is_down_if_the_others_cannot_do_it_yet() {
+async fn deferred_command_does_not_wait_for_down_node() {
     let asked = Cell::new(0);
     let second_is_down = |_| {
         let number = asked.replace(asked.get() + 1);
@@ -209,7 +209,7 @@ async fn a_command_does_not_wait_for_a_node_that_is_down_if_the_others_cannot_do
     assert_eq!(begun.elapsed().as_secs(), TOO_EARLY.as_secs());
 }
 
-/// The answer of a node that lacks records which the command needs.
+/// Returns the response of a node that lacks records needed by the command.
 fn not_yet() -> Response<api::Answer> {
     let message = "records are on their way".to_owned();
     let unavailable = api::answer::Unavailable { message, leader: None };
@@ -219,7 +219,7 @@ fn not_yet() -> Response<api::Answer> {
     answer
 }
 
-/// Calls of which the first breaks, and may have been carried out.
+/// Returns a mock call whose first attempt breaks and may have been applied.
 fn after_a_break<T>(
     answer: impl Fn() -> Result<T, Status>,
 ) -> impl Fn(Channel) -> Ready<Result<T, Status>> {
@@ -230,7 +230,7 @@ fn after_a_break<T>(
     }
 }
 
-/// The answer of a node whose program is older than the call.
+/// Returns the error of a node whose release does not implement the call.
 fn unheard_of() -> Status {
     Status::unimplemented("there is no such call here")
 }
@@ -242,7 +242,7 @@ fn done() -> Response<api::Answer> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_older_nodes_do_not_know_is_asked_of_an_upgraded_one_until_it_answers() {
+async fn call_unknown_to_old_nodes_is_retried_on_upgraded_node() {
     let asked = Cell::new(0);
     let second_is_upgraded = |_| {
         let before = asked.replace(asked.get() + 1);
@@ -261,7 +261,7 @@ async fn what_older_nodes_do_not_know_is_asked_of_an_upgraded_one_until_it_answe
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_no_node_knows_is_told_at_once_and_soon_if_other_nodes_are_gone() {
+async fn unimplemented_is_reported_promptly() {
     let is_unimplemented = |error: &ClientError| {
         matches!(error, ClientError::Failed { code: Code::Unimplemented, .. })
     };
@@ -294,13 +294,14 @@ async fn what_no_node_knows_is_told_at_once_and_soon_if_other_nodes_are_gone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_may_be_done_is_not_denied_by_nodes_that_do_not_know_it() {
+async fn unimplemented_does_not_mask_unknown_outcome() {
     let error =
         client().command(after_a_break(|| Err(unheard_of()))).await.expect_err("nobody knows");
     assert!(matches!(error, ClientError::Unknown { .. }), "{error}");
 }
 
-/// Calls of which every third one, from the first on, gets no answer; the others get their number.
+/// Returns a mock call in which every third attempt, starting with the first, hangs. The other
+/// attempts return their number.
 fn every_third_is_silent(asked: &Cell<u64>) -> impl Fn(Channel) -> BoxFuture<'static, Answer> {
     move |_| {
         let number = asked.replace(asked.get() + 1);
@@ -316,7 +317,7 @@ fn every_third_is_silent(asked: &Cell<u64>) -> impl Fn(Channel) -> BoxFuture<'st
 type Answer = Result<Response<u64>, Status>;
 
 #[tokio::test(start_paused = true)]
-async fn a_silent_node_costs_its_time_once_and_is_asked_again_by_one_call() {
+async fn unresponsive_node_delays_one_call_and_is_retried_later() {
     let (client, asked) = (client(), Cell::new(0));
     let share = client.deadline / 3;
     let first_is_silent = every_third_is_silent(&asked);
@@ -325,7 +326,7 @@ async fn a_silent_node_costs_its_time_once_and_is_asked_again_by_one_call() {
         client.read(&first_is_silent).await.expect("an answer");
         begun.elapsed()
     };
-    // The first node is silent, the second one answers.
+    // The first node hangs and the second responds.
     assert!(took().await >= share);
     assert!(took().await.is_zero(), "the second one was asked first");
     tokio::time::advance(Duration::from_secs(60)).await;
@@ -334,7 +335,7 @@ async fn a_silent_node_costs_its_time_once_and_is_asked_again_by_one_call() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn reads_and_commands_leave_a_silent_node_for_one_that_is_there() {
+async fn reads_and_commands_fail_over_from_unresponsive_node() {
     let mut client = client();
     client.nodes[2].1 = living();
     let asked = Cell::new(0);
@@ -358,7 +359,7 @@ async fn reads_and_commands_leave_a_silent_node_for_one_that_is_there() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn silent_nodes_do_not_hold_up_the_answer_of_one_that_hears_no_leader() {
+async fn unresponsive_nodes_do_not_delay_stale_response() {
     let mut client = client();
     client.nodes[0].1 = living();
     let (asked, begun) = (Cell::new(0), Instant::now());
@@ -377,7 +378,7 @@ async fn silent_nodes_do_not_hold_up_the_answer_of_one_that_hears_no_leader() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn remembered_nodes_are_asked_if_those_that_were_named_cannot_answer() {
+async fn cached_nodes_are_tried_when_configured_nodes_fail() {
     let asked = Cell::new(0);
     let first = |answer: fn() -> Result<Response<&'static str>, Status>| {
         asked.set(0);
@@ -400,7 +401,7 @@ async fn remembered_nodes_are_asked_if_those_that_were_named_cannot_answer() {
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
     assert_eq!(asked.get(), 1, "nobody else needs to be asked");
 
-    // One that hangs leaves them some time.
+    // A hung configured node leaves some time for the cached nodes.
     asked.set(0);
     let hangs = every_third_is_silent(&asked);
     assert_eq!(client_of(1).read(hangs).await.expect("an answer"), 1);

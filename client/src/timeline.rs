@@ -1,4 +1,4 @@
-//! A queue of scheduled actions: what a front end or a desktop will do while nothing comes from the cluster.
+//! A queue of scheduled actions, which an ingress or desktop runs between events from the cluster.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ impl<A> Timeline<A> {
         self.actions.insert((at, self.last), action);
     }
 
-    /// Takes the next action that is due.
+    /// Removes and returns the next due action.
     pub fn due(&mut self, now: Instant) -> Option<A> {
         let first = self.actions.first_entry().filter(|first| first.key().0 <= now)?;
         Some(first.remove())
@@ -38,12 +38,12 @@ impl<A> Timeline<A> {
         }
     }
 
-    /// Whether an action is scheduled for which `is` holds.
+    /// Returns whether any scheduled action satisfies `is`.
     pub fn any(&self, is: impl Fn(&A) -> bool) -> bool {
         self.actions.values().any(is)
     }
 
-    /// Gives up all actions.
+    /// Cancels all actions.
     pub fn clear(&mut self) {
         self.actions.clear();
     }

@@ -1,4 +1,5 @@
-//! Join tokens, made here. The cluster gets only the hash of the secret's public half.
+//! Client-side generation of join tokens. The cluster receives only the hash of the public key
+//! derived from the secret.
 
 use data_encoding::BASE64URL_NOPAD;
 use prost::Message;
@@ -12,34 +13,35 @@ use super::Identity;
 
 /// Prefix of a token: its kind and version.
 const PREFIX: &str = "qcj2.";
-/// Bytes of the checksum at its end.
+/// Length of the trailing checksum.
 const CHECK_BYTES: usize = 4;
-/// Limit of addresses in a token.
+/// Maximum number of addresses in a token.
 pub const ADDRESSES_MAX: usize = 5;
 
 /// The secret in a join token.
 pub struct Secret([u8; 32]);
 
 impl Secret {
-    /// A new secret, from the system's entropy.
+    /// Generates a random secret from the system's entropy source.
     pub fn draw() -> Self {
         let mut bytes = [0; 32];
         rand::rng().fill_bytes(&mut bytes);
         Self(bytes)
     }
 
-    /// The number by which the cluster knows the secret. The secret is the seed of an Ed25519 key;
-    /// the number is the first 16 bytes of the SHA-256 of the public half. The joining node signs
-    /// with the private half.
+    /// Returns the hash by which the cluster identifies the secret.
+    ///
+    /// The secret is the seed of an Ed25519 key, and the hash is the first 16 bytes of the SHA-256
+    /// of the public key. The joining node signs with the private key.
     pub fn hash(&self) -> u128 {
-        // Every 32 bytes are a valid seed.
+        // Any 32 bytes are a valid seed.
         let key = Ed25519KeyPair::from_seed_unchecked(&self.0).expect("32 bytes");
         let mut half = [0; 16];
         half.copy_from_slice(&digest(&SHA256, key.public_key().as_ref()).as_ref()[..16]);
         u128::from_be_bytes(half)
     }
 
-    /// The token as text, for the node that is to join.
+    /// Encodes the token as text for the joining node.
     pub fn token(
         &self,
         identity: &Identity,

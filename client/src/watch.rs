@@ -1,4 +1,4 @@
-//! A watch: the events of a cluster, entry by entry, from one node.
+//! Watches: streams of cluster events from one node, entry by entry.
 
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::{Filter, Kind};
@@ -14,10 +14,10 @@ use super::{Bearer, ClientError, answer_bytes_max, failed, words};
 #[derive(Debug)]
 pub struct Watch {
     responses: Streaming<api::WatchResponse>,
-    /// The last entry that arrived whole.
+    /// Cursor of the last entry received in full.
     token: api::Token,
-    /// Events of the next entry so far. A large entry comes in parts, and the token changes only
-    /// with the last one.
+    /// Events received so far for the next entry. A large entry arrives in parts, and the token
+    /// advances only with the last.
     parts: Vec<stored::Event>,
 }
 
@@ -26,7 +26,7 @@ pub struct Watch {
 pub struct Happened {
     /// Index of the entry.
     pub index: u64,
-    /// Log time of the entry: ms since 1970-01-01T00:00:00Z.
+    /// Log time of the entry, in ms since the Unix epoch.
     pub stamp_ms: u64,
     /// The events, in order.
     pub events: Vec<stored::Event>,
@@ -35,16 +35,16 @@ pub struct Happened {
 /// The reason why a watch ended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatchError {
-    /// The node no longer keeps the events after the token.
+    /// The node no longer retains the events after the token.
     #[error("what happened meanwhile is not kept by the node any more")]
     Compacted,
-    /// The node is behind the token, is ending, or cannot be reached: try another node, or later.
+    /// The node is behind the token, shutting down or unreachable. Retry later or on another node.
     #[error("{0}")]
     Elsewhere(String),
 }
 
 impl Watch {
-    /// Watches the events after `after`, all of them or only these kinds.
+    /// Watches the events after `after`. A non-empty `kinds` restricts the watch to those kinds.
     pub async fn open(
         channel: Channel,
         after: Option<api::Token>,
@@ -53,7 +53,7 @@ impl Watch {
         Self::begin(channel, Request::new(asked(after, kinds))).await
     }
 
-    /// As [`open`](Self::open), in the name of a program or a person.
+    /// Like [`open`](Self::open), on behalf of the owner of an API key or session.
     pub async fn open_for(
         owner: impl Into<Bearer>,
         channel: Channel,
@@ -74,12 +74,12 @@ impl Watch {
         Ok(Self { responses: responses.into_inner(), token, parts: Vec::new() })
     }
 
-    /// The token to continue from.
+    /// Returns the token from which to resume.
     pub fn token(&self) -> api::Token {
         self.token
     }
 
-    /// Waits until the watch has begun. It delivers all later events.
+    /// Waits until the watch has started. All later events will be delivered.
     pub async fn started(&mut self) -> Result<(), WatchError> {
         let response = self.message().await?;
         self.token = response.token.unwrap_or(self.token);
@@ -90,8 +90,8 @@ impl Watch {
         }
     }
 
-    /// The next entry with events; or one without, if only the token is new, as told to whoever is limited to a part of the
-    /// centre. Cancel safe.
+    /// Waits for the next entry with events. A scoped principal may also receive entries without
+    /// events, which only advance the token. Cancel safe.
     pub async fn next(&mut self) -> Result<Happened, WatchError> {
         loop {
             let response = self.message().await?;
@@ -110,7 +110,7 @@ impl Watch {
                     }
                 }
                 Some(News::Ended(ended)) => return Err(why(ended.why())),
-                // News that only a newer node sends.
+                // Ignore messages that only a newer node sends.
                 Some(News::Started(_)) | None => {}
             }
         }

@@ -1,4 +1,4 @@
-//! Webhooks: those there are, new secrets, and the types of events.
+//! Webhook listing, secret generation and event types.
 
 use acd::webhook::WebhookSecret;
 use data_encoding::BASE64;
@@ -7,10 +7,10 @@ use rand::Rng;
 
 use super::{Client, ClientError};
 
-/// Random bytes of a secret: as many as the hash has that signs with it.
+/// Random bytes per secret, equal to the output size of the signing hash.
 const SECRET_BYTES: usize = 32;
 
-/// The types of events that programs get, without `quorumcall.` before them.
+/// The event types delivered to integrations, without the `quorumcall.` prefix.
 pub const EVENTS: [&str; 22] = [
     "agent.logged-in",
     "agent.logged-out",
@@ -36,19 +36,20 @@ pub const EVENTS: [&str; 22] = [
     "contact.wrap-up-started",
 ];
 
-/// Whether a webhook with this name in its list gets events of a type: `contact` is all of contacts.
+/// Returns whether the filter `name` matches the event type `event`. For example, `contact` matches
+/// all contact events.
 pub fn names(name: &str, event: &str) -> bool {
     event.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// A type of events as people write it, with or without `quorumcall.` before it, or the first part of some. None: no event
-/// has it.
+/// Parses an event type or type prefix, with or without `quorumcall.`. Returns `None` if it matches
+/// no event.
 pub fn event_name(text: &str) -> Option<&str> {
     let name = text.strip_prefix("quorumcall.").unwrap_or(text);
     EVENTS.iter().any(|event| names(name, event)).then_some(name)
 }
 
-/// A new secret, from the system's entropy.
+/// Generates a random secret from the system's entropy source.
 pub fn new_secret() -> WebhookSecret {
     let mut bytes = [0; SECRET_BYTES];
     rand::rng().fill_bytes(&mut bytes);
@@ -57,7 +58,7 @@ pub fn new_secret() -> WebhookSecret {
 }
 
 impl Client {
-    /// The webhooks, by id. Gateways get their secrets, too.
+    /// Lists the webhooks, ordered by id. Gateways also receive the secrets.
     pub async fn webhooks(
         &self,
         linearizable: bool,
@@ -71,14 +72,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_secret_is_another_one_and_is_taken() {
+    fn new_secrets_are_distinct_and_valid() {
         let first = new_secret();
         assert_ne!(first, new_secret());
         assert_eq!(first.reveal().len(), 50);
     }
 
     #[test]
-    fn a_name_stands_for_all_types_below_it() {
+    fn prefix_matches_all_event_types_below_it() {
         let named = |name: &str| EVENTS.iter().filter(|event| names(name, event)).count();
         assert_eq!((named("contact"), named("agent"), named("contact.closed")), (16, 6, 1));
         assert_eq!((named("con"), named("contact.offer"), named("")), (0, 0, 0));

@@ -1,4 +1,4 @@
-//! Streams of front ends and desktops, against nodes that the tests control.
+//! Tests of ingress and desktop streams against fake nodes.
 
 mod fake_node;
 
@@ -36,7 +36,7 @@ fn hang_up(contact: &str) -> Command {
     Command::HangUp(HangUp { contact: contact.to_owned() })
 }
 
-/// Waits for the first news that `pick` accepts.
+/// Waits for the first event that `pick` accepts.
 async fn ingress_news<T>(ingress: &mut Ingress, pick: impl Fn(IngressNews) -> Option<T>) -> T {
     let found = async {
         loop {
@@ -59,7 +59,7 @@ async fn desktop_news<T>(desktop: &mut Desktop, pick: impl Fn(DesktopNews) -> Op
     tokio::time::timeout(PATIENCE, found).await.expect("news in time")
 }
 
-/// Waits until the front end has this many streams.
+/// Waits until the ingress has `wanted` streams.
 async fn has_streams(ingress: &mut Ingress, wanted: usize) {
     ingress_news(ingress, |news| match news {
         IngressNews::Attached { streams, .. } | IngressNews::Detached { streams, .. } => {
@@ -84,7 +84,8 @@ fn happened(news: IngressNews) -> Option<u64> {
     }
 }
 
-/// The second node is there, and its verdict changes nothing: the next news is an event of the first one.
+/// Revives the second node and asserts that its verdict is ignored, so that the next event comes
+/// from the first node.
 async fn no_verdict_comes(nodes: &[FakeNode; 2], edge: &mut Ingress) {
     nodes[1].revive();
     has_streams(edge, 2).await;
@@ -104,7 +105,7 @@ fn opened(news: DesktopNews) -> Option<usize> {
 }
 
 #[tokio::test]
-async fn a_front_end_is_attached_at_two_sites_its_own_first() {
+async fn ingress_attaches_at_two_sites_preferring_its_own() {
     let nodes = [FakeNode::start(1), FakeNode::start(2), FakeNode::start(3)];
     let endpoints =
         vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "kyiv"), endpoint(&nodes[2], "lviv")];
@@ -118,14 +119,14 @@ async fn a_front_end_is_attached_at_two_sites_its_own_first() {
 }
 
 #[tokio::test]
-async fn what_a_broken_stream_did_not_answer_is_asked_over_another_one() {
+async fn unanswered_commands_are_resent_on_another_stream() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
     has_streams(&mut edge, 2).await;
     nodes[0].be_mute(true);
     let tags = [edge.ask(enqueue("a")), edge.ask(hang_up("a"))].map(|tag| tag.expect("room"));
-    // The first node receives them, and dies.
+    // The first node receives the commands and dies.
     let dies = async {
         while nodes[0].commands().len() < 2 {
             tokio::task::yield_now().await;
@@ -143,7 +144,7 @@ async fn what_a_broken_stream_did_not_answer_is_asked_over_another_one() {
 }
 
 #[tokio::test]
-async fn what_all_streams_tell_is_told_once_and_what_one_missed_by_the_other() {
+async fn events_are_deduplicated_and_merged_across_streams() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
@@ -153,7 +154,7 @@ async fn what_all_streams_tell_is_told_once_and_what_one_missed_by_the_other() {
     nodes[0].tell(10, about("b"));
     assert_eq!(ingress_news(&mut edge, happened).await, 10);
     assert_eq!(ingress_news(&mut edge, happened).await, 10);
-    // The other node is behind: it repeats the same event, and then sends a new one.
+    // The second node lags: it repeats the same events, then sends new ones.
     nodes[1].tell(10, about("a"));
     nodes[1].tell(10, about("b"));
     nodes[1].tell(10, about("c"));
@@ -166,7 +167,7 @@ async fn what_all_streams_tell_is_told_once_and_what_one_missed_by_the_other() {
 }
 
 #[tokio::test]
-async fn a_front_end_attaches_again_with_what_it_has_and_is_told_what_became_of_it() {
+async fn ingress_reattaches_held_contacts_and_receives_verdicts() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
     let mut edge = Ingress::new("edge-kyiv", endpoints, 1, PATIENCE);
@@ -175,7 +176,7 @@ async fn a_front_end_attaches_again_with_what_it_has_and_is_told_what_became_of_
         edge.ask(enqueue(contact)).expect("room");
         ingress_news(&mut edge, answered).await;
     }
-    // The node dies before it tells that this is known.
+    // The node dies before acknowledging the bridge.
     let bridged = Command::Bridged(Bridged { contact: "b".to_owned(), token: 7 });
     edge.ask(bridged).expect("room");
     nodes[1].judge("over", Verdict::Closed);
@@ -194,7 +195,7 @@ async fn a_front_end_attaches_again_with_what_it_has_and_is_told_what_became_of_
     assert_eq!(verdicts, expected.map(|(contact, verdict)| (contact.to_owned(), verdict)));
     assert_eq!(edge.held(), 2);
     assert_eq!((nodes[1].connected("a"), nodes[1].connected("b")), (None, Some(7)));
-    // The node of the preferred city is back: the stream moves there.
+    // The preferred site's node is back, so the stream moves there.
     nodes[0].revive();
     ingress_news(&mut edge, |news| match news {
         IngressNews::Attached { endpoint, streams: 1 } => {
@@ -206,7 +207,7 @@ async fn a_front_end_attaches_again_with_what_it_has_and_is_told_what_became_of_
 }
 
 #[tokio::test]
-async fn a_verdict_of_a_second_stream_does_not_undo_what_the_first_one_told() {
+async fn verdict_from_second_stream_does_not_override_event() {
     let nodes = [FakeNode::start(1), FakeNode::start(19)];
     nodes[1].kill();
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
@@ -214,14 +215,14 @@ async fn a_verdict_of_a_second_stream_does_not_undo_what_the_first_one_told() {
     edge.hold("a", None);
     let verdict = |news| matches!(news, IngressNews::Verdict { index: 2, .. }).then_some(());
     ingress_news(&mut edge, verdict).await;
-    // It is offered to an agent by the log entry in which the second stream's claim will be.
+    // The contact is offered in the same log entry as the second stream's claim.
     nodes[0].tell(20, ContactEvent { contact: "a".to_owned(), event: None });
     assert_eq!(ingress_news(&mut edge, happened).await, 20);
     no_verdict_comes(&nodes, &mut edge).await;
 }
 
 #[tokio::test]
-async fn a_verdict_does_not_undo_what_was_told_of_a_contact_that_came_since() {
+async fn verdict_does_not_override_event_of_newer_contact() {
     let nodes = [FakeNode::start(1), FakeNode::start(19)];
     nodes[1].kill();
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
@@ -238,7 +239,7 @@ async fn a_verdict_does_not_undo_what_was_told_of_a_contact_that_came_since() {
 }
 
 #[tokio::test]
-async fn a_desktop_logs_in_elsewhere_when_its_node_is_gone_and_asks_again() {
+async fn desktop_fails_over_and_resends_requests() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
     let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
@@ -258,7 +259,7 @@ async fn a_desktop_logs_in_elsewhere_when_its_node_is_gone_and_asks_again() {
         _ => None,
     });
     assert_eq!(answer.await, (tag, true));
-    // Back to the first node, on request.
+    // Move back to the first node explicitly.
     nodes[0].be_mute(false);
     nodes[0].revive();
     desktop.move_to(0);
@@ -267,7 +268,7 @@ async fn a_desktop_logs_in_elsewhere_when_its_node_is_gone_and_asks_again() {
 }
 
 #[tokio::test]
-async fn a_desktop_that_was_taken_over_stays_so_until_it_is_told() {
+async fn taken_over_desktop_stays_closed_until_reopened() {
     let node = FakeNode::start(1);
     let mut desktop = Desktop::new("anna", vec![endpoint(&node, "kyiv")], PATIENCE);
     assert_eq!(desktop_news(&mut desktop, opened).await, 0);
@@ -284,7 +285,7 @@ async fn a_desktop_that_was_taken_over_stays_so_until_it_is_told() {
 }
 
 #[tokio::test]
-async fn a_node_that_takes_nothing_is_left() {
+async fn clients_leave_node_that_accepts_no_commands() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = || vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
     let mut edge = Ingress::new("edge-kyiv", endpoints(), 2, PATIENCE);
@@ -304,7 +305,7 @@ async fn a_node_that_takes_nothing_is_left() {
     assert_eq!(desktop.endpoint(), Some(1));
 }
 
-/// Nodes in these cities.
+/// Starts one node for each entry of `sites`.
 fn nodes_in<const N: usize>(sites: [&str; N]) -> ([FreezingNode; N], Vec<Endpoint>) {
     let nodes: [FreezingNode; N] = std::array::from_fn(|at| FreezingNode::start(at as u64 + 1));
     let endpoints = sites.iter().zip(&nodes).enumerate().map(|(at, (site, node))| Endpoint {
@@ -316,13 +317,13 @@ fn nodes_in<const N: usize>(sites: [&str; N]) -> ([FreezingNode; N], Vec<Endpoin
     (nodes, endpoints)
 }
 
-/// Two nodes of Kyiv, and one of Lviv.
+/// Starts two nodes in Kyiv and one in Lviv.
 fn two_cities() -> ([FreezingNode; 3], Vec<Endpoint>) {
     nodes_in(["kyiv", "kyiv", "lviv"])
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_agent_of_a_silent_city_works_in_another_one_within_9_s() {
+async fn agent_leaves_unresponsive_site_within_9_s() {
     let soon = Duration::from_secs(9);
     let (nodes, endpoints) = two_cities();
     let mut desktop = Desktop::new("anna", endpoints.clone(), PATIENCE);
@@ -333,7 +334,7 @@ async fn an_agent_of_a_silent_city_works_in_another_one_within_9_s() {
     assert_eq!(desktop_news(&mut desktop, opened).await, 2);
     assert!(frozen_at.elapsed() < soon, "{:?}", frozen_at.elapsed());
 
-    // Somebody who comes to work now.
+    // An agent who logs in during the outage.
     let begun = Instant::now();
     let mut newcomer = Desktop::new("ivan", endpoints, PATIENCE);
     assert_eq!(desktop_news(&mut newcomer, opened).await, 2);
@@ -341,20 +342,20 @@ async fn an_agent_of_a_silent_city_works_in_another_one_within_9_s() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_agent_stays_in_the_city_if_one_of_its_nodes_is_silent() {
+async fn agent_stays_at_site_when_one_node_hangs() {
     let (nodes, endpoints) = two_cities();
     let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
     assert_eq!(desktop_news(&mut desktop, opened).await, 0);
     nodes[0].freeze(true);
     assert_eq!(desktop_news(&mut desktop, opened).await, 1);
-    // The silent one is back before the other one falls silent.
+    // The first node resumes before the second hangs.
     nodes[0].freeze(false);
     nodes[1].freeze(true);
     assert_eq!(desktop_news(&mut desktop, opened).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_was_silent_comes_first_again_after_the_next_session() {
+async fn unresponsive_node_regains_priority_after_next_session() {
     let (nodes, endpoints) = two_cities();
     nodes[0].freeze(true);
     let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
@@ -365,7 +366,7 @@ async fn a_node_that_was_silent_comes_first_again_after_the_next_session() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_wakes_up_has_no_session_any_more_in_which_to_do_what_was_given_up() {
+async fn cancelled_request_is_fenced_when_node_resumes() {
     let (nodes, endpoints) = two_cities();
     let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
     assert_eq!(desktop_news(&mut desktop, opened).await, 0);
@@ -379,7 +380,7 @@ async fn a_node_that_wakes_up_has_no_session_any_more_in_which_to_do_what_was_gi
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_a_silent_node_does_not_answer_is_asked_in_another_city() {
+async fn unanswered_command_fails_over_to_another_site() {
     let (nodes, endpoints) = two_cities();
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
     has_streams(&mut edge, 2).await;
@@ -392,7 +393,7 @@ async fn what_a_silent_node_does_not_answer_is_asked_in_another_city() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_front_end_both_of_whose_cities_fall_silent_is_served_by_a_third_one_within_7_s() {
+async fn ingress_fails_over_to_third_site_within_7_s() {
     let (nodes, endpoints) = nodes_in(["kyiv", "kyiv", "lviv", "lviv", "dnipro"]);
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
     has_streams(&mut edge, 2).await;
@@ -404,7 +405,7 @@ async fn a_front_end_both_of_whose_cities_fall_silent_is_served_by_a_third_one_w
 }
 
 #[tokio::test]
-async fn a_front_end_hears_a_cluster_whose_log_is_shorter_after_a_restore() {
+async fn ingress_receives_events_after_restore_shortens_log() {
     let node = FakeNode::start(1_000);
     node.begin_anew(1, 1_000);
     let mut edge = Ingress::new("edge-kyiv", vec![endpoint(&node, "kyiv")], 1, PATIENCE);
@@ -429,14 +430,14 @@ async fn a_front_end_hears_a_cluster_whose_log_is_shorter_after_a_restore() {
 }
 
 #[tokio::test]
-async fn a_front_end_stays_with_its_cluster_while_that_decides_and_another_one_begins() {
+async fn ingress_ignores_new_epoch_while_old_one_commits() {
     let nodes = [FakeNode::start(1), FakeNode::start(1)];
     nodes.iter().for_each(|node| node.begin_anew(1, 1));
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
     edge.hold("a", None);
     has_streams(&mut edge, 2).await;
-    // Somebody recovers one node, and the majority is still there.
+    // An operator recovers one node although the quorum is still alive.
     nodes[0].kill();
     has_streams(&mut edge, 1).await;
     nodes[0].begin_anew(77, 1);
@@ -450,7 +451,7 @@ async fn a_front_end_stays_with_its_cluster_while_that_decides_and_another_one_b
     assert_eq!(refused.await, 1);
     assert!(ingress_news(&mut edge, answered).await.1, "the others still decide");
     assert_eq!(edge.epoch(), Some(1));
-    // The majority is cut off for good.
+    // The old quorum becomes permanently unreachable.
     nodes[1].be_cut_off(true);
     has_streams(&mut edge, 0).await;
     has_streams(&mut edge, 1).await;
@@ -458,7 +459,7 @@ async fn a_front_end_stays_with_its_cluster_while_that_decides_and_another_one_b
 }
 
 #[tokio::test]
-async fn a_front_end_takes_its_contacts_and_open_questions_to_an_island_and_back() {
+async fn ingress_carries_contacts_and_commands_to_island_and_back() {
     let [cluster, island] = [FakeNode::start(1_000), FakeNode::start(10)];
     cluster.begin_anew(1, 1_000);
     island.begin_anew(7, 10);
@@ -497,7 +498,7 @@ async fn a_front_end_takes_its_contacts_and_open_questions_to_an_island_and_back
 }
 
 #[tokio::test]
-async fn a_desktop_takes_its_open_questions_to_an_island() {
+async fn desktop_carries_pending_requests_to_island() {
     let [cluster, island] = [FakeNode::start(1), FakeNode::start(1)];
     let mut desktop = Desktop::new("anna", vec![endpoint(&cluster, "kyiv")], PATIENCE);
     assert_eq!(desktop_news(&mut desktop, opened).await, 0);
@@ -521,7 +522,7 @@ async fn a_desktop_takes_its_open_questions_to_an_island() {
     assert_eq!(island.requests(), 1);
 }
 
-/// One endpoint per node, each at its own site.
+/// Returns one endpoint per node, each at its own site.
 fn three_sites(nodes: &[FakeNode; 3]) -> Vec<Endpoint> {
     nodes.iter().zip(["kyiv", "lviv", "dnipro"]).map(|(node, site)| endpoint(node, site)).collect()
 }
@@ -531,7 +532,7 @@ fn placement(nodes: &[FakeNode; 3], advice: [NodeAdvice; 3]) -> Placement {
 }
 
 #[tokio::test]
-async fn idle_session_leaves_a_stalled_node_and_moves_back_without_a_break() {
+async fn idle_session_leaves_stalled_node_and_returns_seamlessly() {
     use NodeAdvice::{Neutral, Preferred, Stalled, Vacate};
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());

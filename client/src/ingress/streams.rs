@@ -1,4 +1,4 @@
-//! The streams of a front end: how they are opened, and what comes over them.
+//! Opening and polling the streams of an ingress.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -20,16 +20,16 @@ use tonic::{Status, Streaming};
 use crate::outbox::StreamId;
 use crate::{Committed, Outcome, answer_bytes_max, outcome, words};
 
-/// Requests in a stream's channel. While it is full, none are added.
+/// Capacity of a stream's request channel. Sending pauses while it is full.
 const REQUESTS_WAITING_MAX: usize = 256;
-/// Time limit for opening a stream: slightly more than a node gives a command.
+/// Timeout for opening a stream, slightly longer than a node's command timeout.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(12);
 
-/// A position in the events of the log.
+/// A cursor in the log's events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Position {
     pub index: u64,
-    /// Events of that entry so far.
+    /// Number of events seen from that entry.
     pub events: u32,
 }
 
@@ -51,7 +51,7 @@ pub(super) struct Opened {
 /// The first message of a stream.
 pub(super) struct First {
     pub index: u64,
-    /// The life of the cluster. None: the node does not say.
+    /// The cluster epoch, if the node reports it.
     pub epoch: Option<u64>,
     pub verdicts: Vec<Verdict>,
 }
@@ -91,7 +91,7 @@ fn attached(first: api::IngressEvent) -> Result<First, String> {
     };
     let epoch = Some(epoch).filter(|epoch| *epoch > 0);
     match verdicts.map(outcome) {
-        // The front end named no contacts.
+        // The ingress listed no contacts.
         None => Ok(First { index: first.index, epoch, verdicts: Vec::new() }),
         Some(Outcome::Known(Ok(Committed { index, reply }))) => match reply {
             Reply::Verdicts(verdicts) => Ok(First { index, epoch, verdicts }),
@@ -102,8 +102,10 @@ fn attached(first: api::IngressEvent) -> Result<First, String> {
     }
 }
 
-/// The next message of any stream, with the stream's position. Preferred streams are polled first.
-/// They cannot starve the others, because all carry the same events.
+/// Returns the next message from any stream, with the stream's index.
+///
+/// Preferred streams are polled first. They cannot starve the others, because all carry the same
+/// events.
 pub(super) async fn next_message(
     streams: &mut [Stream],
 ) -> (usize, Option<Result<api::IngressEvent, Status>>) {

@@ -1,16 +1,18 @@
-//! The side on which a front end works, for all its streams, phones and pages at once: the cluster, or its own city alone.
+//! Decides whether an ingress, with all its streams, phones and agent workspaces, works with the
+//! cluster or with an island.
 //!
 //! ```text
-//!           nobody hears the majority: Begin, or Go to an island that is there
+//!           no node sees a quorum: Begin, or Go to an existing island
 //!  cluster ────────────────────────────────────────────────────────────────────▶ island
 //!          ◀────────────────────────────────────────────────────────────────────
-//!           the city is back: End; when the cluster has all of the island: Leave
+//!           the site is back: End; once the island is fully merged: Leave
 //! ```
-//! A node alone cannot decide this. Its connector may still reach the others, and would have its callers on one side and its
-//! agents on the other.
 //!
-//! Until the cluster has all of an island, a front end stays there, even if nobody answers any more: the cluster does not know the
-//! island's conversations yet, and would part them.
+//! A node cannot decide this alone. Its connector may still reach the other sites, which would put
+//! callers on one side and agents on the other.
+//!
+//! An ingress stays on an island until it is fully merged, even if the island stops responding. The
+//! cluster does not know the island's conversations yet and would disconnect them.
 
 use std::cmp::Reverse;
 
@@ -19,110 +21,121 @@ use acd::island::{GivenBack, Island};
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
-/// Whoever heard of a leader with a majority so lately may still do so. Nobody waits for less than that.
+/// A node that saw a leader with a quorum this recently may still have one. This is also the
+/// minimum wait before an island starts.
 pub(super) const HEARD_MS: u64 = 3_000;
-/// A node that was started so lately may not have opened its island yet.
+/// A node that started this recently may not have opened its island yet.
 const OPENED_MS: u64 = 3_000;
-/// An island that has not begun so long after its time will not begin soon: nobody waits for it any longer.
+/// If an island has not started this long after it was due, stop waiting for it.
 const BEGUN_MS: u64 = 15_000;
-/// A node that is silent for so long does not just start again: its island is given up.
+/// A node that is unreachable for this long is not merely restarting, so its island is abandoned.
 const GONE_MS: u64 = 20_000;
-/// An island that is over is given up, too, if the cluster does not have all of it after so long: nobody serves its callers.
+/// An ended island is also abandoned if it is not fully merged within this time, because its
+/// callers are unserved meanwhile.
 const GIVEN_BACK_MS: u64 = 60_000;
-/// Nobody serves the callers of an island that is over before the cluster has all of it. So one with more than this that is over
-/// serves on while the cluster gets it: some hundred calls a second if the cities are far apart.
+/// Backlog of finished items above which an island keeps serving while it is being merged.
+///
+/// An ended island's callers are unserved until the merge completes, and merging handles only a few
+/// hundred calls per second between distant sites.
 const MUCH: u32 = 2_000;
-/// But no longer than this after the city is back. Its node would end it soon after.
+/// Maximum time for which an island keeps serving after its site is back. Its node would end it
+/// soon afterwards anyway.
 const SERVES_ON_MS: u64 = 120_000;
 
-/// A side on which front ends work.
+/// The side that an ingress works with.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Side {
     /// The cluster.
     #[default]
     Cluster,
-    /// A city that serves its own callers.
+    /// A site in island mode.
     Island {
-        /// Which island.
+        /// The island's epoch.
         epoch: u64,
-        /// The city.
+        /// The island's site.
         site: String,
-        /// The endpoint of the node that has it.
+        /// The endpoint of the node that hosts the island.
         address: String,
     },
 }
 
-/// What a front end does next.
+/// The next action of an ingress.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// Nothing: it works on the right side.
+    /// Stay on the current side.
     Stay,
-    /// It has this node begin an island, and goes over to it.
+    /// Start an island on this node and switch to it.
     Begin(String),
-    /// It goes over to this island, which this node has.
+    /// Switch to the island with this epoch on this node.
     Go(u64, String),
-    /// It has this node end this island. If it works there, it goes over to the cluster when the node says that the cluster has all
-    /// of it.
+    /// End the island with this epoch on this node. An ingress that works on the island switches to
+    /// the cluster once the node reports that the merge is complete.
     End(u64, String),
-    /// It goes over to the cluster: that has all of the island, or nobody will ever give it back.
+    /// Switch to the cluster, because the island is fully merged or never will be.
     Leave,
 }
 
-/// What a front end knows at one moment. All times are lengths in ms.
+/// An ingress's view of the nodes at one moment. All times are durations in ms.
 #[derive(Clone, Debug, Default)]
 pub struct Seen {
-    /// Its name.
+    /// The ingress's name.
     pub front_end: String,
-    /// Its city.
+    /// The ingress's site.
     pub site: String,
-    /// Whether it has callers on the line. Others begin no island.
+    /// Whether the ingress terminates calls. Other ingresses never start an island.
     pub has_callers: bool,
-    /// Whether it has just been started. Calls from before may belong to an island that is there.
+    /// Whether the ingress has just started, so that its existing calls may belong to a running
+    /// island.
     pub is_new: bool,
-    /// Whether it still waits for the first answer of a node of its city, which may have that island.
+    /// Whether the ingress is still waiting for the first response from a local node, which may
+    /// host that island.
     pub awaits_city: bool,
-    /// How long ago the cluster has carried out something for it. None: not lately.
+    /// Time since the cluster last applied one of the ingress's commands, or `None` if not
+    /// recently.
     pub carried_out_ms: Option<u64>,
-    /// The nodes that have ever answered it.
+    /// All nodes that have ever responded.
     pub nodes: Vec<SeenNode>,
 }
 
-/// A node, as a front end knows it.
+/// An ingress's view of one node.
 #[derive(Clone, Debug, Default)]
 pub struct SeenNode {
-    /// Its endpoint.
+    /// The node's endpoint.
     pub address: String,
-    /// What it said last.
+    /// The node's last response.
     pub says: api::GetIslandResponse,
-    /// For how long it has answered each time.
+    /// How long the node has responded to every poll.
     pub answers_for_ms: u64,
-    /// For how long it has not answered. 0: it does.
+    /// How long the node has been unreachable, or 0 if it is responding.
     pub silent_ms: u64,
-    /// For how long its city has been among the others again.
+    /// How long the node's site has been back in the cluster.
     pub back_ms: u64,
-    /// For how long its island has been over, and could have been handed back.
+    /// How long the node's island has been ended and able to merge.
     pub gives_back_ms: u64,
 }
 
 impl SeenNode {
-    /// After how long without a majority it would begin an island. None: it would not.
+    /// Returns the time without quorum after which the node would start an island, or `None` if it
+    /// would not.
     fn begins_after_ms(&self) -> Option<u64> {
         self.says.after_ms.filter(|_| self.says.refuses.is_empty())
     }
 
-    /// How long ago it heard of a leader with a majority, as far as it has said. A line that loses one answer is not cut.
+    /// Returns the time since the node last saw a leader with a quorum, extrapolated from its last
+    /// response so that one lost response does not look like a partition.
     pub(super) fn heard_ms(&self) -> Option<u64> {
         Some(self.says.heard_ms?.saturating_add(self.silent_ms))
     }
 
-    /// Whether its island serves on although the city is back, as the cluster lacks much of what is over there.
+    /// Returns whether the node's island keeps serving although the site is back, because much of
+    /// its finished work is not merged yet.
     fn serves_on(&self) -> bool {
         let island = self.says.island.as_ref().filter(|island| island.state() == State::Serves);
         let over = island.map_or(0, |island| island.to_give_back.saturating_sub(island.contacts));
         over > MUCH && self.back_ms < SERVES_ON_MS
     }
 
-    /// Whether the cluster has all of an island, as this node knows.
+    /// Returns whether this node knows that the island with `epoch` is fully merged.
     fn knows_whole(&self, epoch: u64) -> bool {
         let whole = self.says.given_back.iter().filter(|back| back.whole);
         let mut whole = whole.filter_map(|back| back.island.as_ref());
@@ -130,14 +143,14 @@ impl SeenNode {
             || island_that(&self.says, State::GivenBack) == Some(epoch)
     }
 
-    /// The island that serves there, or is being handed back.
+    /// Returns the node's island, if it is serving or being merged.
     fn island(&self) -> Option<Island> {
         let status = self.says.island.as_ref().filter(|it| it.state() != State::GivenBack)?;
-        // Nodes write what they have checked, so none is unreadable.
+        // Nodes send only validated data, so decoding does not fail.
         island_from_stored(status.island.clone()?).ok()
     }
 
-    /// When the last island of a city began of which the cluster has all, as this node knows. None: there was none.
+    /// Returns the start time of the latest fully merged island of `site` that this node knows of.
     fn last_whole_ms(&self, site: &str) -> Option<u64> {
         let whole = self.says.given_back.iter().filter(|back| back.whole);
         let whole = whole.filter_map(|back| back.island.as_ref());
@@ -145,18 +158,18 @@ impl SeenNode {
     }
 }
 
-/// Whether the city of a node is among the others again.
+/// Returns whether a node's site is back in the cluster.
 pub(super) fn is_back(says: &api::GetIslandResponse) -> bool {
     says.in_service && says.heard_ms.is_some_and(|ago| ago <= HEARD_MS)
 }
 
-/// The island of a node, if that is in this state.
+/// Returns the epoch of a node's island if the island is in state `is`.
 pub(super) fn island_that(says: &api::GetIslandResponse, is: State) -> Option<u64> {
     let island = says.island.as_ref().filter(|island| island.state() == is)?;
     Some(island.island.as_ref()?.epoch)
 }
 
-/// Decides on which side a front end works from now on.
+/// Decides which side an ingress should work with next.
 pub fn decide(now: &Seen, side: &Side) -> Decision {
     match side {
         Side::Cluster => now.at_cluster(),
@@ -165,30 +178,32 @@ pub fn decide(now: &Seen, side: &Side) -> Decision {
 }
 
 impl Seen {
-    /// The nodes that answer.
+    /// Returns the responding nodes.
     fn there(&self) -> impl Iterator<Item = &SeenNode> {
         self.nodes.iter().filter(|node| node.silent_ms == 0)
     }
 
-    /// Those of its city.
+    /// Returns the responding nodes at the ingress's site.
     fn here(&self) -> impl Iterator<Item = &SeenNode> {
         self.there().filter(|node| node.says.site == self.site)
     }
 
-    /// What the nodes know of islands that were handed back. One may have missed the last if the line was cut again at once.
+    /// Returns the merged islands known to any node. A single node may have missed the latest merge
+    /// if the link failed again right away.
     fn given_back(&self) -> Vec<GivenBack> {
         let all = self.nodes.iter().flat_map(|node| &node.says.given_back);
         all.filter_map(|given| given_back_from_stored(given.clone()).ok()).collect()
     }
 
-    /// Whether a node has an island that does not know its calls.
+    /// Returns whether `node` hosts an island that does not know this ingress's calls.
     fn is_out_of_date(&self, node: &SeenNode) -> bool {
         let is_so =
             |island: Island| island.is_out_of_date(&self.front_end, self.given_back().iter());
         node.island().is_some_and(is_so)
     }
 
-    /// Goes to an island of its city that serves, or is over if `may_be_over`. Of two, to the last one where it has worked.
+    /// Chooses a local island that is serving, or also one that has ended if `may_be_over`. Prefers
+    /// the latest island that this ingress has worked on.
     fn go(&self, may_be_over: bool) -> Option<Decision> {
         let islands = self.here().filter(|node| !self.is_out_of_date(node)).filter_map(|node| {
             let (island, serves) =
@@ -201,24 +216,25 @@ impl Seen {
         Some(Decision::Go(epoch, node.address.clone()))
     }
 
-    /// How long ago anybody has heard of a leader with a majority. None: nobody has, as far as is known.
+    /// Returns the time since the ingress or any node last saw a quorum, or `None` if none is known
+    /// to have.
     fn heard_ms(&self) -> Option<u64> {
         self.nodes.iter().filter_map(SeenNode::heard_ms).chain(self.carried_out_ms).min()
     }
 
-    /// Whether anybody has just heard of a leader with a majority.
+    /// Returns whether the ingress or any node has recently seen a quorum.
     fn hears_majority(&self) -> bool {
         self.heard_ms().is_some_and(|ago| ago <= HEARD_MS)
     }
 
-    /// How long nobody has heard of a leader with a majority. Nodes that never did count since they are there. None: nobody
-    /// answers.
+    /// Returns how long no quorum has been seen, or `None` if no node responds. A node that has
+    /// never seen a quorum counts from when it started responding.
     fn unheard_ms(&self) -> Option<u64> {
         let new = self.there().filter(|node| node.says.heard_ms.is_none());
         new.map(|node| node.answers_for_ms).chain(self.heard_ms()).min()
     }
 
-    /// Whether its city will soon serve its own callers if the majority stays away.
+    /// Returns whether the site will soon enter island mode unless the quorum returns.
     pub fn awaits_island(&self) -> bool {
         let unheard_ms = self.unheard_ms().unwrap_or_default();
         let mut begins_after_ms = self.here().filter_map(SeenNode::begins_after_ms);
@@ -231,7 +247,7 @@ impl Seen {
         if self.awaits_city {
             return Decision::Stay;
         }
-        // Whoever worked there is gone.
+        // End an island whose ingresses are gone.
         let mut back = self.here().filter(|node| is_back(&node.says));
         let left = back.find_map(|node| Some((island_that(&node.says, State::Serves)?, node)));
         let end = left.map(|(epoch, node)| Decision::End(epoch, node.address.clone()));
@@ -250,7 +266,7 @@ impl Seen {
             return match node.silent_ms > GONE_MS {
                 false => Decision::Stay,
                 true if self.hears_majority() => Decision::Leave,
-                // Another node of the city may serve the callers.
+                // Another local node may be able to serve the callers.
                 true => self.at_cluster(),
             };
         }
@@ -266,13 +282,16 @@ impl Seen {
                 Decision::End(epoch, address.to_owned())
             }
             (true, _) => Decision::Stay,
-            // The line was cut again before the cluster had all of it. No other node knows its calls.
+            // The link failed again before the merge completed. No other node knows the island's
+            // calls.
             (false, true) => self.begin([node].into_iter()),
         }
     }
 
-    /// Has the first of these nodes that would do it begin an island, if it is time. Those that have missed the return of the last
-    /// island come last, as they do not know its conversations, and before them those whose island is out of date.
+    /// Chooses the best of `nodes` that is willing and due to start an island.
+    ///
+    /// Nodes that missed the last merge rank last, because they do not know its conversations.
+    /// Nodes with an out-of-date island rank just above them.
     fn begin<'a>(&self, nodes: impl Iterator<Item = &'a SeenNode>) -> Decision {
         let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > HEARD_MS) else {
             return Decision::Stay;

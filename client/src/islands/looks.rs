@@ -1,4 +1,4 @@
-//! What a front end has seen of the nodes, one look after the other.
+//! Accumulates an ingress's observations of the nodes over successive polls.
 
 use std::collections::BTreeMap;
 
@@ -7,28 +7,28 @@ use proto::api::v1::island_status::State;
 
 use super::decision::{Seen, SeenNode, is_back, island_that};
 
-/// A front end that was started so lately may have found calls that belong to an island.
+/// An ingress that started this recently may have found calls that belong to an island.
 const NEW_MS: u64 = 5_000;
-/// For so long it waits for the nodes of its city: one may have been started together with it.
+/// How long a new ingress waits for its local nodes, which may have started at the same time.
 const CITY_MS: u64 = 3_000;
 
-/// Adds one look at the nodes after the other to what [`decide`](super::decide) needs.
+/// Accumulates successive polls of the nodes into the input of [`decide`](super::decide).
 #[derive(Debug)]
 pub struct Looks {
     front_end: String,
     site: String,
     has_callers: bool,
-    /// When it looked first, and last. None: it has not.
+    /// Times of the first and last poll, or `None` before the first.
     first_ms: Option<u64>,
     last_ms: Option<u64>,
-    /// The endpoints of its city's nodes. Empty: they are not known.
+    /// The endpoints of the local nodes. Empty if unknown.
     city: Vec<String>,
-    /// By endpoint.
+    /// Keyed by endpoint.
     nodes: BTreeMap<String, Known>,
 }
 
-/// What a node said last, when that was, since when it has answered each time, since when its city is back, and since when it could
-/// have handed back the island that is over there.
+/// A node's last response and its time, with the times since which the node has been responding,
+/// its site has been back, and its ended island has been able to merge.
 #[derive(Debug)]
 struct Known {
     says: api::GetIslandResponse,
@@ -39,38 +39,43 @@ struct Known {
 }
 
 impl Looks {
-    /// For the front end with this name, in this city. `has_callers`: see [`Seen`].
+    /// Creates a tracker for the ingress `front_end` at `site`. For `has_callers`, see [`Seen`].
     pub fn new(front_end: &str, site: &str, has_callers: bool) -> Self {
         let (front_end, site) = (front_end.to_owned(), site.to_owned());
         let (city, nodes) = (Vec::new(), BTreeMap::new());
         Self { front_end, site, has_callers, first_ms: None, last_ms: None, city, nodes }
     }
 
-    /// Notes the endpoints of its city's nodes: any of them may have an island, and none knows of that of another one.
+    /// Sets the endpoints of the local nodes. Any of them may host an island, and none knows about
+    /// another's.
     pub fn note_city(&mut self, endpoints: Vec<String>) {
         self.city = endpoints;
     }
 
-    /// Whether the nodes of its city have answered: they know of an island.
+    /// Returns whether all local nodes have responded, so that any local island is known.
     fn knows_city(&self) -> bool {
         self.nodes.values().any(|known| known.says.site == self.site)
             && self.city.iter().all(|endpoint| self.nodes.contains_key(endpoint))
     }
 
-    /// Whether it still waits for one of them.
+    /// Returns whether the ingress is still waiting for a local node.
     fn awaits_city(&self) -> bool {
         let waited_ms = self.last_ms.zip(self.first_ms).map_or(0, |(last, first)| last - first);
         !self.knows_city() && waited_ms < CITY_MS
     }
 
-    /// Whether nobody else of so many nodes will tell where calls from before are: it no longer waits for those of its city, or
-    /// all have answered. If none does, there is no majority to which they could go by mistake; or their programs know no islands.
+    /// Returns whether no further response from the `nodes` nodes could reveal where existing calls
+    /// belong.
+    ///
+    /// This holds once the wait for local nodes is over or all nodes have responded. It also holds
+    /// if none has responded: then either there is no quorum that the calls could wrongly move to,
+    /// or the nodes do not support islands.
     pub fn are_complete(&self, nodes: usize) -> bool {
         !self.awaits_city() || self.nodes.is_empty() || self.nodes.len() >= nodes
     }
 
-    /// Takes the answers of a look ([`Client::islands`](crate::Client::islands)) at this time, by a clock that never goes back.
-    /// `carried_out_ms`: see [`Seen`].
+    /// Adds the responses of one poll ([`Client::islands`](crate::Client::islands)) and returns the
+    /// resulting view. `now_ms` must be monotonic. For `carried_out_ms`, see [`Seen`].
     pub fn take(
         &mut self,
         now_ms: u64,

@@ -1,5 +1,5 @@
-//! Connections of a log-in by SSH to the nodes of other machines: TLS proves the node, and then the secret of the session proves
-//! the person.
+//! Connections from an SSH login to remote nodes. TLS authenticates the node, and the session
+//! secret then authenticates the user.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -23,13 +23,14 @@ use tonic::codegen::http::Uri;
 use super::{BoxError, THIS_MACHINE, Visit};
 use crate::{Client, ClientError, Identity};
 
-/// The time for the node of this machine to answer when somebody leaves.
+/// Timeout for the local node when ending a session.
 const HERE_WITHIN: Duration = Duration::from_secs(1);
-/// The same for all others. It is among them, and so may be those of its city.
+/// Timeout for the other nodes. Longer because the list includes the local node and may include
+/// others at its site.
 const OTHERS_WITHIN: Duration = Duration::from_secs(8);
 
 impl Visit {
-    /// Ends the session at another node, if the cluster has named any, and that of this machine does not answer.
+    /// Ends the session through another known node if the local node does not respond.
     pub(super) fn leave_elsewhere(&self) {
         let identity = Identity::of_visit(self.clone());
         let others = identity.known();
@@ -47,7 +48,8 @@ impl Visit {
             }
             Ok::<_, BoxError>(())
         };
-        // On a thread of its own, as the caller's may be in a runtime. Without an answer, the session ends by its time.
+        // Use a separate thread because the caller may be inside a runtime. On failure, the session
+        // expires on its own.
         let left = || Builder::new_current_thread().enable_all().build()?.block_on(leave);
         thread::scope(|scope| drop(scope.spawn(left).join()));
     }
@@ -57,9 +59,9 @@ impl Visit {
 #[derive(Clone)]
 pub(crate) struct Elsewhere {
     visit: Visit,
-    /// host:port.
+    /// The node's `host:port`.
     address: String,
-    /// The name that every node of the cluster has.
+    /// The TLS server name shared by all nodes of the cluster.
     name: ServerName<'static>,
     tls: TlsConnector,
 }

@@ -1,5 +1,6 @@
-//! A fake node whose process can be frozen, while its system goes on taking connections. They run in memory, so that a test
-//! with simulated time waits for nothing.
+//! A fake node whose process can be frozen while its OS keeps accepting connections.
+//!
+//! Connections are in memory, so tests with simulated time never really wait.
 
 use std::convert::Infallible;
 use std::future::{Ready, ready};
@@ -19,12 +20,12 @@ use tonic::transport::{Channel, Endpoint, Server};
 
 use super::Shared;
 
-/// As clients have them.
+/// The client's keep-alive settings.
 const PING_AFTER: Duration = Duration::from_secs(1);
 const PONG_WITHIN: Duration = Duration::from_secs(5);
 const BUFFER_BYTES: usize = 64 << 10;
 
-/// The fake node. Clones are the same one.
+/// A fake node that can be frozen. Clones share the same node.
 #[derive(Clone)]
 pub struct FreezingNode {
     shared: Shared,
@@ -33,7 +34,7 @@ pub struct FreezingNode {
 }
 
 impl FreezingNode {
-    /// Starts it with its log at this index.
+    /// Starts a node with its log at `index`.
     pub fn start(index: u64) -> Self {
         let shared = Shared::new(index);
         let (dialled, incoming) = mpsc::unbounded_channel();
@@ -48,7 +49,7 @@ impl FreezingNode {
         Self { shared, dialled, frozen: Arc::new(watch::Sender::new(false)) }
     }
 
-    /// Sets whether its process stands still.
+    /// Freezes or resumes the node's process.
     pub fn freeze(&self, frozen: bool) {
         self.frozen.send_replace(frozen);
     }
@@ -60,7 +61,7 @@ impl FreezingNode {
             .connect_with_connector_lazy(self.clone())
     }
 
-    /// The commands of front ends that it has received.
+    /// Returns the number of ingress commands received.
     pub fn commands(&self) -> usize {
         self.shared.state().commands.len()
     }
@@ -84,7 +85,7 @@ impl Service<Uri> for FreezingNode {
     }
 }
 
-/// Carries bytes between a client and the node's process, except while that is frozen.
+/// Forwards bytes between a client and the node's process, except while the process is frozen.
 async fn carry(
     mut system: DuplexStream,
     mut process: DuplexStream,

@@ -1,4 +1,4 @@
-//! A fake node without any state, which answers as the test tells it.
+//! A fake node without a state machine, whose responses are scripted by the test.
 
 pub mod frozen;
 
@@ -41,7 +41,7 @@ struct State {
     commands: Vec<Command>,
     requests: usize,
     verdicts: BTreeMap<String, Verdict>,
-    /// The offers by which the last front end to attach has connected its contacts.
+    /// Offer tokens of the contacts that the last attached ingress reported as connected.
     connected: BTreeMap<String, u64>,
 }
 
@@ -51,15 +51,15 @@ struct Shared {
     lives: Arc<watch::Sender<bool>>,
 }
 
-/// The fake node.
+/// A scriptable fake node.
 pub struct FakeNode {
     address: SocketAddr,
-    /// Keeps connections from taking the port while nobody listens there.
+    /// Reserves the port against outgoing connections while the node is not listening.
     _port: Option<TcpSocket>,
     shared: Shared,
 }
 
-/// A socket that does not listen yet. Several can have one address.
+/// Returns a bound socket that is not yet listening. Several such sockets can share an address.
 fn bound(address: SocketAddr) -> TcpSocket {
     let socket = TcpSocket::new_v4().expect("a socket");
     socket.set_reuseaddr(true).expect("it is new");
@@ -72,12 +72,12 @@ fn listen(address: SocketAddr) -> TcpListener {
 }
 
 impl FakeNode {
-    /// Starts it with its log at this index.
+    /// Starts a node with its log at `index`.
     pub fn start(index: u64) -> Self {
         let shared = Shared::new(index);
         let port = bound((Ipv4Addr::LOCALHOST, 0).into());
         let address = port.local_addr().expect("an address");
-        // Elsewhere than on Linux, nobody can listen beside it.
+        // Outside Linux, the reservation would prevent listening on the port.
         let port = cfg!(target_os = "linux").then_some(port);
         let node = Self { address, _port: port, shared };
         node.serve(listen(address));
@@ -102,7 +102,7 @@ impl FakeNode {
         self.address.to_string()
     }
 
-    /// Ends it, and all of its streams.
+    /// Stops the node and closes all its streams.
     pub fn kill(&self) {
         self.shared.lives.send_replace(false);
         let mut state = self.state();
@@ -110,24 +110,24 @@ impl FakeNode {
         state.sessions.clear();
     }
 
-    /// Starts it again.
+    /// Restarts the node.
     pub fn revive(&self) {
         self.shared.lives.send_replace(true);
         self.serve(listen(self.address));
     }
 
-    /// The cluster begins anew, with its log at this index.
+    /// Simulates a recovery: starts `epoch` with the log at `index`.
     pub fn begin_anew(&self, epoch: u64, index: u64) {
         let mut state = self.state();
         (state.epoch, state.index) = (epoch, index);
     }
 
-    /// Sets whether it leaves everything unanswered.
+    /// Sets whether the node leaves all requests unanswered.
     pub fn be_mute(&self, mute: bool) {
         self.state().mute = mute;
     }
 
-    /// Sets whether it has lost the other nodes, and accepts no command.
+    /// Sets whether the node is partitioned and accepts no commands.
     pub fn be_cut_off(&self, cut_off: bool) {
         self.state().cut_off = cut_off;
     }
@@ -136,7 +136,8 @@ impl FakeNode {
         self.state().attached.len()
     }
 
-    /// The offer by which the last front end to attach says that it has connected a contact.
+    /// Returns the offer token with which the last attached ingress reported `contact` as
+    /// connected.
     pub fn connected(&self, contact: &str) -> Option<u64> {
         self.state().connected.get(contact).copied()
     }
@@ -149,12 +150,12 @@ impl FakeNode {
         self.state().requests
     }
 
-    /// Sets the verdict on a contact. Other contacts wait.
+    /// Sets the verdict on a contact. The default verdict is waiting.
     pub fn judge(&self, contact: &str, verdict: Verdict) {
         self.state().verdicts.insert(contact.to_owned(), verdict);
     }
 
-    /// Sends an event to the front ends.
+    /// Sends an event to all attached ingresses.
     pub fn tell(&self, index: u64, event: ContactEvent) {
         for stream in &self.state().attached {
             let event = Some(Event::Happened(event.clone()));
@@ -162,7 +163,7 @@ impl FakeNode {
         }
     }
 
-    /// Ends the sessions of desktops.
+    /// Ends all desktop sessions.
     pub fn end_sessions(&self, why: Why) {
         for session in self.state().sessions.drain(..) {
             let why = why.into();
@@ -187,7 +188,7 @@ impl Shared {
         self.state.lock().expect("nobody panics with it")
     }
 
-    /// The answer to a command.
+    /// Returns the response to a command.
     fn answer(&self) -> api::Answer {
         if self.state().cut_off {
             let words = "no leader is known just now".to_owned();
@@ -206,7 +207,8 @@ impl Shared {
         api::Answer { answer: Some(Answer::Committed(committed)) }
     }
 
-    /// Waits for the next message. None: the client is gone, or this node was killed.
+    /// Waits for the next message. Returns `None` if the client disconnected or the node was
+    /// killed.
     async fn next<T>(&self, requests: &mut Streaming<T>) -> Option<T> {
         let mut lives = self.lives.subscribe();
         tokio::select! {
@@ -240,7 +242,7 @@ impl Ingress for Shared {
             while let Some(request) = node.next(&mut requests).await {
                 let event = match request.request {
                     Some(Order::Attach(_)) if node.state().cut_off => {
-                        // The client may have left.
+                        // The client may have disconnected.
                         let _ = events.try_send(Err(Status::unavailable("there is no leader")));
                         break;
                     }

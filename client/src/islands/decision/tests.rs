@@ -1,4 +1,4 @@
-//! Decisions, from single looks and from one after the other.
+//! Tests of island decisions, from single polls and from sequences of polls.
 
 use proto::stored::v1 as stored;
 
@@ -8,12 +8,12 @@ use crate::islands::Looks;
 /// The setting `island = "10s"`.
 const AFTER_MS: u64 = 10_000;
 
-/// Those of an island that the cluster does not have yet.
+/// The states of an island that is not yet merged.
 const STATES: [State; 2] = [State::Serves, State::Ended];
-/// The gateway that decides.
+/// The gateway under test.
 const OWN: &str = "pbx-1";
 
-/// A node that has answered for an hour.
+/// Returns a node that has been responding for an hour.
 fn node(number: u64, site: &str, heard_ms: u64) -> SeenNode {
     let says = api::GetIslandResponse {
         node: number,
@@ -31,7 +31,7 @@ fn node(number: u64, site: &str, heard_ms: u64) -> SeenNode {
     }
 }
 
-/// An island of Kyiv with one connector. Those with higher epochs began later.
+/// Returns a Kyiv island with one connector. Islands with higher epochs start later.
 fn island(epoch: u64, front_end: &str) -> Option<stored::Island> {
     let (site, front_ends) = ("kyiv".to_owned(), vec![front_end.to_owned()]);
     Some(stored::Island { epoch, site, began_ms: epoch, front_ends, ..Default::default() })
@@ -46,7 +46,7 @@ fn with_island(node: SeenNode, epoch: u64, state: State) -> SeenNode {
     having(node, island(epoch, OWN), state)
 }
 
-/// The node knows that the cluster has all of an island.
+/// Makes `node` report `island` as fully merged.
 fn knowing(mut node: SeenNode, island: Option<stored::Island>) -> SeenNode {
     let back = stored::GivenBack { island, whole: true, index: 1, ..Default::default() };
     node.says.given_back.push(back);
@@ -57,7 +57,7 @@ fn silent(node: SeenNode, silent_ms: u64) -> SeenNode {
     SeenNode { silent_ms, ..node }
 }
 
-/// What the gateway beside the Asterisk of Kyiv sees.
+/// Returns the view of the gateway at Kyiv's Asterisk.
 fn seen(nodes: Vec<SeenNode>) -> Seen {
     let (front_end, site) = (OWN.to_owned(), "kyiv".to_owned());
     Seen { front_end, site, has_callers: true, nodes, ..Seen::default() }
@@ -80,7 +80,7 @@ fn end(epoch: u64) -> Decision {
 }
 
 #[test]
-fn an_island_begins_when_nobody_has_heard_the_majority_for_long_enough() {
+fn island_begins_after_quorum_is_lost_long_enough() {
     let cut_off = |ago| vec![node(1, "kyiv", ago), silent(node(2, "lviv", 0), ago)];
     assert_eq!(decide(&seen(cut_off(AFTER_MS - 1)), &Side::Cluster), Decision::Stay);
     assert_eq!(decide(&seen(cut_off(AFTER_MS)), &Side::Cluster), begin(1));
@@ -88,7 +88,7 @@ fn an_island_begins_when_nobody_has_heard_the_majority_for_long_enough() {
     assert!(!seen(cut_off(2_000)).awaits_island());
     assert!(!seen(cut_off(AFTER_MS + 16_000)).awaits_island(), "no node begins it");
 
-    // The gateway has another way to the majority than the node beside it.
+    // The gateway reaches the quorum by another path than its local node.
     let mut by_lviv = cut_off(60_000);
     by_lviv.push(node(3, "dnipro", 100));
     assert_eq!(decide(&seen(by_lviv), &Side::Cluster), Decision::Stay);
@@ -103,7 +103,7 @@ fn an_island_begins_when_nobody_has_heard_the_majority_for_long_enough() {
 }
 
 #[test]
-fn the_first_node_of_the_city_that_would_do_it_begins_the_island() {
+fn first_willing_local_node_begins_island() {
     let asked = |change: fn(&mut api::GetIslandResponse)| {
         let mut nodes = vec![node(4, "kyiv", 20_000), node(1, "kyiv", 20_000)];
         change(&mut nodes[1].says);
@@ -116,7 +116,7 @@ fn the_first_node_of_the_city_that_would_do_it_begins_the_island() {
 }
 
 #[test]
-fn a_node_that_has_missed_the_return_of_an_island_serves_nobody_if_another_one_can() {
+fn node_that_missed_last_merge_is_chosen_last() {
     let knows = knowing(node(4, "kyiv", AFTER_MS), island(8, OWN));
     let missed = node(1, "kyiv", AFTER_MS);
     let has_an_older_one = with_island(missed.clone(), 7, State::Serves);
@@ -131,14 +131,14 @@ fn a_node_that_has_missed_the_return_of_an_island_serves_nobody_if_another_one_c
 }
 
 #[test]
-fn of_two_islands_with_a_connector_each_a_gateway_keeps_to_the_one_with_its_calls() {
+fn gateway_keeps_to_island_with_its_own_calls() {
     let restarted = |nodes| decide(&Seen { is_new: true, ..seen(nodes) }, &Side::Cluster);
     let (first, other) = (|| node(1, "kyiv", AFTER_MS), || node(4, "kyiv", AFTER_MS));
     for (epoch, state) in [6, 8].into_iter().flat_map(|it| STATES.map(|state| (it, state))) {
         let theirs = || island(epoch, "pbx-2");
         let own = with_island(first(), 7, state);
         let both = STATES.map(|state| having(other(), theirs(), state));
-        // The other connector has just had it begun, and has not come yet.
+        // The other connector has just started this island and has not attached yet.
         let new = theirs().map(|island| stored::Island { front_ends: Vec::new(), ..island });
         let new = having(other(), new, State::Serves);
         for other in both.into_iter().chain([new, knowing(other(), theirs())]) {
@@ -148,7 +148,7 @@ fn of_two_islands_with_a_connector_each_a_gateway_keeps_to_the_one_with_its_call
             assert_eq!(decide(&seen(nodes), &on(7)), next);
         }
 
-        // The line is cut again when only its own one is handed back.
+        // The link fails again when only the gateway's own island has been merged.
         let nodes = vec![having(first(), theirs(), state), knowing(other(), island(7, OWN))];
         assert_eq!(decide(&seen(nodes.clone()), &Side::Cluster), begin(4));
         assert_eq!(restarted(nodes), begin(4));
@@ -156,13 +156,13 @@ fn of_two_islands_with_a_connector_each_a_gateway_keeps_to_the_one_with_its_call
 }
 
 #[test]
-fn a_gateway_does_not_go_back_to_an_island_that_it_has_left_for_one_at_the_other_node() {
+fn gateway_does_not_return_to_abandoned_island() {
     let left = || with_island(node(4, "kyiv", AFTER_MS), 6, State::Serves);
     let mut ended = with_island(node(1, "kyiv", AFTER_MS), 7, State::Ended);
     ended.says.refuses = "olena has ended it".to_owned();
     assert_eq!(decide(&seen(vec![left(), ended]), &on(7)), Decision::Stay);
 
-    // It has not learned that the next one has begun.
+    // The gateway has not learned that the next island has started.
     let next = island(8, OWN).map(|it| stored::Island { front_ends: Vec::new(), ..it });
     let next = having(node(1, "kyiv", AFTER_MS), next, State::Serves);
     assert_eq!(decide(&seen(vec![left(), next]), &on(7)), go(8));
@@ -177,8 +177,8 @@ fn a_gateway_does_not_go_back_to_an_island_that_it_has_left_for_one_at_the_other
 }
 
 #[test]
-fn a_cluster_that_starts_is_no_reason_for_an_island() {
-    // Nobody leads yet.
+fn cluster_startup_does_not_trigger_island() {
+    // There is no leader yet.
     let mut looks = Looks::new(OWN, "kyiv", true);
     let says = api::GetIslandResponse { heard_ms: None, ..node(1, "kyiv", 0).says };
     let mut look = |now_ms, is_there| {
@@ -188,20 +188,20 @@ fn a_cluster_that_starts_is_no_reason_for_an_island() {
     for now_ms in [0, 5_000, 9_000] {
         assert_eq!(look(now_ms, true), Decision::Stay, "{now_ms}");
     }
-    // The node is started again.
+    // The node restarts.
     assert_eq!(look(9_500, false), Decision::Stay);
     assert_eq!(look(10_000, true), Decision::Stay);
     assert_eq!(look(19_000, true), Decision::Stay);
     assert_eq!(look(20_000, true), begin(1), "it is alone since it started");
 }
 
-/// What nodes answer a look.
+/// Returns the nodes' responses to one poll.
 fn answers(nodes: Vec<SeenNode>) -> Vec<(String, api::GetIslandResponse)> {
     nodes.into_iter().map(|node| (node.address, node.says)).collect()
 }
 
 #[test]
-fn a_line_that_loses_answers_is_not_cut() {
+fn lost_responses_are_not_treated_as_partition() {
     let mut looks = Looks::new(OWN, "kyiv", true);
     let mut look = |now_ms, others: &[SeenNode]| {
         let nodes = [&[node(1, "kyiv", 60_000)][..], others].concat();
@@ -216,7 +216,7 @@ fn a_line_that_loses_answers_is_not_cut() {
 }
 
 #[test]
-fn a_gateway_that_starts_together_with_its_node_finds_the_island_of_its_calls() {
+fn gateway_restarted_with_its_node_finds_its_island() {
     let lviv = || node(2, "lviv", 0);
     let mut returning = with_island(node(1, "kyiv", 0), 7, State::Serves);
     returning.says.in_service = false;
@@ -229,7 +229,7 @@ fn a_gateway_that_starts_together_with_its_node_finds_the_island_of_its_calls() 
     assert_eq!(decide(&seen, &Side::Cluster), go(7));
     assert!(looks.are_complete(3), "the others do not matter");
 
-    // Another node of the city answers first.
+    // Another local node responds first.
     let mut looks = Looks::new(OWN, "kyiv", true);
     looks.note_city(vec!["node-1".to_owned(), "node-4".to_owned()]);
     let both = || vec![lviv(), node(4, "kyiv", 0)];
@@ -241,7 +241,8 @@ fn a_gateway_that_starts_together_with_its_node_finds_the_island_of_its_calls() 
     assert_eq!(decide(&seen, &Side::Cluster), go(7));
     assert!(looks.are_complete(4));
 
-    // That one would begin an island. It does once the other has had its time.
+    // That node is willing to start an island, and does so once the wait for the other node
+    // expires.
     for (at_ms, back, next) in [(2_000, vec![returning.clone()], go(7)), (3_000, vec![], begin(4))]
     {
         let mut looks = Looks::new(OWN, "kyiv", true);
@@ -254,7 +255,7 @@ fn a_gateway_that_starts_together_with_its_node_finds_the_island_of_its_calls() 
         assert!(looks.are_complete(4));
     }
 
-    // It works with the others since long.
+    // The gateway has been working with the cluster for a long time.
     let mut looks = Looks::new(OWN, "kyiv", true);
     looks.take(0, answers(vec![lviv()]), None);
     let seen = looks.take(60_000, answers(vec![lviv(), returning]), None);
@@ -262,7 +263,7 @@ fn a_gateway_that_starts_together_with_its_node_finds_the_island_of_its_calls() 
 }
 
 #[test]
-fn gateways_go_to_an_island_that_another_one_has_begun_or_they_before_a_restart() {
+fn gateway_joins_existing_island() {
     let serves = |heard_ms| vec![with_island(node(1, "kyiv", heard_ms), 7, State::Serves)];
     let pages = |heard_ms| Seen { has_callers: false, ..seen(serves(heard_ms)) };
     assert_eq!(decide(&pages(4_000), &Side::Cluster), go(7));
@@ -270,21 +271,21 @@ fn gateways_go_to_an_island_that_another_one_has_begun_or_they_before_a_restart(
     let mut by_lviv = serves(60_000);
     by_lviv.push(node(2, "lviv", 0));
     assert_eq!(decide(&seen(by_lviv.clone()), &Side::Cluster), Decision::Stay);
-    // The node was started again, too, and has heard nobody.
+    // The node restarted too and has not seen a quorum.
     let mut started = serves(0);
     (started[0].says.heard_ms, started[0].answers_for_ms) = (None, 0);
     assert_eq!(decide(&seen(started), &Side::Cluster), go(7));
     assert_eq!(decide(&restarted(by_lviv), &Side::Cluster), go(7), "its calls may be there");
-    // The cluster does not know its conversations yet.
+    // The cluster does not know the island's conversations yet.
     let ended = vec![with_island(node(1, "kyiv", 0), 7, State::Ended)];
     assert_eq!(decide(&restarted(ended), &Side::Cluster), go(7));
     assert_eq!(decide(&restarted(vec![node(1, "kyiv", 0)]), &Side::Cluster), Decision::Stay);
-    // Its gateway is gone for good.
+    // The island's gateway is permanently gone.
     assert_eq!(decide(&seen(serves(0)), &Side::Cluster), end(7));
 }
 
 #[test]
-fn an_island_serves_until_its_city_is_back_and_the_gateway_stays_until_all_is_handed_back() {
+fn gateway_stays_on_island_until_merge_completes() {
     let mut returning = with_island(node(1, "kyiv", 0), 7, State::Serves);
     returning.says.in_service = false;
     assert_eq!(decide(&seen(vec![returning]), &on(7)), Decision::Stay);
@@ -304,7 +305,7 @@ fn an_island_serves_until_its_city_is_back_and_the_gateway_stays_until_all_is_ha
 }
 
 #[test]
-fn after_many_calls_an_island_serves_until_the_cluster_has_most_of_them() {
+fn island_with_large_backlog_serves_until_mostly_merged() {
     let mut looks = Looks::new(OWN, "kyiv", true);
     let mut look = |now_ms, over: u32| {
         let mut seen = with_island(node(1, "kyiv", 0), 7, State::Serves);
@@ -320,7 +321,7 @@ fn after_many_calls_an_island_serves_until_the_cluster_has_most_of_them() {
 }
 
 #[test]
-fn nobody_waits_for_ever_until_an_island_is_handed_back() {
+fn wait_for_merge_times_out() {
     let mut looks = Looks::new(OWN, "kyiv", true);
     let mut look = |now_ms, state| {
         let nodes = vec![with_island(node(1, "kyiv", 0), 7, state)];
@@ -334,7 +335,7 @@ fn nobody_waits_for_ever_until_an_island_is_handed_back() {
 }
 
 #[test]
-fn a_line_that_is_cut_again_begins_another_island_unless_a_person_has_ended_it() {
+fn repeated_partition_begins_new_island_unless_operator_ended_it() {
     let mut ended = with_island(node(1, "kyiv", AFTER_MS), 7, State::Ended);
     assert_eq!(decide(&seen(vec![ended.clone()]), &on(7)), begin(1));
     ended.says.refuses = "olena has ended it".to_owned();
@@ -344,12 +345,12 @@ fn a_line_that_is_cut_again_begins_another_island_unless_a_person_has_ended_it()
 }
 
 #[test]
-fn a_node_that_is_started_again_keeps_its_island_and_one_that_is_gone_does_not() {
+fn island_survives_node_restart_but_not_node_loss() {
     let lost = |silent_ms, other| seen(vec![silent(node(1, "kyiv", 0), silent_ms), other]);
     assert_eq!(decide(&lost(5_000, node(2, "lviv", 0)), &on(7)), Decision::Stay);
     assert_eq!(decide(&lost(21_000, node(2, "lviv", 0)), &on(7)), Decision::Leave);
     assert_eq!(decide(&lost(21_000, node(4, "kyiv", 60_000)), &on(7)), begin(4));
-    // It answers before it has opened the island.
+    // The node responds before it has opened the island.
     let young = SeenNode { answers_for_ms: 500, ..node(1, "kyiv", 60_000) };
     assert_eq!(decide(&seen(vec![young]), &on(7)), Decision::Stay);
     assert_eq!(decide(&seen(vec![node(1, "kyiv", 60_000)]), &on(7)), Decision::Leave);
