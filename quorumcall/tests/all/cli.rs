@@ -1,4 +1,4 @@
-//! The program as a user meets it: exit codes, what goes to which stream, pipes.
+//! CLI behaviour: exit codes, use of stdout and stderr, and pipes.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ AA0101\t2\t0\t2\tNW\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:09:27\t5\tHANG\t0:0
 NO_SERVER\r
 AA0101\t3\t0\t2\tNW\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:0";
 
-/// Writes a file that only this test uses.
+/// Writes a file private to the calling test.
 fn file(name: &str, content: impl AsRef<[u8]>) -> PathBuf {
     test_support::file(env!("CARGO_TARGET_TMPDIR"), name, content)
 }
@@ -35,7 +35,7 @@ fn text(bytes: &[u8]) -> &str {
 }
 
 #[test]
-fn a_printed_centre_is_a_centre_file() {
+fn printed_centre_is_valid_centre_file() {
     let log = file("printed-centre.tsv", LOG);
     let output = replay(&log, &["--print-centre", "--cities", "odesa"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
@@ -46,7 +46,7 @@ fn a_printed_centre_is_a_centre_file() {
 }
 
 #[test]
-fn a_result_counts_every_line() {
+fn replay_result_counts_every_line() {
     let log = file("result.tsv", LOG);
     let output = replay(&log, &["--local", "-o", "json"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
@@ -60,7 +60,7 @@ fn a_result_counts_every_line() {
 }
 
 #[test]
-fn the_queue_log_of_an_asterisk_is_replayed_from_all_its_files() {
+fn replay_reads_all_asterisk_queue_log_files() {
     let old = "1792889410|1792889408.1|support|NONE|ENTERQUEUE||0001001|1\n\
                1792889420|1792889408.1|support|Olena Tkach|CONNECT|10|1792889410.2|5\n";
     let new = "1792889480|1792889408.1|support|Olena Tkach|COMPLETECALLER|10|60|1\n\
@@ -86,7 +86,7 @@ fn the_queue_log_of_an_asterisk_is_replayed_from_all_its_files() {
 }
 
 #[test]
-fn calls_are_replayed_alike_each_time() {
+fn replay_is_deterministic() {
     let path = file("alike.tsv", test_support::any_call_log());
     let output = replay(&path, &["--local", "-o", "json"]);
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
@@ -106,7 +106,7 @@ fn calls_are_replayed_alike_each_time() {
 }
 
 #[test]
-fn a_log_in_an_old_encoding_is_read_once_somebody_says_which() {
+fn legacy_encoding_must_be_specified() {
     let mut bytes = LOG.replace('\t', ";").into_bytes();
     let name = LOG.find("DORIT").expect("a name");
     bytes.splice(name..name + 5, *b"\xce\xeb\xe5\xed\xe0");
@@ -121,7 +121,7 @@ fn a_log_in_an_old_encoding_is_read_once_somebody_says_which() {
 }
 
 #[test]
-fn a_failure_has_a_code_a_reason_and_a_remedy_on_stderr() {
+fn failure_prints_code_reason_and_remedy_on_stderr() {
     let log = file("failure.tsv", LOG);
     let header = LOG.split('\n').next().expect("a header");
     let nothing = file("nothing.tsv", header);
@@ -153,7 +153,7 @@ fn a_failure_has_a_code_a_reason_and_a_remedy_on_stderr() {
 }
 
 #[test]
-fn a_wrong_use_ends_with_2_and_help_with_0() {
+fn usage_error_exits_2_and_help_exits_0() {
     for (args, exit) in
         [(&["replay"][..], 2), (&[], 2), (&["replay", "f", "--speed", "0"], 2), (&["--help"], 0)]
     {
@@ -164,7 +164,7 @@ fn a_wrong_use_ends_with_2_and_help_with_0() {
 }
 
 #[test]
-fn a_reader_that_has_gone_is_no_failure() {
+fn broken_pipe_is_not_an_error() {
     let log = file("pipe.tsv", LOG);
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
@@ -176,9 +176,9 @@ fn a_reader_that_has_gone_is_no_failure() {
 }
 
 #[test]
-fn a_gateway_that_cannot_start_ends_although_nobody_reads_why() {
+fn gateway_exits_on_startup_failure_with_unread_stderr() {
     let folder = tempfile::tempdir().expect("a folder");
-    // There is no such identity.
+    // The identity file does not exist.
     let config = "identity = \"none\"\nsite = \"kyiv\"\n[http]\nlisten = \"127.0.0.1:0\"\n";
     std::fs::write(folder.path().join("gateway.toml"), config).expect("writable");
     let (_reader, unread) = test_support::unread();
@@ -187,7 +187,7 @@ fn a_gateway_that_cannot_start_ends_although_nobody_reads_why() {
     assert_eq!(command.status().expect("the program starts").code(), Some(2));
 }
 
-/// An identity in a folder, of a cluster whose only node is not there.
+/// Writes an identity into `folder` for a cluster whose only node is not running.
 fn identity(folder: &Path) -> PathBuf {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_millis() as u64;
     let hour = 3_600_000;
@@ -201,7 +201,7 @@ fn identity(folder: &Path) -> PathBuf {
 }
 
 #[test]
-fn a_cluster_is_named_once_and_used_by_its_name() {
+fn context_selects_cluster_by_name() {
     let home = tempfile::tempdir().expect("a folder");
     identity(home.path());
     let run = |args: &[&str], variable: Option<(&str, &str)>| {
@@ -244,7 +244,7 @@ fn a_cluster_is_named_once_and_used_by_its_name() {
 }
 
 #[test]
-fn a_pipe_gets_english_unless_it_asks_for_more() {
+fn piped_output_defaults_to_english() {
     let home = tempfile::tempdir().expect("a folder");
     for (args, begins) in [
         (&["--lang", "uk"][..], "помилка "),
@@ -264,7 +264,7 @@ fn a_pipe_gets_english_unless_it_asks_for_more() {
 }
 
 #[test]
-fn a_wrong_use_is_told_in_the_language_that_the_line_names() {
+fn usage_errors_honour_lang_option() {
     for (line, begins) in [
         ("queue lits --lang uk", "помилка: невідома команда «lits»\n"),
         ("queue list -o markdown --lang=ru", "ошибка: в Markdown "),
@@ -282,7 +282,7 @@ fn a_wrong_use_is_told_in_the_language_that_the_line_names() {
 }
 
 #[test]
-fn the_daemon_talks_to_people_in_their_language_under_both_names() {
+fn daemon_output_is_localised_under_both_binary_names() {
     let folder = tempfile::tempdir().expect("a folder");
     let alone = folder.path().join("quorumcall-node");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &alone).expect("a link");
@@ -325,7 +325,7 @@ fn the_daemon_talks_to_people_in_their_language_under_both_names() {
 }
 
 #[test]
-fn who_watches_is_told_what_goes_wrong_and_leaves_with_ctrl_c() {
+fn watch_reports_errors_and_exits_on_ctrl_c() {
     let folder = tempfile::tempdir().expect("a folder");
     let identity = identity(folder.path());
     let mut command = quorumcall();
@@ -344,7 +344,7 @@ fn who_watches_is_told_what_goes_wrong_and_leaves_with_ctrl_c() {
 }
 
 #[test]
-fn only_what_changes_nothing_is_watched() {
+fn watch_requires_read_only_command() {
     for (args, part) in [
         (&["site", "drain", "lviv", "--watch"][..], "--dry-run"),
         (&["context", "list", "--watch"], "asks none"),

@@ -1,4 +1,4 @@
-//! The demonstration with its real processes: customers, agents, cities that are lost and come back.
+//! Tests of `demo` with real processes: simulated customers and agents, site loss and return.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Read};
@@ -25,7 +25,7 @@ use crate::pages;
 use crate::released::check_keys;
 use crate::world::PATIENCE;
 
-/// What makes the least work. The leader stays however busy the machine is, unless it is lost.
+/// Options that minimise load. With this profile, a busy machine does not trigger elections.
 const FEW: [&str; 4] = ["--profile", "wan", "--agents", "20"];
 
 fn demo(args: &[&str]) -> Output {
@@ -37,7 +37,7 @@ fn text(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).expect("UTF-8")
 }
 
-/// Processes of nodes that use a folder.
+/// Counts the node processes that use `folder`.
 fn nodes_in(folder: &Path) -> usize {
     node_processes(folder).len()
 }
@@ -46,7 +46,7 @@ fn node_processes(folder: &Path) -> Vec<Pid> {
     let folder = folder.to_str().expect("UTF-8");
     let processes = std::fs::read_dir("/proc").expect("a system with /proc");
     let lines = processes.filter_map(|entry| {
-        // Those that end meanwhile cannot be read.
+        // Processes that exit in the meantime are unreadable.
         let entry = entry.ok()?;
         let pid = Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?;
         Some((pid, std::fs::read_to_string(entry.path().join("cmdline")).ok()?))
@@ -59,7 +59,7 @@ fn folder(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
-/// Takes a call as somebody's browser does at the address that the demonstration shows, without `http://`.
+/// Takes a call as a browser would. `address` is the URL that the demo prints, without `http://`.
 fn take_a_call(address: &str) {
     let (host, ticket) = address.split_once('/').expect("a path");
     let sent_on = send(host, &format!("GET /{ticket}"), "", "");
@@ -72,7 +72,7 @@ fn take_a_call(address: &str) {
     assert!(!wall.headers.contains_key("set-cookie"), "both pages have the same session");
     assert_eq!(send(host, "GET /wall/v1/queues", &headers, "").status, 200);
 
-    // What is refused comes too late, and the next state says why.
+    // Ignore rejections: the action was too late, and the next state reflects that.
     let act = |act: Value| drop(send(host, "POST /seat/acts", &headers, &act.to_string()));
     let mut page = send(host, "GET /seat/events", &headers, "");
     let begun = Instant::now();
@@ -97,7 +97,7 @@ fn take_a_call(address: &str) {
 }
 
 #[test]
-fn a_city_is_killed_and_restored_and_nothing_is_lost_or_offered_twice() {
+fn site_failover_neither_loses_nor_duplicates_offers() {
     let _turn = Turn::loaded();
     let folder = folder("demo-headless");
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
@@ -106,7 +106,7 @@ fn a_city_is_killed_and_restored_and_nothing_is_lost_or_offered_twice() {
     let demo = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut demo = demo.expect("the program starts");
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
-    // Ctrl-C ends it once all of that is over. Otherwise it would go on for a while.
+    // Send Ctrl-C once failover and return are complete, rather than waiting out the duration.
     let mut said = String::new();
     while !["routed again after", "is in service"].iter().all(|words| said.contains(words)) {
         let read = stderr.read_line(&mut said).expect("UTF-8");
@@ -186,7 +186,7 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
     std::fs::remove_dir_all(folder).expect("ours");
 }
 
-/// Does this while other threads want every processor, as a build does.
+/// Runs `work` while other threads saturate every CPU, as a build would.
 fn beside_a_build<T>(work: impl FnOnce() -> T) -> T {
     let is_built = AtomicBool::new(false);
     let builds = || {
@@ -215,12 +215,12 @@ fn beside_a_build_the_story_is_told_as_well() {
     assert!(told.contains("go on. 0 lost."), "{told}");
 }
 
-/// The last number before these words.
+/// Parses the number immediately before `words`.
 fn number_before(text: &str, words: &str) -> Option<usize> {
     text.split(words).next()?.split_whitespace().next_back()?.parse().ok()
 }
 
-/// Everything that happened to contacts and leaders, the oldest first.
+/// Returns all contact and leadership events, oldest first.
 fn events(identity: &Path) -> Vec<api::PastEvent> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock").as_millis() as u64;
     let hour = 3_600_000;
@@ -249,7 +249,7 @@ fn events(identity: &Path) -> Vec<api::PastEvent> {
     events
 }
 
-/// How many stood in line and how many talked, after each log entry of the last seconds before a leader was lost.
+/// Returns the (waiting, talking) counts after each log entry in the seconds before a leader loss.
 fn callers_before_a_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> {
     const SECONDS_MS: u64 = 10_000;
     let mut stages: BTreeMap<&str, &str> = BTreeMap::new();
@@ -281,9 +281,9 @@ fn callers_before_a_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> 
     found
 }
 
-/// The first screen leads to a call and to two keys, and all that is told of what they do is true.
+/// The first screen advertises a call and two keys, and the demo reports their effects accurately.
 #[test]
-fn a_newcomer_takes_a_call_kills_a_city_cuts_one_off_and_leaves() {
+fn interactive_demo_covers_call_site_loss_and_partition() {
     let _turn = Turn::loaded();
     let folder = folder("demo-terminal");
     let words = [&["demo"][..], &FEW, &["--data"]].concat();
@@ -300,7 +300,7 @@ fn a_newcomer_takes_a_call_kills_a_city_cuts_one_off_and_leaves() {
     let (_, address) = screen.split_once("Take calls in a browser: http://").expect("an address");
     let address = address.split_whitespace().next().expect("an address");
     pages::demo::take_a_call(&folder, address);
-    // A program does the same, or goes on with that call.
+    // An HTTP client does the same, or continues that call.
     take_a_call(address);
     pane.press("2");
     pane.until(&["kyiv", "lviv", "dnipro", "leads"]);
@@ -312,7 +312,7 @@ fn a_newcomer_takes_a_call_kills_a_city_cuts_one_off_and_leaves() {
     let identity = folder.join("cluster/operator.identity");
     let begun = Instant::now();
     loop {
-        // The node that answers may not have all of them yet.
+        // The responding node may not have all events yet.
         let known = callers_before_a_loss(&events(&identity));
         if known.contains(&(waited, talked)) {
             break;
@@ -321,7 +321,7 @@ fn a_newcomer_takes_a_call_kills_a_city_cuts_one_off_and_leaves() {
         test_support::back_off(begun);
     }
 
-    // The city comes back by itself. Until then, no other one can be cut off.
+    // The site returns automatically. Until then, no other site can be partitioned.
     let begun = Instant::now();
     while !pane.text().contains(" serves its own callers, after ") {
         assert!(begun.elapsed() < PATIENCE, "{}", pane.text());
@@ -331,7 +331,7 @@ fn a_newcomer_takes_a_call_kills_a_city_cuts_one_off_and_leaves() {
     let operator = Operator::at(identity);
     operator.until(&["cluster", "status"], |json| {
         let island = &json["islands"][0];
-        // Some calls are over there.
+        // Some calls have completed on the island.
         island["to_give_back"].as_u64() > island["contacts"].as_u64()
     });
 
@@ -346,7 +346,7 @@ fn a_newcomer_takes_a_call_kills_a_city_cuts_one_off_and_leaves() {
 }
 
 #[test]
-fn what_makes_no_sense_is_refused_before_anything_is_started() {
+fn invalid_options_are_rejected_before_startup() {
     let taken = folder("demo-taken");
     std::fs::write(taken.join("something"), "").expect("writable");
     for (args, code, words) in [

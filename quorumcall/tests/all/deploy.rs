@@ -1,5 +1,5 @@
-//! `deploy/centre.toml` is a centre that a cluster takes, and that can do what its comments say. The samples for an
-//! Asterisk fit it.
+//! Checks that `deploy/centre.toml` applies cleanly, behaves as its comments describe, and matches
+//! the Asterisk samples.
 
 use acd::Centre;
 use acd::command::{ClusterCommand, Submission};
@@ -13,7 +13,7 @@ const SAMPLE: &str = include_str!("../../../deploy/centre.toml");
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 #[test]
-fn the_sample_makes_a_centre_and_can_be_applied_again() {
+fn sample_centre_applies_idempotently() {
     let file = CentreFile::parse(SAMPLE).unwrap();
     let mut centre = Centre::new();
     let mut index = 0;
@@ -46,7 +46,7 @@ fn the_sample_makes_a_centre_and_can_be_applied_again() {
 }
 
 #[test]
-fn callers_and_transfers_in_an_asterisk_go_to_the_same_queues() {
+fn asterisk_calls_and_transfers_use_same_queues() {
     let dial_plan = include_str!("../../../deploy/asterisk/extensions-quorumcall.conf");
     let connector = include_str!("../../../deploy/asterisk/gateway.toml");
     let centre = CentreFile::parse(SAMPLE).unwrap();
@@ -54,7 +54,7 @@ fn callers_and_transfers_in_an_asterisk_go_to_the_same_queues() {
     let queues: Vec<_> = queues.lines().take_while(|line| !line.is_empty()).collect();
     assert!(!queues.is_empty());
     for line in queues {
-        // Those that are commented out are examples in both files.
+        // Commented-out lines are examples in both files.
         let (mark, line) = line.strip_prefix('#').map_or(("", line), |line| (";", line));
         let (number, queue) = line.split_once(" = ").unwrap();
         let queue = queue.trim_matches('"');
@@ -66,7 +66,7 @@ fn callers_and_transfers_in_an_asterisk_go_to_the_same_queues() {
 }
 
 #[test]
-fn the_first_file_of_each_guide_is_a_centre() {
+fn first_file_of_each_guide_is_valid() {
     let (calls, programs) =
         (include_str!("../../../docs/asterisk.md"), include_str!("../../../docs/http.md"));
     for page in [calls, programs] {

@@ -1,4 +1,4 @@
-//! The loss of a city rehearsed on a cluster of real processes.
+//! Site-loss drill on a cluster of real processes.
 
 use std::cell::RefCell;
 use std::fs;
@@ -20,14 +20,14 @@ use tokio::time::{sleep, timeout};
 use crate::cities::{CITIES, PATIENCE, found_in, text};
 
 const RUN: [&str; 3] = ["drill", "run", "site-loss"];
-/// It lasts well beyond the time after which the city serves alone.
+/// Drill options. The duration is well beyond the delay before island mode.
 const HOW: [&str; 6] = ["--island", "--duration", "15s", "--reason", "twice a year", "--yes"];
 
-/// A drill is aborted when another city does not answer for a moment. Distant ones may be silent
-/// for longest.
+/// A drill aborts if another site is briefly unresponsive. The WAN profile tolerates the longest
+/// delays.
 const PROFILE: &str = "wan";
 
-/// What a city needs to serve its own callers.
+/// Configuration that enables island mode for a site.
 const CENTRE: &str = r#"
 [[site]]
 id = "CITY"
@@ -44,11 +44,11 @@ id = "pbx"
 roles = ["ingress", "gateway"]
 site = "CITY"
 "#;
-/// The pause before the city's node is asked again.
+/// Delay between retries to the site's node.
 const ASK_AGAIN: Duration = Duration::from_millis(100);
 
-/// The connector of the city: while that is cut off, one of its two callers hangs up, and the other one waits until it is back.
-/// `near`: the city's node.
+/// Acts as the site's connector during the partition: one of two callers abandons, and the other
+/// waits until the site returns. `near` is the site's node.
 async fn serve_alone(connector: &Identity, near: &str) {
     let cluster = Client::new(connector, &[], PATIENCE).expect("nodes");
     let begun = Instant::now();
@@ -110,7 +110,7 @@ async fn next(front_end: &mut Ingress) -> IngressNews {
     timeout(PATIENCE, front_end.next()).await.expect("news")
 }
 
-/// Sends a command, which is carried out.
+/// Sends a command and asserts that it succeeds.
 async fn must(front_end: &mut Ingress, command: Command) {
     front_end.ask(command).expect("room");
     loop {
@@ -122,7 +122,7 @@ async fn must(front_end: &mut Ingress, command: Command) {
 }
 
 #[test]
-fn a_drill_of_the_leaders_city_ends_by_itself_although_the_terminal_was_killed() {
+fn leader_site_drill_ends_after_terminal_is_killed() {
     let _turn = Turn::quiet();
     let (cluster, operator) = found_in(&CITIES, "drill-orphan", PROFILE);
     let status = operator.until(&["cluster", "status"], |json| json["leader"].is_u64());
@@ -152,7 +152,7 @@ fn a_drill_of_the_leaders_city_ends_by_itself_although_the_terminal_was_killed()
     });
     let mut terminal = terminal.into_inner();
     assert_eq!(running["drill"]["site"], city);
-    // Another node may answer this time, and apply the drill a moment later.
+    // A different node may respond, and may not have applied the drill yet.
     operator.until_answered(&["cluster", "status"], |told| {
         text(&told.stdout).contains("DRILL 1 IS RUNNING")
     });

@@ -1,5 +1,5 @@
-//! Three cities from nothing, with the words of the guide: real processes, one command a city. One of them is killed on the
-//! way, and replaced by a witness. Then the leader's city is lost.
+//! Bootstraps three sites as the guide describes, with real processes and one command per site. One
+//! node is killed and replaced by a witness; then the leader's site is lost.
 
 use std::time::{Duration, Instant};
 
@@ -8,13 +8,13 @@ use test_support::Turn;
 use crate::console::pane::Pane;
 use crate::world::{PATIENCE, World, address, json, patiently, text, voters};
 
-/// What a node has said on standard output.
+/// Returns a node's stdout.
 fn said(world: &World, data: &str) -> String {
     std::fs::read_to_string(world.data(&format!("{data}.out"))).unwrap_or_default()
 }
 
 #[test]
-fn three_cities_come_up_with_one_command_each_and_go_on_when_one_is_replaced_and_one_lost() {
+fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
     let _turn = Turn::quiet();
     let mut world = World::found("from-nothing");
     an_identity_is_given_rotated_and_taken_back(&world);
@@ -30,7 +30,7 @@ fn three_cities_come_up_with_one_command_each_and_go_on_when_one_is_replaced_and
     assert_eq!(two["survival"]["automatic"], false);
     let why = two["survival"]["why"].as_str().expect("words");
     assert!(why.contains("all voters are at kyiv") && why.contains("a witness"), "{why}");
-    // Each machine means itself by the address in the token.
+    // The token holds a loopback address, which refers to whichever machine uses it.
     let hint = "that is this machine itself; if the cluster is on another one, run";
     assert!(said(&world, "lviv").contains(hint), "{}", said(&world, "lviv"));
     world.join("dnipro", "dnipro");
@@ -48,14 +48,14 @@ fn three_cities_come_up_with_one_command_each_and_go_on_when_one_is_replaced_and
         std::thread::sleep(Duration::from_millis(200));
     }
 
-    // A token is good once, and a refusal leaves nothing behind.
+    // A token is single-use, and a rejected join leaves no files behind.
     let again = ["join", "--token", &used, "--listen", &address()];
     let again = world.node(&again, "again");
     assert_eq!(again.status.code(), Some(1));
     assert!(text(&again.stderr).contains("token-used"), "{}", text(&again.stderr));
     assert!(!world.data("again").exists());
 
-    // Killed, it comes back as itself.
+    // A killed node restarts with the same identity.
     world.kill("lviv");
     world.start(&["run"], "lviv");
     world.until("it is back", |status| status["nodes"][1]["lag"] == 0);
@@ -64,7 +64,7 @@ fn three_cities_come_up_with_one_command_each_and_go_on_when_one_is_replaced_and
     world.until("the fourth one follows", |status| status["nodes"][3]["state"] == "following");
     world.must(&["node", "remove", "2", "--reason", "machine is old", "--yes"]);
     let replaced = world.until("it is replaced", |status| {
-        // Its vote goes first, then its membership, then its number.
+        // The node loses its vote first, then its membership, then its ID.
         voters(status) == [1, 3] && status["nodes"].as_array().is_some_and(|all| all.len() == 3)
     });
     assert_eq!(replaced["nodes"][2]["role"], "witness");
@@ -89,16 +89,16 @@ fn three_cities_come_up_with_one_command_each_and_go_on_when_one_is_replaced_and
     assert_eq!(acts.iter().filter(|act| **act == "node join").count(), 3, "{acts:?}");
     assert_eq!(acts.last(), Some(&"node remove"));
 
-    // A slow machine may have elected another one.
+    // A slow machine may have elected another leader.
     let lead = ["cluster", "transfer-leader", "--to", "1", "--reason", "to begin with", "--yes"];
     world.must(&lead);
-    // The operator's identity is from when there was one node, and names no other.
+    // The operator's identity dates from the single-node cluster and lists only that node.
     let console = Pane::open(&world.identity);
     console.until(&["node 1 kyiv"]);
     world.kill("kyiv");
     console.until(&["kyiv was lost"]);
     world.until("somebody leads", |status| status["leader"].as_u64().is_some_and(|at| at > 1));
-    // It is decided again, if by the witness: elected first, it hands over after a minute.
+    // Writes succeed again, possibly led by the witness, which transfers leadership after a minute.
     world.token("lviv", "voter");
     world.until("the other city leads", |status| status["leader"] == 3);
 }
@@ -118,7 +118,7 @@ fn an_identity_is_given_rotated_and_taken_back(world: &World) {
     world.must(&as_vera);
     let given = std::fs::read_to_string(&vera).expect("there");
 
-    // Her key was seen by others; then the operator's own, with itself.
+    // Rotate Vera's compromised key, then the operator's own key using that same identity.
     let consent = ["--reason", "seen by others", "--yes"];
     world.must(
         &[&["identity", "rotate", "vera", "--out", &vera, "--replace"][..], &consent].concat(),

@@ -1,5 +1,5 @@
-//! The commands of `docs/http.md` and `docs/pages.md`, word by word, as somebody pastes them into a shell. Only addresses and
-//! ids are others. The test program `package` runs those for a machine with systemd.
+//! Runs the commands in `docs/http.md` and `docs/pages.md` verbatim in a shell, substituting only
+//! addresses and IDs. The `package` test binary runs the commands that need systemd.
 
 use std::env;
 use std::fs::{self, File};
@@ -19,17 +19,18 @@ use crate::world::{PATIENCE, address, json as parsed, until_listens};
 
 const PROGRAMS: &str = include_str!("../../../docs/http.md");
 const PAGES: &str = include_str!("../../../docs/pages.md");
-/// What blocks for a shell begin with. Others are files, and answers.
+/// Prefixes that identify shell blocks. Other blocks are file contents or responses.
 const COMMANDS: [&str; 8] =
     ["cat >", "chown ", "chromium ", "curl ", "key=", "quorumcall ", "systemctl ", "umask "];
-/// Stands behind the output of each command.
+/// Marker printed after each command's output.
 const END: &str = "that was all";
-/// Is the last word of a shell in which something has failed. What it has left running may go on.
+/// Marker printed last by a shell in which a command failed. Its background processes may keep
+/// running.
 const FAILED: &str = "that did not work";
-/// A browser without a window, which looks for nobody outside.
+/// Headless browser command, with background networking disabled.
 const CHROMIUM: &str = "chromium-headless-shell --disable-gpu --disable-background-networking \
     --user-data-dir=browser --dump-dom";
-/// Who else the guides speak of.
+/// Additional agents and principals that the guides mention.
 const OTHERS: &str = r#"
 [[agent]]
 id = "anna"
@@ -47,7 +48,7 @@ id = "hooks"
 roles = ["gateway"]
 "#;
 
-/// A shell. What is left running in it ends with it.
+/// A shell whose remaining processes are killed on drop.
 struct Shell {
     bash: Child,
     says: BufReader<ChildStdout>,
@@ -56,7 +57,7 @@ struct Shell {
 
 impl Drop for Shell {
     fn drop(&mut self) {
-        // All of it may have ended already.
+        // The process group may already have exited.
         let _ = kill_process_group(Pid::from_child(&self.bash), Signal::KILL);
         let _ = self.bash.wait();
     }
@@ -86,10 +87,10 @@ impl Shell {
         shell
     }
 
-    /// Pastes commands, and returns what they print.
+    /// Runs `commands` and returns their output.
     fn run(&mut self, commands: &str) -> String {
         let mut typed = self.bash.stdin.as_ref().expect("it is piped");
-        // Nothing that runs reads what is typed next.
+        // Redirect stdin so that the commands cannot consume later input.
         writeln!(typed, "{{\n{commands}\n}} </dev/null\necho\necho '{END}'").expect("it reads");
         let mut said = String::new();
         loop {
@@ -107,10 +108,10 @@ impl Shell {
     }
 }
 
-/// The commands of a page that are still to be run.
+/// The commands of a guide that have not been run yet.
 struct Guide {
     blocks: Vec<&'static str>,
-    /// Those within sentences.
+    /// Inline commands.
     lines: Vec<String>,
 }
 
@@ -129,20 +130,20 @@ impl Guide {
         }
     }
 
-    /// The block that begins like this.
+    /// Removes and returns the block that starts with `beginning`.
     fn block(&mut self, beginning: &str) -> &'static str {
         let at = self.blocks.iter().position(|block| block.starts_with(beginning));
         self.blocks.remove(at.unwrap_or_else(|| panic!("no block begins with {beginning:?}")))
     }
 
-    /// The line that begins like this.
+    /// Removes and returns the inline command that starts with `beginning`.
     fn line(&mut self, beginning: &str) -> String {
         let at = self.lines.iter().position(|line| line.starts_with(beginning));
         self.lines.remove(at.unwrap_or_else(|| panic!("no line begins with {beginning:?}")))
     }
 }
 
-/// Waits until something is so.
+/// Polls until `is_so` returns `true`.
 fn until(what: &str, mut is_so: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !is_so() {
@@ -152,7 +153,7 @@ fn until(what: &str, mut is_so: impl FnMut() -> bool) {
 }
 
 #[test]
-fn every_command_of_the_guides_to_programs_and_pages_does_what_they_say() {
+fn http_and_web_app_guides_work_as_documented() {
     for program in ["bash", "curl", "python3"] {
         if Command::new(program).arg("--version").output().is_err() {
             return test_support::skip(format_args!("{program} is not on this machine"));
@@ -165,7 +166,7 @@ fn every_command_of_the_guides_to_programs_and_pages_does_what_they_say() {
     let put_in = |commands: &str| {
         let commands =
             commands.replace("127.0.0.1:7400", &node).replace("127.0.0.1:8080", &gateway);
-        // It is in a private network, so to speak.
+        // The receiver is on a private address, which must be allowed explicitly.
         let hook = format!("http://{hook}/hook");
         commands
             .replace(
@@ -179,7 +180,7 @@ fn every_command_of_the_guides_to_programs_and_pages_does_what_they_say() {
     };
     let (mut programs, mut shell) = (Guide::of(PROGRAMS), Shell::open(&folder));
 
-    // The first contact in five minutes.
+    // The five-minute quick start.
     shell.run(&put_in(programs.block("quorumcall node init")));
     until("the node leads", || {
         let status = shell.run("quorumcall cluster status -o json || echo null");
@@ -194,7 +195,7 @@ fn every_command_of_the_guides_to_programs_and_pages_does_what_they_say() {
     assert!(said.contains(r#""state":"queued""#), "{said}");
     let events = put_in(&programs.line("curl -N"));
     shell.run(&format!("{events} >events &"));
-    // Which of the two comes first, nobody knows.
+    // The subscription races with the contact, so keep enqueuing.
     until("the next contact is told", || {
         put = put.replace("ticket-", "ticket-1");
         shell.run(&put);
@@ -207,9 +208,9 @@ fn every_command_of_the_guides_to_programs_and_pages_does_what_they_say() {
     let report = shell.run(&put_in(programs.block("curl \"http://127.0.0.1:8080/v1/reports")));
     assert!(report.contains(r#""rows":["#), "{report}");
 
-    // A gateway that may send events, and has pages.
+    // A gateway that may deliver webhooks and serves the web app.
     let lobby = PAGES.split("```\n").find(|block| block.contains("id = \"lobby\""));
-    // A file names only what it has.
+    // A centre file may refer only to objects that it defines.
     let first = fs::read_to_string(folder.join("first.toml")).expect("the centre's file");
     let others = format!("{first}\n{OTHERS}\n{}", lobby.expect("a principal"));
     fs::write(folder.join("others.toml"), others).expect("writable");
@@ -259,7 +260,7 @@ fn every_command_of_the_guides_to_programs_and_pages_does_what_they_say() {
     let wall = guide.block("chromium --kiosk");
     let wall = wall.replace("https://kyiv.desk.example:8443", &format!("http://{pages}"));
     if Browser::is_installed() {
-        // As root, it does not start otherwise.
+        // Chromium does not start as root with the sandbox enabled.
         let sandbox = if geteuid().is_root() { " --no-sandbox" } else { "" };
         let page = shell.run(&wall.replace("chromium", &format!("{CHROMIUM}{sandbox}")));
         assert!(page.contains("<title>Quorumcall</title>"), "{page}");

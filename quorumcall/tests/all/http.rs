@@ -1,4 +1,4 @@
-//! Programs that speak HTTP: a gateway of its own before a cluster of one node.
+//! HTTP API tests: a gateway process in front of a single-node cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,8 +19,8 @@ use crate::world::{PATIENCE, World, address, json as parsed, until_listens};
 
 const GUIDE: &str = include_str!("../../../docs/http.md");
 
-/// Which programs may use a route, as it was meant: one of these roles is enough. What has none is for people who have signed
-/// in.
+/// Expected authorisation per route: any one of the listed roles suffices. Routes without roles are
+/// for signed-in users.
 const MEANT: &str = "
     GET    /v1/contacts                    viewer supervisor operator admin gateway
     POST   /v1/contacts                    ingress gateway
@@ -56,8 +56,11 @@ const MEANT: &str = "
     DELETE /v1/webhooks/{webhook}          admin
 ";
 
-/// Things that `-o json` and HTTP both tell, with the names that only one of them has. Those are of release 5d74c742, and
-/// programs read them. A newer field has one name and stands in both, so these lists never grow.
+/// Objects exposed by both `-o json` and HTTP, with the field names that appear in only one of
+/// them.
+///
+/// These names date from release 5d74c742 and clients depend on them. New fields have the same name
+/// in both, so the lists must never grow.
 const APART: [(&str, &str, &str); 4] = [
     (
         "queue",
@@ -87,30 +90,30 @@ const APART: [(&str, &str, &str); 4] = [
     ),
 ];
 
-/// A gateway as a process.
+/// A gateway process.
 pub struct Gateway {
     process: Child,
     pub address: String,
-    /// Where browsers find its pages.
+    /// URL of the web app.
     pub pages: String,
 }
 
 impl Drop for Gateway {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may already have exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
-/// An answer of which the body may still come.
+/// An HTTP response whose body has not been read yet.
 pub struct Answer {
     pub status: u16,
     pub headers: BTreeMap<String, String>,
     pub body: BufReader<TcpStream>,
 }
 
-/// Sends a request, and reads the head of the answer.
+/// Sends a request and reads the response head.
 pub fn send(address: &str, request: &str, headers: &str, body: &str) -> Answer {
     let mut stream = TcpStream::connect(address).expect("it listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("a time");
@@ -132,7 +135,7 @@ pub fn send(address: &str, request: &str, headers: &str, body: &str) -> Answer {
     let status = lines[0].split(' ').nth(1).expect("a status").parse().expect("a number");
     let mut headers = BTreeMap::<String, String>::new();
     for (name, value) in lines[1..].iter().filter_map(|line| line.split_once(": ")) {
-        // Cookies come in several headers of one name.
+        // `Set-Cookie` can occur more than once.
         let all = headers.entry(name.to_lowercase()).or_default();
         *all = if all.is_empty() { value.to_owned() } else { format!("{all}\n{value}") };
     }
@@ -147,7 +150,7 @@ impl Answer {
         serde_json::from_slice(&body).unwrap_or_default()
     }
 
-    /// The next event about a contact, with the id behind which a program goes on. None: the stream is over.
+    /// Returns the next event for `contact` and its resume ID, or `None` at the end of the stream.
     fn event(&mut self, contact: &str) -> Option<(Value, String)> {
         let mut id = String::new();
         loop {
@@ -168,7 +171,7 @@ impl Answer {
 }
 
 impl Gateway {
-    /// Its process.
+    /// Returns the process ID.
     pub fn id(&self) -> Pid {
         Pid::from_child(&self.process)
     }
@@ -179,14 +182,14 @@ impl Gateway {
         Self::serve(world, "kyiv", &address(), "")
     }
 
-    /// Starts that of a city, with the identity in `gateway.identity`, and with more settings.
+    /// Starts a gateway for a site, using `gateway.identity` and the extra settings in `more`.
     pub fn serve(world: &World, city: &str, address: &str, more: &str) -> Self {
         Self::run(Path::new(env!("CARGO_BIN_EXE_quorumcall")), &world.data(""), city, address, more)
     }
 
-    /// The same with any program, in any folder.
+    /// Like `serve`, with the given binary and directory.
     pub fn run(program: &Path, folder: &Path, city: &str, address: &str, more: &str) -> Self {
-        // Several may be in one folder.
+        // Several gateways may share a directory.
         let file =
             |kind: &str| folder.join(format!("gateway-{}.{kind}", address.replace(':', "-")));
         let config = file("toml");
@@ -213,7 +216,7 @@ impl Gateway {
     }
 }
 
-/// A cluster with the centre of the guide, and more.
+/// Bootstraps a cluster with the guide's centre file plus `more`.
 fn found(name: &str, more: &str) -> World {
     let world = World::found(name);
     let (_, centre) = GUIDE.split_once("cat >first.toml <<'END'\n").expect("the guide has it");
@@ -229,7 +232,7 @@ fn key(world: &World, principal: &str, name: &str) -> String {
     world.must(&["identity", "key", "add", principal, "--name", name]).trim().to_owned()
 }
 
-/// Checks that both ways tell the same of each thing, but for what has always been apart.
+/// Checks that the CLI and HTTP report the same fields, except for those in `APART`.
 fn check_names(world: &World, gateway: &Gateway, key: &str) {
     for (thing, id, apart) in APART {
         let listed = parsed(&world.must(&[thing, "list", "-o", "json"]));
@@ -245,7 +248,7 @@ fn check_names(world: &World, gateway: &Gateway, key: &str) {
 }
 
 #[test]
-fn a_gateway_rejects_a_site_that_the_cluster_does_not_have() {
+fn gateway_rejects_unknown_site() {
     let _turn = Turn::quiet();
     let world = found("unknown-site", "");
     // Windows PowerShell writes UTF-16 with a byte-order mark.
@@ -271,7 +274,7 @@ fn a_gateway_rejects_a_site_that_the_cluster_does_not_have() {
 }
 
 #[test]
-fn a_program_puts_a_contact_in_follows_it_and_is_out_when_its_key_is_revoked() {
+fn client_enqueues_and_follows_contact_until_key_is_revoked() {
     let _turn = Turn::quiet();
     let anna = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\nqueues = { support = 1 }\n";
     let world = found("http", anna);
@@ -293,7 +296,7 @@ fn a_program_puts_a_contact_in_follows_it_and_is_out_when_its_key_is_revoked() {
     assert_eq!(contact["attributes"]["from"], "\"<b>\r\n", "text stays text");
     check_names(&world, &gateway, &key);
 
-    // What happens is told, also what happened while nobody listened.
+    // Events are streamed, including those that occurred while no client was connected.
     let mut events = gateway.ask(&key, "GET /v1/events?about=contact", "", "");
     assert_eq!(events.headers["content-type"], "text/event-stream");
     let once = "Idempotency-Key: \"mail-2\"\r\n";
@@ -332,10 +335,10 @@ fn a_program_puts_a_contact_in_follows_it_and_is_out_when_its_key_is_revoked() {
 }
 
 #[test]
-fn a_webhook_gets_what_happened_before_a_gateway_could_send_it() {
+fn webhook_receives_events_from_before_sender_started() {
     let _turn = Turn::quiet();
     let world = found("http-webhooks", "[[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n");
-    // This one may only look.
+    // This gateway is read-only.
     let gateway = Gateway::start(&world);
     let key = key(&world, "crm", "import");
     let (at, events) = receiver();
@@ -362,7 +365,7 @@ fn a_webhook_gets_what_happened_before_a_gateway_could_send_it() {
 }
 
 #[test]
-fn an_admins_program_registers_a_webhook_and_sees_how_far_it_has_come() {
+fn admin_client_registers_webhook_and_reads_delivery_progress() {
     let _turn = Turn::quiet();
     let more = "[[principal]]\nid = \"setup\"\nroles = [\"admin\"]\n\
                 [[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n";
@@ -419,7 +422,7 @@ fn an_admins_program_registers_a_webhook_and_sees_how_far_it_has_come() {
 }
 
 #[test]
-fn reports_add_up_and_lead_to_the_contacts_behind_a_number() {
+fn reports_add_up_and_drill_down_to_contacts() {
     const IDS: [&str; 3] = ["r-1", "r-2", "r-3"];
 
     let _turn = Turn::quiet();
@@ -488,9 +491,9 @@ fn reports_add_up_and_lead_to_the_contacts_behind_a_number() {
 }
 
 #[test]
-fn every_route_is_for_the_roles_it_was_meant_for_and_no_others() {
+fn every_route_admits_only_its_intended_roles() {
     let _turn = Turn::quiet();
-    // Agents have their role by the roster, and nodes by being members.
+    // The agent role comes from the roster, and the node role from membership.
     let roles = Role::ALL.iter().filter(|role| !matches!(role, Role::Agent | Role::Node));
     let roles: Vec<_> = roles.map(|role| role.word()).collect();
     let principals = roles.iter().map(|role| {
@@ -519,7 +522,7 @@ fn every_route_is_for_the_roles_it_was_meant_for_and_no_others() {
             let path = path.replace('{', "").replace('}', &format!("-{role}"));
             let once = format!("Idempotency-Key: {role}\r\n");
             let body = match *method {
-                // No gateway sends its events here.
+                // No gateway delivers to this URL.
                 "PUT" if path.contains("webhook") => r#"{"url":"http://127.0.0.1:9/hook"}"#,
                 "PUT" | "POST" => r#"{"queue":"support","channel":"email"}"#,
                 _ => "",

@@ -1,4 +1,4 @@
-//! A city that is cut off, for people at its pages. What its callers hear is in the tests of phones.
+//! Island mode as seen by web app users. The caller's side is covered by the phone tests.
 
 use std::fs;
 use std::io::BufRead;
@@ -40,11 +40,11 @@ roles = ["gateway"]
 "#;
 const PASSWORD: &str = "four words nobody combines";
 
-/// Somebody who has signed in, with what the browser keeps.
+/// A signed-in user and their browser state.
 struct Person<'a> {
     gateway: &'a Gateway,
     cookie: String,
-    /// The number of the agent's last session. 0: the page has had none.
+    /// Number of the agent's last session, or 0 if the page has had none.
     session: u64,
 }
 
@@ -57,7 +57,7 @@ impl<'a> Person<'a> {
         Self { gateway, cookie: cookie.expect("a session").to_owned(), session: 0 }
     }
 
-    /// Chooses a password by an invitation.
+    /// Accepts an invitation and sets a password.
     fn welcome(world: &World, gateway: &'a Gateway, name: &str) -> Self {
         let link = world.must(&["identity", "invite", name, "--address", &gateway.pages]);
         let (_, invitation) = link.trim().split_once("#welcome=").expect("an invitation");
@@ -69,7 +69,8 @@ impl<'a> Person<'a> {
         ask(self.gateway, request, &format!("Cookie: {}\r\n", self.cookie), body)
     }
 
-    /// Follows the agent's session, as a page does, until it is on this island, or on none. Returns what the page shows then.
+    /// Follows the agent's session, as the web app does, until its island (or lack of one) matches
+    /// `island`. Returns the state at that point.
     fn until_on(&mut self, island: &Value) -> Value {
         let begun = Instant::now();
         while begun.elapsed() < PATIENCE {
@@ -95,7 +96,7 @@ fn ask(gateway: &Gateway, request: &str, headers: &str, body: &str) -> Answer {
     send(&gateway.address, request, &format!("{page}{headers}"), body)
 }
 
-/// The next event of a page. None: its stream is over.
+/// Returns the page's next event, or `None` at the end of the stream.
 fn event(page: &mut Answer) -> Option<(String, Value)> {
     let mut name = String::new();
     loop {
@@ -112,7 +113,7 @@ fn event(page: &mut Answer) -> Option<(String, Value)> {
 }
 
 #[test]
-fn agents_of_a_city_that_is_cut_off_go_on_at_their_pages_and_nobody_signs_in_twice() {
+fn partitioned_agents_keep_working_without_signing_in_again() {
     let _turn = Turn::loaded();
     let mut world = World::found("island");
     let file = world.data("centre.toml").display().to_string();
@@ -129,7 +130,7 @@ fn agents_of_a_city_that_is_cut_off_go_on_at_their_pages_and_nobody_signs_in_twi
     anna.until_on(&Value::Null);
     assert_eq!(anna.ask("POST /seat/acts", r#"{"do":"ready"}"#).status, 200);
 
-    // Nobody has a telephone here, so a person decides.
+    // There is no PBX in this test, so an operator starts the island.
     for city in ["lviv", "dnipro"] {
         world.kill(city);
     }

@@ -1,10 +1,10 @@
-//! The program as people use it: real processes, on this machine.
+//! End-to-end tests of the binary, using real local processes.
 //!
-//! `cargo test -p quorumcall drill::` runs the tests of one module. Tests that need a cluster take
-//! a [`test_support::Turn`]: many at once are too much for a small machine.
+//! `cargo test -p quorumcall drill::` runs one module. Tests that need a cluster take a
+//! `test_support::Turn`, since a small machine cannot run many at once.
 //!
-//! Tests start in the order of their names. The longest ones are in modules that come early, so that nothing is left to
-//! wait for in the end.
+//! Tests start in name order. The longest are in modules that sort early, so that they do not delay
+//! the end of the run.
 
 mod bench;
 #[cfg(target_os = "linux")]

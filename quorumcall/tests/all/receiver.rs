@@ -1,4 +1,4 @@
-//! A receiver of webhooks.
+//! A webhook receiver.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -7,9 +7,9 @@ use std::sync::mpsc;
 
 use serde_json::Value;
 
-/// What a receiver was sent.
+/// A received webhook request.
 pub struct Delivery {
-    /// By their names in small letters.
+    /// Headers, keyed by lower-case name.
     pub headers: BTreeMap<String, String>,
     pub body: Vec<u8>,
 }
@@ -20,7 +20,8 @@ impl Delivery {
     }
 }
 
-/// Takes an event. An error: the gateway was killed meanwhile, and another one sends it again.
+/// Reads one delivery. Fails if the gateway was killed mid-request, in which case another gateway
+/// redelivers the event.
 fn take(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
     let mut headers = BTreeMap::new();
     loop {
@@ -39,7 +40,7 @@ fn take(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
     Ok(Delivery { headers, body })
 }
 
-/// A program that takes each event that it is sent. Its address, and what it was sent.
+/// Starts a receiver that accepts every event. Returns its address and a channel of deliveries.
 pub fn receiver() -> (String, mpsc::Receiver<Delivery>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("bound").to_string();
@@ -49,7 +50,7 @@ pub fn receiver() -> (String, mpsc::Receiver<Delivery>) {
             let Ok(delivery) = take(BufReader::new(stream.expect("a connection"))) else {
                 continue;
             };
-            // The test may be over.
+            // The test may already have finished.
             let _ = tell.send(delivery);
         }
     });

@@ -1,5 +1,5 @@
-//! What is done at night, with the words of the guide: real processes whose disks are lost; a cluster that
-//! begins anew with what is left, or from a backup.
+//! Disaster recovery as the guide describes it: real nodes lose their disks, and the cluster is
+//! recovered from a surviving disk or a backup.
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -13,7 +13,7 @@ use crate::http::Gateway;
 use crate::world::{PATIENCE, World, address, json, ok, patiently, text, voters};
 
 const SECRET: &str = "correct horse battery staple";
-/// Cities that serve their own callers when they are cut off.
+/// Configuration that enables island mode.
 const ISLANDS: &str = r#"
 [[site]]
 id = "kyiv"
@@ -45,7 +45,8 @@ roles = ["ingress"]
 site = "kyiv"
 "#;
 
-/// The first city with a contact centre in it, and an operator whose identity no node keeps.
+/// Bootstraps the first site with a configured centre, and keeps the operator's identity outside
+/// the node directories.
 fn found(name: &str) -> World {
     let mut world = World::found(name);
     let kept = world.data("operator.identity");
@@ -62,7 +63,7 @@ fn apply(world: &World, centre: &str) {
     world.must(&["apply", "-f", &file, "--yes", "--reason", "begin"]);
 }
 
-/// Waits until something is so.
+/// Polls until `is_so` returns `true`.
 fn until(what: &str, is_so: impl Fn() -> bool) {
     let begun = Instant::now();
     while !is_so() {
@@ -71,13 +72,13 @@ fn until(what: &str, is_so: impl Fn() -> bool) {
     }
 }
 
-/// The city that the operator reaches serves its own callers from now on.
+/// Starts island mode at the site that the operator is connected to.
 fn serve_alone(world: &World) {
     let begin = ["node", "island", "begin", "--yes", "--reason", "nobody else is there"];
     until("it serves its own callers", || world.operator(&begin).status.success());
 }
 
-/// Customers write, and take it back.
+/// Enqueues and withdraws a contact for each customer.
 fn write(world: &World, customers: [&str; 2]) {
     let identity = world.data("gateway.identity").display().to_string();
     world.must(&["identity", "issue", "web", "--out", &identity]);
@@ -94,7 +95,7 @@ fn write(world: &World, customers: [&str; 2]) {
     }
 }
 
-/// What people did, and why.
+/// Returns the command and reason of each audit entry.
 fn acts(world: &World) -> Vec<(String, Option<String>)> {
     let trail = json(&world.must(&["audit", "list", "-o", "json"]));
     let acts = trail["acts"].as_array().expect("acts").iter();
@@ -103,7 +104,7 @@ fn acts(world: &World) -> Vec<(String, Option<String>)> {
 }
 
 #[test]
-fn the_majority_is_gone_for_good_and_the_cluster_begins_anew_with_what_is_left() {
+fn cluster_recovers_from_permanent_quorum_loss() {
     let _turn = Turn::quiet();
     let mut world = found("recovery");
     world.join("lviv", "lviv");
@@ -117,13 +118,13 @@ fn the_majority_is_gone_for_good_and_the_cluster_begins_anew_with_what_is_left()
     });
     let before = acts(&world);
 
-    // A node that runs is not looked at.
+    // `check` rejects a running node.
     let running = world.node(&["check"], "kyiv");
     assert_eq!(running.status.code(), Some(3), "{}", text(&running.stderr));
     assert!(text(&running.stderr).contains("E-LOG-IN-USE"));
 
-    // One machine burns down, one only stops, and is thought to be lost as well. Both cities that are left have served
-    // themselves for a while.
+    // One machine is destroyed; another merely stops but is presumed lost. Both surviving sites
+    // have run as islands for a while.
     for city in ["lviv", "dnipro"] {
         world.kill(city);
     }
@@ -141,7 +142,7 @@ fn the_majority_is_gone_for_good_and_the_cluster_begins_anew_with_what_is_left()
         (&checked["node"], checked["findings"].as_array().map(Vec::len)),
         (&1.into(), Some(0))
     );
-    // Together they would be a majority: nothing to recover from.
+    // The survivors together form a quorum, so recovery is rejected.
     let lviv = world.data("lviv");
     let lviv = lviv.to_str().expect("UTF-8");
     let majority = world.node(&["recover", "--survivor", lviv], "kyiv");
@@ -177,16 +178,16 @@ fn the_majority_is_gone_for_good_and_the_cluster_begins_anew_with_what_is_left()
     assert!(world.must(&["queue", "list", "-o", "json"]).contains("billing"));
     let after = acts(&world);
     assert_eq!(after[..before.len()], before, "what people did before is known");
-    // The first entry of the new life; setting the time may have followed.
+    // The first entry of the new epoch. A clock adjustment may follow it.
     assert_eq!(after.get(before.len()), Some(&("recover".to_owned(), Some(why.to_owned()))));
     let end = ["node", "island", "end", "--yes", "--reason", "the cluster is there again"];
     until("the island ends", || world.operator(&end).status.success());
 
-    // The old token is not good any more, and the old member is not let in.
+    // The old join token is revoked, and the old member is rejected.
     let refused = ["join", "--token", &open, "--listen", &address()];
     let refused = world.node(&refused, "odesa");
     assert!(text(&refused.stderr).contains("token-revoked"), "{}", text(&refused.stderr));
-    // What a city did alone comes along when its machine joins anew.
+    // A site's island data is merged when its machine rejoins as a new node.
     std::fs::create_dir(world.data("lviv-2")).expect("a folder");
     std::fs::rename(world.data("lviv/island"), world.data("lviv-2/island")).expect("moved");
     world.start(&["run"], "lviv");
@@ -203,11 +204,11 @@ fn the_majority_is_gone_for_good_and_the_cluster_begins_anew_with_what_is_left()
     assert!(old.1.try_wait().expect("it is ours").is_none(), "it is refused, and waits");
 }
 
-/// What other users of the machine could read or enter.
+/// Returns the paths under `path` that other users can access.
 fn open_to_others(path: &Path) -> Vec<String> {
     let Ok(found) = path.symlink_metadata() else { return Vec::new() };
     let mut open = Vec::new();
-    // The test has made that one.
+    // The test itself created `lost+found`.
     if found.permissions().mode() & 0o007 != 0 && !path.ends_with("lost+found") {
         open.push(path.display().to_string());
     }
@@ -217,7 +218,7 @@ fn open_to_others(path: &Path) -> Vec<String> {
 }
 
 #[test]
-fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
+fn backup_restores_cluster_without_customers_erased_since() {
     const ERASED: &str = "+380441234567";
     const OTHER: &str = "+380447654321";
 
@@ -232,7 +233,7 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     let reason = "before the move";
     let save: Vec<_> = save.into_iter().chain(["--reason", reason]).collect();
 
-    // Only for administrators.
+    // Saving a backup requires the admin role.
     let petro = world.data("petro.identity");
     let endpoint = json(&world.must(&["node", "list", "-o", "json"]));
     let endpoint = endpoint["nodes"][0]["address"].as_str().expect("an address").to_owned();
@@ -246,7 +247,7 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     assert_eq!(denied.status.code(), Some(5), "{}", text(&denied.stderr));
     assert!(!file.exists() && !world.data("backup.qc.part").exists());
 
-    // Events that the disk refuses are only in the log, which a backup would cut.
+    // Events that cannot be written to disk exist only in the log, which a backup would truncate.
     let plain = world.data("plain.qc");
     let plain = plain.to_str().expect("UTF-8").to_owned();
     let events = world.data("kyiv/events");
@@ -256,7 +257,8 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     let said = text(&refused.stderr);
     assert!(said.contains("E-UNAVAILABLE") && said.contains("check its folder events"), "{said}");
 
-    // A job at night that says nothing of a passphrase: a backup all the same, and what it lacks.
+    // An unattended job without a passphrase still gets a backup, with a warning about what is
+    // missing.
     let unsealed = world.operator(&patiently(&["snapshot", "save", &plain, "-o", "json"]));
     let said = text(&unsealed.stderr).to_owned();
     assert!(said.contains("QUORUMCALL_PASSPHRASE_FILE"), "{said}");
@@ -286,7 +288,7 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     let inspected = json(&world.must(&["snapshot", "inspect", &path, "-o", "json"]));
     assert_eq!(inspected, saved);
     assert_eq!((&saved["queues"], &saved["authority"]), (&1.into(), &true.into()));
-    // Who took it is known, to the backup too: what follows comes from it.
+    // The backup contains its own audit entry, which is checked again after the restore.
     let before = acts(&world);
     let taken = ("snapshot save".to_owned(), Some(reason.to_owned()));
     assert_eq!(before.last(), Some(&taken), "{before:?}");
@@ -316,7 +318,7 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     assert!(!world.data("odesa").exists());
     ok(run(&world, restore(&secret)));
 
-    // The operator's identity, which was kept elsewhere, is as good as before.
+    // The operator's identity, stored elsewhere, is still valid.
     world.start(&["run"], "odesa");
     world.endpoint = Some(listen.clone());
     let alone = world.until("it leads alone", |status| status["leader"] == 1_002);
@@ -345,7 +347,7 @@ fn a_backup_outlives_all_disks_but_not_who_was_erased_since() {
     the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(world);
 }
 
-/// The city that had all voters is odesa, and the other one lviv.
+/// Recovers at lviv with a new CA after odesa, which had all the voters, is destroyed.
 fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mut world: World) {
     let two = world.until("the second city has everything", |status| {
         let node = &status["nodes"][1];

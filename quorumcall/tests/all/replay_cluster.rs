@@ -1,5 +1,5 @@
-//! A call log through a cluster of real processes: the numbers of a local replay, and nothing left
-//! behind.
+//! Replays a call log through a cluster of real processes. The results must match a local replay,
+//! with nothing left behind.
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
@@ -13,7 +13,7 @@ use crate::released::check_keys;
 /// Nodes have no more than this to found a cluster in a test; a busy machine needs seconds.
 const CITIES: &str = "kyiv,lviv,dnipro";
 
-/// Writes a file that only this test uses.
+/// Writes a file private to the calling test.
 fn file(name: &str, content: &[u8]) -> PathBuf {
     test_support::file(env!("CARGO_TARGET_TMPDIR"), name, content)
 }
@@ -37,8 +37,8 @@ fn json(output: &Output) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-/// The same file through a cluster and in process: every field is the same but the hashes, for the
-/// cluster's state also has who founded it.
+/// Replays `log` on a cluster and in process, and checks that all fields match. Hashes are excluded
+/// because the cluster's state also records who bootstrapped it.
 fn same_numbers(log: &Path, args: &[&str]) -> Value {
     let of = |more: &[&str]| json(&replay(log, &[&["-o", "json"], more, args].concat()));
     let mut local = of(&["--local"]);
@@ -57,9 +57,9 @@ fn same_numbers(log: &Path, args: &[&str]) -> Value {
 }
 
 #[test]
-fn a_cluster_comes_to_the_numbers_of_a_local_replay() {
+fn cluster_replay_matches_local_replay() {
     let _turn = Turn::loaded();
-    // Of a long log, the first calls: all of them are many minutes' work for this build.
+    // Use only the first calls: the full log would take many minutes in this build.
     let all = any_call_log();
     let some: Vec<_> = all.split_inclusive(|byte| *byte == b'\n').take(301).collect();
     let log = file("some-calls.tsv", &some.concat());
@@ -76,7 +76,7 @@ fn a_cluster_comes_to_the_numbers_of_a_local_replay() {
 }
 
 #[test]
-fn a_cluster_has_at_most_five_cities() {
+fn replay_cluster_has_at_most_five_sites() {
     let log = file("six-cities.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
     let output = command.arg("replay").arg(&log).args(["--cities", "a,b,c,d,e,f"]).output();
@@ -86,7 +86,7 @@ fn a_cluster_has_at_most_five_cities() {
 }
 
 #[test]
-fn what_is_no_cluster_is_said_with_a_code_and_a_remedy() {
+fn invalid_cluster_options_report_code_and_remedy() {
     let log = file("no-cluster.tsv", CALL_LOG.as_bytes());
     let missing = Path::new(env!("CARGO_TARGET_TMPDIR")).join("nobody.identity");
     let missing = missing.display().to_string();
@@ -106,7 +106,7 @@ fn what_is_no_cluster_is_said_with_a_code_and_a_remedy() {
 }
 
 #[test]
-fn an_interrupt_ends_the_nodes_and_says_where_their_logs_are() {
+fn interrupt_stops_nodes_and_prints_log_location() {
     let _turn = Turn::quiet();
     let log = file("interrupted.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
@@ -114,7 +114,7 @@ fn an_interrupt_ends_the_nodes_and_says_where_their_logs_are() {
     command.stdout(Stdio::null()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("the program starts");
     let mut stderr = BufReader::new(child.stderr.take().expect("a pipe"));
-    // It says so once time passes in the cluster, which is as slow as the log then.
+    // Progress is printed once time advances in the cluster, which then runs at the log's own pace.
     let mut said = String::new();
     while !said.contains("calls so far") {
         let read = stderr.read_line(&mut said).expect("words");

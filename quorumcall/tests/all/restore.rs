@@ -1,18 +1,18 @@
-//! `node restore` and `snapshot restore` at a terminal: who types them is asked for the list of erased customers, and
-//! nobody else waits for an answer.
+//! `node restore` and `snapshot restore` prompt for the list of erased customers when run
+//! interactively, and never block otherwise.
 
 use crate::console::pane::Pane;
 
-/// Of a release, without the authority's key.
+/// A released backup without the CA key.
 const BACKUP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/backup.qc");
 const QUESTION: &str = "List of erased customers";
 const WARNING: &str = "warning: whoever was erased";
 
-/// A shell in a folder of its own, where `$RESTORE` restores the backup, as `$SNAPSHOT` does.
+/// Opens a shell in a fresh directory, where `$RESTORE` and `$SNAPSHOT` both restore the backup.
 fn shell(name: &str) -> Pane {
     let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("restore-{name}"));
     let program = env!("CARGO_BIN_EXE_quorumcall");
-    // Nobody listens there: the node is not started.
+    // The address is unused, since the node is never started.
     let place = "--site kyiv --listen 127.0.0.1:7800 --profile city --data node";
     let restore = |noun| format!("{program} {noun} restore {BACKUP} {place}");
     Pane::shell(&folder, &[("RESTORE", &restore("node")), ("SNAPSHOT", &restore("snapshot"))])
@@ -20,7 +20,7 @@ fn shell(name: &str) -> Pane {
 
 #[test]
 fn who_types_the_command_is_asked_for_the_list_of_erased_customers() {
-    // Nobody was erased; there is no list; the end of the input.
+    // Cases: no erased customers, no list available, end of input.
     for (name, command, answer, is_warned) in [
         ("none", "$RESTORE", "none\r", false),
         ("enter", "$RESTORE", "\r", true),
@@ -36,7 +36,7 @@ fn who_types_the_command_is_asked_for_the_list_of_erased_customers() {
 }
 
 #[test]
-fn scripts_are_not_asked_nor_who_names_the_list() {
+fn restore_does_not_prompt_scripts_or_when_list_given() {
     for (name, line, is_warned) in [
         ("script", "sh -c '$RESTORE; echo code $?'\r", true),
         ("snapshot-script", "sh -c '$SNAPSHOT; echo code $?'\r", true),
@@ -52,7 +52,7 @@ fn scripts_are_not_asked_nor_who_names_the_list() {
 }
 
 #[test]
-fn a_passphrase_that_is_typed_is_no_list_of_erased_customers() {
+fn typed_passphrase_is_not_taken_as_erasure_list() {
     for (name, passphrase, end) in [
         ("passphrase", "correct horse battery staple\r", "code 0"),
         ("short-passphrase", "too short\r", "code 2"),

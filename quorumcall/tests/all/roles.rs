@@ -1,5 +1,5 @@
-//! Who may do what on the command line, from the console and by SSH: at each of these doors, the roles are those that the
-//! commands declare (`acd/src/command/terms.rs`). Tests of nodes and gateways compare every method and every path.
+//! RBAC for the CLI, the console and SSH: each must enforce the roles that commands declare in
+//! `acd/src/command/terms.rs`. Node and gateway tests cover every RPC method and HTTP route.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -27,7 +27,7 @@ use test_support::{Turn, label, principal};
 
 use crate::world::{PATIENCE, World, text};
 
-/// Those that people and programs have. There is somebody with each, and no other.
+/// Roles available to users and clients. Each gets a principal with only that role.
 const ROLES: [Role; 9] =
     [Viewer, Supervisor, Operator, Admin, Listener, Wallboard, Ingress, Gateway, Agent];
 const CENTRE: &str = r#"
@@ -50,9 +50,10 @@ id = "the-lead"
 roles = ["supervisor"]
 only = { queues = ["post"] }
 "#;
-/// Stands in a line for the folder of the test. Whoever comes by SSH reads and writes no files.
+/// Placeholder for the test directory. SSH users cannot read or write files.
 const FOLDER: &str = "FOLDER/";
-/// Who reads figures, and who reads everything but the audit trail.
+/// Roles that may read statistics. `READING` lists those that may read everything except the audit
+/// log.
 const COUNTING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const READING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
 const READS: [(&str, &[Role]); 8] = [
@@ -66,7 +67,7 @@ const READS: [(&str, &[Role]); 8] = [
     ("customer erased", &[Admin, Ingress, Gateway]),
 ];
 
-/// Whether the lead of a part of the centre does it, who is its supervisor.
+/// Command lines, and whether a supervisor restricted to part of the centre may run them.
 const OF_A_LEAD: [(&str, bool); 4] = [
     ("queue list", true),
     ("queue close post --for 1h --yes --reason test", true),
@@ -74,12 +75,13 @@ const OF_A_LEAD: [(&str, bool); 4] = [
     ("audit list", false),
 ];
 
-/// Who has this role alone. `operator` has founded the cluster, and is admin.
+/// Returns the principal that has only `role`. The prefix avoids `operator`, the admin who
+/// bootstrapped the cluster.
 fn holder(role: Role) -> String {
     format!("the-{}", role.word())
 }
 
-/// Lines that change something, each with a command of the kind that it sends.
+/// Returns mutating command lines, each with a command of the kind that it sends.
 fn acts() -> [(&'static str, Command); 13] {
     let (queue, site) = (QueueId::new("billing").unwrap(), SiteId::new("kyiv").unwrap());
     let (agent, alarm) =
@@ -149,7 +151,7 @@ fn acts() -> [(&'static str, Command); 13] {
     ]
 }
 
-/// The number of a new elevation, under which a console sends. 0: somebody with this role gets none.
+/// Requests an elevation as the console does. Returns its ID, or 0 if the role cannot be elevated.
 fn elevated(identity: &Path) -> u64 {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     let asked = runtime.block_on(async {
@@ -164,14 +166,14 @@ fn elevated(identity: &Path) -> u64 {
     }
 }
 
-/// Lets somebody in by SSH, as `sshd` does when it has verified their certificate.
+/// Opens an SSH session, as `sshd` does after verifying the user's certificate.
 fn visit(world: &World, who: &str) -> Result<Visit, String> {
     let (socket, uid) = (world.data("kyiv.run/ssh"), rustix::process::getuid().as_raw());
     let ticket = ticket_for_certificate(&socket, uid, who, 0, u64::MAX)?;
     Visit::begin(&socket, &ticket, who, "ssh from 127.0.0.1")
 }
 
-/// The ways in of somebody.
+/// Returns the access paths available to `who`.
 fn doors(world: &World, who: &str) -> Vec<(&'static str, Options)> {
     let identity = world.data(&format!("{who}.identity"));
     world.must(&["identity", "issue", who, "--out", &identity.display().to_string()]);
@@ -186,7 +188,7 @@ fn doors(world: &World, who: &str) -> Vec<(&'static str, Options)> {
     doors.chain(by_ssh.map(|options| ("SSH", options))).collect()
 }
 
-/// Runs a line of the command line in this process. Gives its exit code, and what it says on standard error.
+/// Runs a CLI command in process and returns its exit code and stderr.
 fn run(options: &Options, line: &str) -> (ExitCode, String) {
     let words = std::iter::once("quorumcall").chain(line.split(' '));
     let mut cli = Cli::try_parse_from(words).unwrap_or_else(|error| panic!("{line}: {error}"));
@@ -196,7 +198,7 @@ fn run(options: &Options, line: &str) -> (ExitCode, String) {
     (code, text(&err).to_owned())
 }
 
-/// Whether a line is refused for want of a role.
+/// Returns whether `line` is rejected for lack of a role.
 fn is_refused(options: &Options, line: &str) -> bool {
     let (code, said) = run(options, line);
     let is_refused = said.starts_with("error E-NOT-PERMITTED: ");
@@ -205,7 +207,7 @@ fn is_refused(options: &Options, line: &str) -> bool {
 }
 
 #[test]
-fn every_door_of_operators_is_for_the_roles_that_commands_declare() {
+fn every_access_path_enforces_declared_roles() {
     let _turn = Turn::quiet();
     let world = World::found("roles");
     let principals = ROLES.into_iter().filter(|role| *role != Agent).map(|role| {
@@ -225,7 +227,7 @@ fn every_door_of_operators_is_for_the_roles_that_commands_declare() {
     let compare = |line: &str, may: &dyn Fn(Role) -> bool| {
         let has_files = line.contains(FOLDER);
         let line = line.replace(FOLDER, &folder);
-        // Whoever may do it changes what there is to do for others.
+        // Run the denied roles first, since a successful command changes the state for the others.
         let (able, barred): (Vec<_>, Vec<_>) = holders.iter().partition(|(role, _)| may(*role));
         for (role, doors) in barred.into_iter().chain(able) {
             let doors = doors.iter().filter(|(_, by)| !has_files || by.visit.is_none());

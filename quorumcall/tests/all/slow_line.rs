@@ -1,14 +1,14 @@
-//! A real node behind a real slow line: the short form of `chaos-tests/slow-line`.
+//! A real node behind a real slow link: the short version of `chaos-tests/slow-line`.
 
 use std::process::Command;
 
 use test_support::Turn;
 
-/// What the script ends with where it may make no networks.
+/// Exit code of the script if it lacks permission to create networks.
 const SKIPPED: i32 = 77;
 
 #[test]
-fn a_node_that_was_away_catches_up_over_a_slow_line_while_every_command_is_taken() {
+fn node_catches_up_over_slow_link_without_blocking_commands() {
     let _turn = Turn::loaded();
     let mut trial = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../chaos-tests/slow-line"));
     trial.args(["--agents", "1000", "--rounds", "2", "--limit", "60"]);

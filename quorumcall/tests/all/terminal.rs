@@ -1,4 +1,5 @@
-//! What is left of a terminal after the program had it: tried in a shell of its own, without a cluster.
+//! Checks that the binary restores the terminal state. Runs in a dedicated shell, without a
+//! cluster.
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
@@ -12,12 +13,12 @@ use crate::console::pane::Pane;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
 
-/// A folder that only this test uses.
+/// Creates a directory private to the calling test.
 fn folder(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
-/// Somebody of a cluster whose only node takes connections and says nothing.
+/// Writes an identity for a cluster whose only node accepts connections but never responds.
 fn identity(folder: &Path, node: &TcpListener) -> PathBuf {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_millis() as u64;
     let valid = Validity { not_before_ms: now - 3_600_000, not_after_ms: now + 3_600_000 };
@@ -30,7 +31,8 @@ fn identity(folder: &Path, node: &TcpListener) -> PathBuf {
     path
 }
 
-/// A console in a shell, begun by another program if `by` names one. Its node says nothing for as long as it is kept.
+/// Starts a console in a shell, through the wrapper command `by` if one is given. The returned
+/// listener is the unresponsive node.
 fn console(name: &str, by: &str) -> (Pane, TcpListener) {
     let folder = folder(name);
     let node = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
@@ -41,7 +43,7 @@ fn console(name: &str, by: &str) -> (Pane, TcpListener) {
 }
 
 #[test]
-fn ctrl_c_at_a_hidden_question_shows_what_is_typed_again() {
+fn ctrl_c_at_hidden_prompt_restores_echo() {
     let folder = folder("terminal-hidden");
     let mut pane = Pane::shell(&folder, &[]);
     pane.press(&format!("{PROGRAM} snapshot save backup.qc; echo code $?; stty -a\r"));
@@ -53,14 +55,14 @@ fn ctrl_c_at_a_hidden_question_shows_what_is_typed_again() {
 }
 
 #[test]
-fn a_signal_that_ends_a_hidden_question_leaves_the_terminal_as_it_was() {
+fn signal_at_hidden_prompt_restores_terminal() {
     let folder = folder("terminal-signalled");
-    // A script, because a shell that people type in puts the terminal right itself.
+    // Use a script, since an interactive shell would restore the terminal itself.
     let script =
         format!("trap : TERM HUP; {PROGRAM} snapshot save backup.qc; echo code $?; stty -a");
     std::fs::write(folder.join("script"), script).expect("writable");
     for (signal, code) in [(Signal::TERM, "code 143"), (Signal::HUP, "code 129")] {
-        // A screen of its own: the last one still shows the question.
+        // Use a fresh screen, since the previous one still shows the prompt.
         let mut pane = Pane::shell(&folder, &[]);
         pane.press("sh script\r");
         pane.until(&["Passphrase for the authority's key:"]);
@@ -71,7 +73,7 @@ fn a_signal_that_ends_a_hidden_question_leaves_the_terminal_as_it_was() {
 }
 
 #[test]
-fn errors_that_go_into_a_file_are_english_at_a_ukrainian_terminal() {
+fn redirected_errors_are_english_in_ukrainian_locale() {
     let folder = folder("terminal-language");
     let script = format!(
         "unset QUORUMCALL_IDENTITY QUORUMCALL_CONTEXT\n\
@@ -88,9 +90,9 @@ fn errors_that_go_into_a_file_are_english_at_a_ukrainian_terminal() {
 }
 
 #[test]
-fn a_stopped_console_gives_the_terminal_back_until_it_goes_on() {
+fn suspended_console_releases_terminal_until_resumed() {
     let (mut pane, _node) = console("terminal-stopped", "");
-    // By a key, and by whoever can only send signals.
+    // Suspend both by key and by signal.
     for stop in ["\u{1a}", "kill"] {
         pane.until(&["It is tried again and again; q leaves."]);
         match stop {
@@ -113,7 +115,7 @@ fn a_stopped_console_gives_the_terminal_back_until_it_goes_on() {
 }
 
 #[test]
-fn a_console_that_misses_the_signal_of_a_new_size_notices_the_size() {
+fn console_detects_resize_without_sigwinch() {
     let (pane, _node) = console("terminal-resized", "env --block-signal=WINCH");
     pane.until(&["It is tried again and again; q leaves."]);
     pane.resize(9, 60);
@@ -123,7 +125,7 @@ fn a_console_that_misses_the_signal_of_a_new_size_notices_the_size() {
 }
 
 #[test]
-fn a_key_that_comes_together_with_a_new_size_is_taken_at_once() {
+fn key_press_during_resize_is_handled_immediately() {
     let (mut pane, _node) = console("terminal-key", "");
     pane.until(&["It is tried again and again; q leaves."]);
     let mut line = ":".to_owned();
@@ -137,7 +139,7 @@ fn a_key_that_comes_together_with_a_new_size_is_taken_at_once() {
 }
 
 #[test]
-fn a_terminal_that_cannot_draw_gets_words() {
+fn dumb_terminal_gets_plain_error() {
     let folder = folder("terminal-dumb");
     let mut pane = Pane::shell(&folder, &[("TERM", "dumb")]);
     pane.press(&format!("{PROGRAM} console 2>said; echo code $?\r"));

@@ -1,6 +1,7 @@
-//! The guide to connecting an Asterisk (`docs/asterisk.md`), word by word up to the first call.
+//! Follows the Asterisk guide (`docs/asterisk.md`) verbatim up to the first call.
 //!
-//! The Asterisk of the tests is outside of the machine's files, but in its network, and both have the same `/etc/asterisk`.
+//! The test Asterisk runs outside the container's file system but in its network namespace. The two
+//! share `/etc/asterisk`.
 
 use std::fs::{self, File, Permissions};
 use std::os::fd::AsFd;
@@ -15,7 +16,8 @@ use tokio::time::timeout;
 
 use crate::{Machine, wait_for};
 
-/// What `pjsip.conf` has for all phones. The address is the one that the lab gives to an Asterisk.
+/// Part of `pjsip.conf` common to all phones. The address is the one that the lab assigns to
+/// Asterisk.
 const LINES: &str = "\
 [global]
 type = global
@@ -37,12 +39,12 @@ bind_rtp_to_media_address = yes
 rtp_symmetric = yes
 ";
 
-/// How often a call is tried. On a busy machine, a phone may begin to ring too late.
+/// Number of call attempts. On a busy machine, a phone may ring too late.
 const TRIES: usize = 5;
-/// The time for the agent's phone to ring.
+/// Timeout for the agent's phone to ring.
 const RINGS_WITHIN: Duration = Duration::from_secs(15);
 
-/// A phone in `pjsip.conf`.
+/// Returns the `pjsip.conf` sections for a phone.
 fn phone(name: &str, address: &str) -> String {
     format!(
         "\n[{name}](phone)\naors = {name}\n\
@@ -51,9 +53,9 @@ fn phone(name: &str, address: &str) -> String {
     )
 }
 
-/// The files of an Asterisk that knows nothing of Quorumcall, and has the phones 201 and 202.
+/// Returns the configuration files of a plain Asterisk with phones 201 and 202.
 fn files() -> [(&'static str, String); 4] {
-    // The addresses are those that the lab gives to the first two phones.
+    // The lab assigns these addresses to the first two phones.
     let phones = [phone("201", "127.0.1.31"), phone("202", "127.0.1.32")].concat();
     let dial_plan = "[from-internal]\nexten => _20[12],1,Dial(PJSIP/${EXTEN})\n";
     [
@@ -64,31 +66,32 @@ fn files() -> [(&'static str, String); 4] {
     ]
 }
 
-/// The commands of a step.
+/// Returns the commands of a step in the guide.
 fn step(number: usize) -> &'static str {
     let page = include_str!("../../../docs/asterisk.md");
     page.split("```\n").nth(2 * number - 1).expect("a step")
 }
 
-/// The Asterisk that is to be connected. It does not run yet.
+/// Prepares the Asterisk without starting it.
 pub fn set_up() -> Asterisk {
     let config = Config::new("pbx", 1).phone("201", "201").phone("202", "202");
     let with_file = |config: Config, (name, text): (&str, String)| config.replace(name, text);
     Asterisk::set_up(files().into_iter().fold(config, with_file))
 }
 
-/// Step 1, on a machine that has the package.
+/// Runs step 1 on a machine that already has the package.
 pub fn found_cluster(machine: &Machine) {
     let (install, others) = step(1).split_once('\n').unwrap();
     assert!(install.starts_with("apt install ./quorumcall_"), "{install}");
     machine.run(others);
 }
 
-/// Steps 2 to 5. Without an Asterisk there is only its configuration, and the connector waits for it.
+/// Runs steps 2 to 5. Without an Asterisk, only its configuration exists and the connector keeps
+/// waiting.
 pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
     machine.run("useradd --system --user-group asterisk; install -d /etc/asterisk");
-    // Its console is outside of the machine. All numbers are free, as far as `set-up` asks. The tests with phones have one
-    // whose numbers are taken.
+    // The Asterisk CLI is outside the container, so stub it to report every number as free to
+    // `set-up`. The phone tests cover numbers that are taken.
     let console = machine.root.join("usr/bin/asterisk");
     fs::write(&console, "#!/bin/sh\necho There is no existence of it\n").unwrap();
     fs::set_permissions(console, Permissions::from_mode(0o755)).unwrap();
@@ -99,7 +102,7 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
         start_connector(machine, |_| {});
         return until_connector_says(machine, "Asterisk is away");
     };
-    // Only this thread, and what it starts, moves into the machine's network.
+    // Only this thread and its children enter the container's network namespace.
     thread::scope(|scope| {
         scope.spawn(|| {
             let network = File::open(format!("/proc/{}/ns/net", machine.init)).unwrap();
@@ -115,7 +118,7 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
     });
 }
 
-/// Steps 2 to 4. `tell_asterisk` carries out commands of its console.
+/// Runs steps 2 to 4. `tell_asterisk` executes Asterisk CLI commands.
 fn start_connector(machine: &Machine, tell_asterisk: impl Fn(&str)) {
     machine.run(&format!("{}\n{}", step(2), step(3)));
     machine.run("! grep -r CHANGE-ME /etc/asterisk /etc/quorumcall");
@@ -138,7 +141,7 @@ fn until_connector_says(machine: &Machine, words: &str) {
     });
 }
 
-/// Step 5, and again what it says of agents whose phone did not ring in time.
+/// Runs step 5. After a RONA, retries as the guide describes.
 async fn call(asterisk: &Asterisk) {
     let (anna, caller) = (asterisk.phone("201"), asterisk.phone("202"));
     for _ in 0..TRIES {
@@ -149,7 +152,7 @@ async fn call(asterisk: &Asterisk) {
         call.until_hears("music").await;
         if let Ok(rings) = timeout(RINGS_WITHIN, anna.until_rings()).await {
             rings.answer();
-            // The connector may just have given up a phone that rang late.
+            // The connector may just have timed out a phone that rang late.
             let talks = tokio::select! {
                 () = call.until_hears("201") => true,
                 _ = rings.until_over() => false,

@@ -1,6 +1,6 @@
-//! The Debian package on a machine of its own: an empty Debian that systemd boots in a container.
+//! Tests the Debian package on a minimal Debian system, booted by systemd in a container.
 //!
-//! Says what it skips, and with `CI` set a skip is a failure: see there with `--nocapture`.
+//! Skips are printed (use `--nocapture`), and count as failures when `CI` is set.
 #![cfg(target_os = "linux")]
 
 mod asterisk;
@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use phone_lab::Asterisk;
 use rcgen::{CertificateParams, KeyPair};
 
-/// Why the test cannot run here.
+/// Returns the reason why the test cannot run here, if any.
 fn obstacle() -> Option<String> {
     if fs::metadata("/proc/self").is_ok_and(|process| process.uid() != 0) {
         return Some("only root can start a container".into());
@@ -30,7 +30,7 @@ fn obstacle() -> Option<String> {
     .map(|(program, package)| format!("{program} is not on this machine (Debian's {package})"))
 }
 
-/// Runs a command to its end and returns what it printed.
+/// Runs a command, asserts that it succeeds, and returns its output.
 fn run(command: &mut Command) -> String {
     let output = command.stdin(Stdio::null()).output().unwrap();
     let printed = String::from_utf8_lossy(&output.stdout).into_owned();
@@ -39,7 +39,8 @@ fn run(command: &mut Command) -> String {
     printed
 }
 
-/// Asks until there is an answer. Booting and an election take seconds; a busy machine may need longer.
+/// Polls `ask` until it returns a value. Booting and elections take seconds, or longer on a busy
+/// machine.
 fn wait_for<T>(what: &str, mut ask: impl FnMut() -> Option<T>) -> T {
     let asked = Instant::now();
     loop {
@@ -51,8 +52,8 @@ fn wait_for<T>(what: &str, mut ask: impl FnMut() -> Option<T>) -> T {
     }
 }
 
-/// An archive of an empty Debian with systemd and sshd, of the release and from the mirror that apt uses here. It is made
-/// once.
+/// Returns a cached archive of a minimal Debian with systemd and sshd, built from the host's apt
+/// release and mirror.
 fn empty_debian() -> PathBuf {
     let ask_apt = || {
         run(Command::new("apt-get").args([
@@ -64,7 +65,7 @@ fn empty_debian() -> PathBuf {
     };
     let mut sources = ask_apt();
     if sources.is_empty() {
-        // It knows labels from what it downloaded.
+        // apt knows the labels only after downloading its indexes.
         run(Command::new("apt-get").arg("update"));
         sources = ask_apt();
     }
@@ -78,7 +79,8 @@ fn empty_debian() -> PathBuf {
     if !archive.exists() {
         fs::create_dir_all(&folder).unwrap();
         let unfinished = folder.join(format!("debian-{release}.{}.tar", std::process::id()));
-        // It fails if it inherits many open files: it tells sh the number of one of its own, and sh knows none above 9.
+        // mmdebstrap fails if it inherits many descriptors: it passes one of its own to sh, which
+        // supports none above 9.
         run(Command::new("sh")
             .args(["-c", r#"exec "$0" "$@" 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-"#, "mmdebstrap"])
             .args(["--quiet", "--variant=apt", "--include=systemd-sysv,openssh-server"])
@@ -90,15 +92,15 @@ fn empty_debian() -> PathBuf {
     archive
 }
 
-/// A machine in a container, with no network but loopback.
+/// A container with only a loopback network.
 struct Machine {
     root: PathBuf,
-    /// The folder that is `/etc/asterisk` there. None: an ordinary one.
+    /// Host directory to mount as `/etc/asterisk`, or `None` for no mount.
     etc_asterisk: Option<PathBuf>,
     container: Option<Child>,
-    /// The container's first process, as this machine numbers it.
+    /// Host PID of the container's init process.
     init: String,
-    /// Containers of two runs would share control groups.
+    /// Lock against concurrent runs, whose containers would share cgroups.
     _alone: File,
 }
 
@@ -114,7 +116,7 @@ impl Machine {
 
     fn nspawn(&self) -> Command {
         let mut nspawn = Command::new("systemd-nspawn");
-        // Nobody registers machines where systemd does not run.
+        // Machines cannot be registered on a host without systemd.
         nspawn.args(["--quiet", "--register=no", "--keep-unit", "--private-network"]);
         nspawn.args(["--console=pipe", "--machine=quorumcall", "--directory"]).arg(&self.root);
         if let Some(folder) = &self.etc_asterisk {
@@ -123,7 +125,7 @@ impl Machine {
         nspawn
     }
 
-    /// Runs a line while the machine is off, as builders of images do.
+    /// Runs a shell command without booting the container, as image builders do.
     fn prepare(&self, line: &str) -> String {
         run(self.nspawn().args(["sh", "-ec", line]))
     }
@@ -150,12 +152,12 @@ impl Machine {
         command
     }
 
-    /// Runs a line while the machine is on.
+    /// Runs a shell command in the booted container.
     fn run(&self, line: &str) -> String {
         run(&mut self.command(line))
     }
 
-    /// Waits until the node leads, and returns its process.
+    /// Waits until the node is the leader and returns its main PID.
     fn node(&self) -> String {
         wait_for("leader", || {
             let status = self.command("quorumcall cluster status").output().unwrap();
@@ -164,7 +166,7 @@ impl Machine {
         self.process("quorumcall-node")
     }
 
-    /// The process of a service.
+    /// Returns the main PID of a service.
     fn process(&self, unit: &str) -> String {
         self.run(&format!("systemctl show --property=MainPID {unit}"))
     }
@@ -177,7 +179,7 @@ impl Drop for Machine {
                 let log = self.command("journalctl --lines=50 --unit='quorumcall-*'").output();
                 println!("{}", String::from_utf8_lossy(&log.unwrap().stdout));
             }
-            // Switches the machine off.
+            // Shut down the container.
             let _ = Command::new("kill").arg(container.id().to_string()).status();
             let _ = container.wait();
         }
@@ -185,9 +187,9 @@ impl Drop for Machine {
     }
 }
 
-/// Packages the program that is tested, and puts it into the machine as two versions.
+/// Builds two package versions of the binary under test and copies them into the container.
 fn package(machine: &Machine) {
-    // Quick, for it is unpacked at once.
+    // Skip compression, since the package is unpacked immediately.
     const COMPRESSOR: (&str, &str) = ("DPKG_DEB_COMPRESSOR_TYPE", "none");
 
     let folder = env!("CARGO_TARGET_TMPDIR");
@@ -210,8 +212,8 @@ fn package(machine: &Machine) {
         .envs([COMPRESSOR]));
 }
 
-/// Lets the timer write reports as on a machine that was off for two mornings: it makes up for them at once. They are sent
-/// by a mail system that keeps the mail.
+/// Runs the report timer as if it had missed two mornings, which it makes up for at once. A stub
+/// mailer stores the messages.
 fn write_reports(machine: &Machine) {
     machine.run(
         "install -m 0700 -d -o quorumcall-report /etc/quorumcall-report
@@ -224,7 +226,7 @@ fn write_reports(machine: &Machine) {
          touch -d '2 days ago' /var/lib/systemd/timers/stamp-quorumcall-report.timer
          systemctl enable --now quorumcall-report.timer",
     );
-    // A folder for the day, in which the sites come last.
+    // Each day has a directory, in which the sites report is written last.
     let ended = "test $(systemctl show --property=ActiveState --value quorumcall-report) = inactive
          cd /var/lib/quorumcall-report/*/ && test -e sites.xlsx && head -c 2 *.xlsx";
     let written = wait_for("reports", || {
@@ -235,7 +237,7 @@ fn write_reports(machine: &Machine) {
     for subject in ["agents", "queues", "sites"] {
         assert!(written.contains(&format!("==> {subject}.xlsx <==\nPK")), "{written}");
     }
-    // The last line says that it is whole.
+    // The last line marks the message as complete.
     let mail = "cd /var/lib/quorumcall-report && tail -n 1 sent | grep -q 'quorumcall_report--$'
          grep -o -E '^To: .*|filename=.*' sent";
     let sent = wait_for("mail", || {
@@ -247,10 +249,11 @@ fn write_reports(machine: &Machine) {
     assert_eq!(sent, format!("To: noc@example.com\n{}", files.concat()));
 }
 
-/// Lets people log in by SSH.
+/// Script that enables SSH login.
 const SET_UP_SSH: &str = "/usr/share/doc/quorumcall/deploy/ssh/set-up";
 
-/// Sets SSH up where the node runs with the unit of an earlier release, under which it cannot open the socket for that.
+/// Sets up SSH while the node runs under an earlier release's unit, which prevents it from opening
+/// the SSH socket.
 fn set_up_ssh_under_an_older_unit(machine: &Machine) {
     const OLDER: &str = "/etc/systemd/system/quorumcall-node.service";
     machine.run(&format!(
@@ -277,7 +280,7 @@ fn set_up_ssh_under_an_older_unit(machine: &Machine) {
     machine.node();
 }
 
-/// Serves pages as their guide says, also at the port that browsers need not be told.
+/// Serves the web app as its guide describes, including on the default HTTPS port.
 fn serve_pages(machine: &Machine) {
     let page = include_str!("../../../docs/pages.md");
     let block = |beginning: &str| {
@@ -304,7 +307,7 @@ fn serve_pages(machine: &Machine) {
         });
     };
     listens(8443);
-    // `systemctl edit` needs a terminal, and writes this file.
+    // Write the override directly, since `systemctl edit` needs a terminal.
     machine.run(&format!(
         "install -d /etc/systemd/system/quorumcall-gateway.service.d
 cat >/etc/systemd/system/quorumcall-gateway.service.d/override.conf <<'END'
@@ -323,13 +326,14 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     if let Some(obstacle) = obstacle() {
         return test_support::skip(obstacle);
     }
-    // Without one, the connector waits for it.
+    // Without an Asterisk, the connector keeps waiting.
     let asterisk = phone_lab::has_asterisk().then(asterisk::set_up);
     let etc_asterisk = asterisk.as_ref().map(Asterisk::etc);
     let mut machine = Machine::unpack(&empty_debian(), etc_asterisk);
     package(&machine);
 
-    // Where no systemd runs, as in images. apt finds each dependency there or fails: it has no network.
+    // Install without a running systemd, as in an image build. There is no network, so every
+    // dependency must already be present.
     machine.prepare("apt-get install --yes /root/1.0.deb");
     for unit in ["quorumcall-node", "quorumcall-gateway"] {
         let state = machine.prepare(&format!("systemctl is-enabled {unit} || true"));
@@ -341,7 +345,8 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     let node = machine.node();
     write_reports(&machine);
     asterisk::connect(&machine, asterisk);
-    // For its next start, when the node that its identity names may be down.
+    // The gateway caches the node list for its next start, when the node in its identity may be
+    // down.
     wait_for("memory of the nodes", || {
         let memory = "/var/lib/quorumcall-gateway/gateway.identity.nodes";
         let look = machine.command(&format!("grep -q ^endpoint: {memory}")).output().unwrap();
@@ -385,7 +390,7 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     machine.node();
     serve_pages(&machine);
 
-    // People come in by SSH, also where the socket of sshd starts it.
+    // SSH login also works with a socket-activated sshd.
     machine.run("systemctl disable --now ssh.service; systemctl enable --now ssh.socket");
     set_up_ssh_under_an_older_unit(&machine);
     let said = machine.run(SET_UP_SSH);

@@ -1,4 +1,4 @@
-//! A caller in one city, an agent's phone in another, and a trunk between them.
+//! Calls whose caller and agent are at different sites, connected by a trunk.
 
 use phone_lab::{Asterisk, Call, Config, Phone, network, with_asterisk};
 
@@ -34,12 +34,12 @@ phone = "borys"
 queues = { sales = 1, support = 1 }
 "#;
 
-/// Phones in Lviv reach Borys in Kyiv, and phones in Kyiv Lena in Lviv.
+/// Dial plans that route from Lviv to Borys in Kyiv, and from Kyiv to Lena in Lviv.
 const BORYS: &str = "[from-agents]\nexten => borys,1,Dial(PJSIP/borys@kyiv,30)\n";
 const LENA: &str = "[from-agents]\nexten => lena,1,Dial(PJSIP/lena@lviv,30)\n";
 
-/// An agent who has a caller asks a colleague with this name first, who then gets the caller. Phones say so on the line to
-/// the caller, or, if it `joins` the two, on the one to the colleague.
+/// Performs an attended transfer to the colleague `name`. The phone signals the transfer on the
+/// caller's leg, or on the colleague's leg if `joins` is set.
 async fn ask_first(caller: &Call, [agent, colleague]: [&Phone; 2], name: &str, joins: bool) {
     let talks = agent.last();
     talks.until_hears("ann").await;
@@ -61,7 +61,7 @@ async fn ask_first(caller: &Call, [agent, colleague]: [&Phone; 2], name: &str, j
 }
 
 #[test]
-fn the_phone_of_another_city_rings_and_passes_the_caller_on_and_its_asterisk_may_stop() {
+fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
     with_asterisk(async || {
         let centre = Centre::with_three_nodes("two-cities", TWO_CITIES);
         let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
@@ -95,7 +95,7 @@ fn the_phone_of_another_city_rings_and_passes_the_caller_on_and_its_asterisk_may
         call.until_hears("borys").await;
         lenas.until_over().await;
 
-        // By keys to each other: by the name of the phone, and to whom they ask first.
+        // Transfer between the agents from their phones: first blind, by phone name, then attended.
         centre.until_ready("lena");
         boryss.transfer("lena").await;
         assert_eq!(boryss.until_transferred().await, 200);
@@ -110,8 +110,9 @@ fn the_phone_of_another_city_rings_and_passes_the_caller_on_and_its_asterisk_may
         call.hang_up();
         lena.until_over().await;
 
-        // Some phones do not wait to hear whether it has worked. Nobody has the first name, so the caller gets the next
-        // agent, who is Lena again. To a number outside, the caller's city sends them.
+        // Some phones do not wait for the transfer result. The first target does not exist, so the
+        // caller goes to the next agent, Lena again. The external number is dialled from the
+        // caller's site.
         borys.call("*461").until_over().await;
         centre.until_not_ready("borys", "lunch");
         let call = ann.call("600");
@@ -130,7 +131,7 @@ fn the_phone_of_another_city_rings_and_passes_the_caller_on_and_its_asterisk_may
         call.hang_up();
         outside.until_over().await;
 
-        // An administrator stops the Asterisk of the agent's city: the caller gets somebody else.
+        // Stop the Asterisk at the agent's site: the caller goes to another agent.
         let call = ann.call("600");
         lena.until_rings().await.answer();
         call.until_hears("lena").await;
@@ -145,16 +146,16 @@ fn the_phone_of_another_city_rings_and_passes_the_caller_on_and_its_asterisk_may
     });
 }
 
-/// Asterisk asks Lena's phone regularly whether it is there.
+/// Configuration patch that makes Asterisk qualify Lena's phone periodically.
 const LENAS_PHONE: &str = "contact = sip:lena@127.0.2.31:5060\n";
 const IS_ASKED: &str =
     "contact = sip:lena@127.0.2.31:5060\nqualify_frequency = 2\nqualify_timeout = 1.6\n";
 
 #[test]
-fn a_caller_gets_the_next_agent_when_a_phone_in_another_city_dies_or_the_line_there_is_cut() {
+fn caller_is_rerouted_when_remote_phone_or_link_fails() {
     with_asterisk(async || {
         let centre = Centre::with_three_nodes("line-cut", TWO_CITIES);
-        // Asterisk notices a cut line by this.
+        // Asterisk detects a failed link by the RTP timeout.
         let soon =
             |city: Config| city.change("pjsip.conf", "rtp_timeout = 10 ", "rtp_timeout = 2 ");
         let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
@@ -177,12 +178,13 @@ fn a_caller_gets_the_next_agent_when_a_phone_in_another_city_dies_or_the_line_th
         boryss.answer();
         call.until_hears("borys").await;
         boryss.until_hears("ann").await;
-        // Lena does not wait for a caller whom she no longer hears.
+        // Lena is not left on a call whose audio has stopped.
         lenas.until_over().await;
         call.hang_up();
         boryss.until_over().await;
 
-        // On hold it is silent anyway. Asterisk notices it by its questions to phones and other cities.
+        // A held call is silent anyway, so Asterisk detects the failure by qualifying phones and
+        // trunks.
         network::mend();
         kyiv.until_reaches("lviv");
         for (is_cut, is_unheard) in [(false, false), (false, true), (true, false)] {
@@ -200,7 +202,7 @@ fn a_caller_gets_the_next_agent_when_a_phone_in_another_city_dies_or_the_line_th
                 false => lena.switch_off(),
             }
             if is_unheard {
-                // Asterisk reports only changes, and no connector hears this one.
+                // Asterisk reports only changes, and no connector is running to receive this one.
                 lviv.until_misses("lena");
                 in_lviv.start();
             }

@@ -1,4 +1,4 @@
-//! A caller who does not want to wait is called back in turn.
+//! Callbacks that keep the caller's queue position.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
@@ -10,10 +10,10 @@ use phone_lab::{Asterisk, Dial, with_asterisk};
 use crate::centre::Centre;
 use crate::kyiv;
 
-/// Vera has left.
+/// The CRM's lookup response. Its preferred agent, Vera, has left.
 const ANSWER: &str = r#"{"priority":9,"preferred_agent":"vera","attributes":{"customer":"4711"}}"#;
 
-/// Starts a CRM, which says the same of all customers, and returns its URL.
+/// Starts a mock CRM that returns `ANSWER` for every customer, and returns its URL.
 fn start_crm() -> String {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
     let url = format!("http://{}/", listener.local_addr().expect("bound"));
@@ -25,7 +25,7 @@ fn start_crm() -> String {
     url
 }
 
-/// Answers one question.
+/// Serves one request.
 fn answer(stream: TcpStream) -> Option<()> {
     let mut stream = BufReader::new(stream);
     let mut head = String::new();
@@ -43,7 +43,7 @@ fn answer(stream: TcpStream) -> Option<()> {
 }
 
 #[test]
-fn a_caller_who_presses_1_keeps_the_place_is_called_back_and_says_how_it_was() {
+fn callback_keeps_queue_position_and_ends_with_survey() {
     with_asterisk(async || {
         let centre = Centre::found("callback");
         centre.apply(&format!(
@@ -68,7 +68,8 @@ fn a_caller_who_presses_1_keeps_the_place_is_called_back_and_says_how_it_was() {
         call.until_over().await;
         let contact = centre.contact();
         centre.until_attribute(&contact, "customer", "4711");
-        // The number is in the cluster, so a connector that knows nothing of the call can make it.
+        // The number is stored in the cluster, so a restarted connector can still place the
+        // callback.
         connector.kill();
         connector.start();
 

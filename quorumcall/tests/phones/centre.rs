@@ -1,4 +1,4 @@
-//! Three cities with one queue, and a connector beside an Asterisk.
+//! Fixture: three sites with one queue, and an Asterisk connector.
 
 use std::fs::{self, File};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -17,10 +17,10 @@ use tokio::time::sleep;
 
 use crate::cities::{self, Operator, PATIENCE};
 
-/// Lines of a connector's log that are shown when a test fails.
+/// Number of connector log lines printed when a test fails.
 const LOG_LINES: usize = 60;
 
-/// The usual queues and agents.
+/// Default queues and agents.
 pub const CENTRE: &str = r#"
 [[queue]]
 id = "support"
@@ -56,48 +56,49 @@ phone = "vira"
 queues = { support = 2 }
 "#;
 
-/// Phones here want news of their transfers, and the tests are for all versions of Asterisk. Without this
-/// line, the connector does what the present one needs.
+/// Connector setting that enables transfer notifications, which the test phones expect on every
+/// Asterisk version. Without it, the connector adapts to the running version.
 pub const HAS_FIX: &str = "has_transfer_fix = true";
 
-/// The nodes of the other cities than Kyiv.
+/// IDs of the nodes outside Kyiv.
 const OTHERS: [u64; 2] = [2, 3];
 
-/// The address from which such a node connects with others.
+/// Returns the source address of a node outside Kyiv.
 fn comes_from(node: u64) -> IpAddr {
     Ipv4Addr::new(127, 0, 100 + node as u8, 1).into()
 }
 
-/// The cluster, and who operates it.
+/// A cluster and its operator.
 pub struct Centre {
     cluster: LocalCluster,
     operator: Operator,
 }
 
 impl Centre {
-    /// Three cities whose agents have phones in Kyiv, where the only node is.
+    /// Bootstraps three sites, with the only node and all phones in Kyiv.
     pub fn found(name: &str) -> Self {
         Self::found_with(name, CENTRE)
     }
 
-    /// The same with these queues and agents.
+    /// Like `found`, with the given queues and agents.
     pub fn found_with(name: &str, queues_and_agents: &str) -> Self {
         Self::found_in(&["kyiv"], name, queues_and_agents)
     }
 
-    /// The same with a node in each city.
+    /// Like `found_with`, with a node at each site.
     pub fn with_three_nodes(name: &str, queues_and_agents: &str) -> Self {
         Self::found_in(&cities::CITIES, name, queues_and_agents)
     }
 
     fn found_in(cities: &[&str], name: &str, queues_and_agents: &str) -> Self {
         let name = format!("phones-{name}");
-        // On a busy machine, heartbeats of the profile `city` come too late, and callers without a
-        // leader go on in the dial plan.
+        // With the `city` profile, heartbeats are late on a busy machine, and while there is no
+        // leader callers fall through to the dial plan.
         Self::begin(cities::found_in(cities, &name, "wan"), queues_and_agents)
     }
 
-    /// The same with a node in each city, as in one country, where Kyiv can be [cut off](Self::cut_off).
+    /// Like `with_three_nodes`, with metro timing and links that allow Kyiv to be
+    /// [partitioned](Self::cut_off).
     pub fn with_lines(name: &str, queues_and_agents: &str) -> Self {
         let cluster = cities::set_up(&cities::CITIES, &format!("phones-{name}"), "metro");
         for node in OTHERS {
@@ -122,7 +123,7 @@ impl Centre {
         centre
     }
 
-    /// Cuts the lines between Kyiv, with all who are here, and the nodes of the other cities.
+    /// Partitions Kyiv, including all local clients, from the nodes at the other sites.
     pub fn cut_off(&self) {
         self.cut_off_from(&OTHERS);
     }
@@ -136,7 +137,8 @@ impl Centre {
         network::cut_off(listens(1), &others);
     }
 
-    /// Waits until the cities from which Kyiv is [cut off](Self::cut_off) have closed a contact; how it ended there.
+    /// Waits until the sites on the other side of the [partition](Self::cut_off) have closed
+    /// `contact`, and returns the outcome recorded there.
     pub async fn until_closed_elsewhere(&self, contact: &str) -> stored::Outcome {
         let operator = self.cluster.operator().expect("an identity");
         let others = OTHERS.iter().filter_map(|node| self.cluster.endpoint(*node));
@@ -158,7 +160,7 @@ impl Centre {
         }
     }
 
-    /// Waits until a city is in service.
+    /// Waits until a site is in service.
     pub fn until_in_service(&self, city: &str) {
         self.operator.until(&["cluster", "status", "--linearizable"], |json| {
             let all = json["sites"].as_array().map_or(&[][..], Vec::as_slice);
@@ -166,7 +168,7 @@ impl Centre {
         });
     }
 
-    /// Closed contacts, as reports tell them.
+    /// Returns the report of closed contacts.
     pub fn report(&self) -> Vec<Value> {
         let args = ["report", "contacts", "-o", "json"];
         let parse = |output: &Output| serde_json::from_slice::<Value>(&output.stdout);
@@ -175,25 +177,25 @@ impl Centre {
         report["contacts"].as_array().expect("a list").clone()
     }
 
-    /// Changes what this file names.
+    /// Applies the given centre file contents.
     pub fn apply(&self, file: &str) {
         let path = self.cluster.folder().join("centre.toml");
         fs::write(&path, file).expect("writable");
         self.must(&["apply", "-f", &path.display().to_string(), "--yes", "--reason", "test"]);
     }
 
-    /// Whoever this is, to the cluster.
+    /// Returns an identity for the principal `name`.
     pub fn identity(&self, name: &str) -> Identity {
         self.cluster.identity(&PrincipalId::new(name).expect("a name")).expect("an identity")
     }
 
-    /// Runs a command, which is carried out.
+    /// Runs a command and asserts that it succeeds.
     pub fn must(&self, args: &[&str]) {
         self.operator.must(args);
     }
 
-    /// Runs a command until it is refused with these words: the cluster waits only for a moment until a busy machine has
-    /// said them.
+    /// Retries a command until it is rejected with `words`. The cluster waits only briefly for that
+    /// reason, which a busy machine may report too late.
     pub fn until_refused(&self, args: &[&str], words: &str) {
         let is_refused = |output: &Output| {
             !output.status.success() && cities::text(&output.stderr).contains(words)
@@ -201,19 +203,20 @@ impl Centre {
         self.operator.until_answered(args, is_refused);
     }
 
-    /// Starts the connector of a city.
+    /// Starts a site's connector.
     pub fn connect(&self, city: &str, asterisk: &Asterisk) -> Connector {
         self.connect_with(city, asterisk, "")
     }
 
-    /// The same, with more settings of what callers hear.
+    /// Like `connect`, with extra settings for what waiting callers hear.
     pub fn connect_with(&self, city: &str, asterisk: &Asterisk, waiting: &str) -> Connector {
         let mut connector = self.connector(city, asterisk, waiting);
         connector.start();
         connector
     }
 
-    /// Starts the connector of Lviv, which stays with the majority when Kyiv is [cut off](Self::cut_off).
+    /// Starts the Lviv connector, which stays on the quorum side when Kyiv is
+    /// [partitioned](Self::cut_off).
     pub fn connect_lviv(&self, asterisk: &Asterisk) -> Connector {
         let mut connector = self.connector("lviv", asterisk, "");
         let path = connector.folder.join("gateway.toml");
@@ -224,7 +227,7 @@ impl Centre {
         connector
     }
 
-    /// A connector that knows one node, and is not started yet.
+    /// Configures a connector that knows only `node`, without starting it.
     pub fn connector_of(&self, node: u64, city: &str, asterisk: &Asterisk) -> Connector {
         let connector = self.connector(city, asterisk, "");
         let path = self.cluster.folder().join(format!("cluster/pbx-{city}.identity"));
@@ -262,17 +265,17 @@ impl Centre {
         self.operator.until(&["agent", "show", agent], |json| find(json, "presence") == "ready");
     }
 
-    /// Waits until this is an agent's presence.
+    /// Waits until an agent has the given presence.
     pub fn until_presence(&self, agent: &str, presence: &str) {
         self.operator.until(&["agent", "show", agent], |json| find(json, "presence") == presence);
     }
 
-    /// Waits until a contact is in this stage.
+    /// Waits until a contact reaches `stage`.
     pub fn until_stage(&self, contact: &str, stage: &str) {
         self.operator.until(&["contact", "show", contact], |json| json["live"]["stage"] == stage);
     }
 
-    /// Waits until an offer of a contact to this agent has ended so.
+    /// Waits until an offer of `contact` to `agent` has ended with `end`.
     pub fn until_offer_ended(&self, contact: &str, agent: &str, end: &str) {
         self.operator.until(&["contact", "explain", contact], |json| {
             let all = json["past_offers"].as_array().map_or(&[][..], Vec::as_slice);
@@ -280,7 +283,7 @@ impl Centre {
         });
     }
 
-    /// Waits until a contact has this attribute.
+    /// Waits until a contact has the given attribute value.
     pub fn until_attribute(&self, contact: &str, name: &str, value: &str) {
         self.operator.until(&["contact", "show", contact], |json| {
             let all = json["attributes"].as_array().map_or(&[][..], Vec::as_slice);
@@ -288,12 +291,12 @@ impl Centre {
         });
     }
 
-    /// Waits until an agent is not ready for this reason.
+    /// Waits until an agent is not ready with the given reason.
     pub fn until_not_ready(&self, agent: &str, reason: &str) {
         self.operator.until(&["agent", "show", agent], |json| json.to_string().contains(reason));
     }
 
-    /// Waits until as many callers wait.
+    /// Waits until exactly `count` contacts are queued.
     pub fn until_waiting(&self, count: u64) {
         self.operator.until(&["contact", "list"], |json| {
             let all = json["contacts"].as_array().map_or(&[][..], Vec::as_slice);
@@ -301,13 +304,13 @@ impl Centre {
         });
     }
 
-    /// The one contact there is.
+    /// Waits until there is exactly one contact and returns its ID.
     pub fn contact(&self) -> String {
         let list = self.operator.until(&["contact", "list"], |json| json["total"] == 1);
         list["contacts"][0]["id"].as_str().expect("an id").to_owned()
     }
 
-    /// Waits until a contact is over; how it ended, and with whom.
+    /// Waits until a contact is closed, and returns its outcome and agent.
     pub fn until_closed(&self, contact: &str) -> (String, String) {
         let shown =
             self.operator.until(&["contact", "show", contact], |json| json["closed"].is_object());
@@ -315,29 +318,29 @@ impl Centre {
         (word("outcome"), word("agent"))
     }
 
-    /// Waits until it is known what a contact was about.
+    /// Waits until a contact has the given disposition.
     pub fn until_disposition(&self, contact: &str, disposition: &str) {
         let show = ["contact", "show", contact];
         self.operator.until(&show, |json| find(json, "disposition") == disposition);
     }
 
-    /// Somebody else who operates it.
+    /// Returns another operator handle.
     pub fn operator(&self) -> Operator {
         Operator::at(self.cluster.operator_path())
     }
 
-    /// Waits until as many agents can be offered calls.
+    /// Waits until exactly `count` agents are ready.
     pub fn until_all_ready(&self, count: usize) {
         self.operator
             .until(&["agent", "list", "--presence", "ready"], |json| json["total"] == count);
     }
 
-    /// Waits until the cluster has no contact any more.
+    /// Waits until there are no live contacts.
     pub fn until_no_contact(&self) {
         self.operator.until(&["contact", "list"], |json| json["total"] == 0);
     }
 
-    /// Kills the node that leads, and waits until another one does.
+    /// Kills the leader and waits for a new one.
     pub fn kill_leader(&mut self) -> u64 {
         let leader = |json: &Value| json["leader"].as_u64();
         let status = self.operator.until(&["cluster", "status"], |json| leader(json).is_some());
@@ -348,17 +351,17 @@ impl Centre {
         node
     }
 
-    /// `kill -9` of a node.
+    /// Kills a node with SIGKILL.
     pub fn kill(&mut self, node: u64) {
         self.cluster.kill(node);
     }
 
-    /// Starts a node again that was killed.
+    /// Restarts a killed node.
     pub fn start_again(&mut self, node: u64) {
         self.cluster.start(node).expect("it starts");
     }
 
-    /// Saves a backup, without the authority's key.
+    /// Saves a backup without the CA key.
     pub fn save_backup(&self) -> PathBuf {
         let file = self.cluster.folder().join("backup.qc");
         let path = file.display().to_string();
@@ -366,13 +369,13 @@ impl Centre {
         file
     }
 
-    /// Has the cluster write this many entries at least.
+    /// Appends at least `entries` entries to the log.
     pub fn write_log(&self, entries: usize) {
         let queue = |number| format!("[[queue]]\nid = \"new-{number}\"\nname = \"New\"\n");
         self.apply(&(0..entries).map(queue).collect::<String>());
     }
 
-    /// All disks but this node's are gone for good: the cluster begins anew with it.
+    /// Recovers the cluster from the disk of `node`, as if all other disks were lost.
     pub fn recover(&mut self, node: u64) {
         self.cluster.nodes().for_each(|node| self.cluster.kill(node));
         let data = self.cluster.data(node).display().to_string();
@@ -380,7 +383,7 @@ impl Centre {
         self.start_again(node);
     }
 
-    /// All disks are gone: the cluster begins anew from a backup, at the address of this node.
+    /// Restores the cluster from `backup` at the address of `node`, as if all disks were lost.
     pub fn restore(&mut self, node: u64, backup: &Path) {
         self.cluster.nodes().for_each(|node| self.cluster.kill(node));
         let data = self.cluster.data(node);
@@ -400,7 +403,7 @@ impl Centre {
         self.start_again(node);
     }
 
-    /// Two of three nodes are gone: the cluster decides nothing any more.
+    /// Kills two of the three nodes, so that the cluster loses its quorum.
     pub fn stop_majority(&mut self) {
         for node in [1, 2] {
             self.cluster.kill(node);
@@ -408,14 +411,14 @@ impl Centre {
     }
 }
 
-/// `quorumcall node recover` or `restore`.
+/// Runs `quorumcall node recover` or `restore`.
 fn begin_anew(args: &[&str]) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     let output = command.arg("node").args(args).output().expect("the program starts");
     assert!(output.status.success(), "{args:?}: {output:?}");
 }
 
-/// Waits until something is so that nobody tells.
+/// Polls a condition for which there is no notification.
 pub fn until(what: &str, is_so: impl Fn() -> bool) {
     let begun = Instant::now();
     while !is_so() {
@@ -424,7 +427,7 @@ pub fn until(what: &str, is_so: impl Fn() -> bool) {
     }
 }
 
-/// The first value under a name, wherever it is.
+/// Returns the first value with the key `name`, at any depth.
 fn find(json: &Value, name: &str) -> Value {
     let within = |mut values: Box<dyn Iterator<Item = &Value> + '_>| {
         values.find_map(|value| Some(find(value, name)).filter(|found| !found.is_null()))
@@ -439,24 +442,24 @@ fn find(json: &Value, name: &str) -> Value {
     found.unwrap_or_default()
 }
 
-/// A connector, as a process. Its log is printed if the test fails.
+/// A connector process. Its log is printed if the test fails.
 pub struct Connector {
     folder: PathBuf,
     process: Option<Child>,
-    /// Bytes of its log before it was started the last time.
+    /// Length of the log in bytes at the last start.
     said: usize,
 }
 
 impl Connector {
-    /// Starts it, and waits until it is connected on both sides.
+    /// Starts the connector and waits until it is connected to both Asterisk and the cluster.
     pub fn start(&mut self) {
         self.spawn();
         self.until_says("connected with the cluster");
     }
 
-    /// Starts it.
+    /// Starts the connector without waiting.
     pub fn spawn(&mut self) {
-        // What it said before it was killed stays.
+        // Append, to keep the log of earlier runs.
         let file = File::options().create(true).append(true).open(self.folder.join("log"));
         let file = file.expect("writable");
         self.said = file.metadata().map_or(0, |file| file.len() as usize);
@@ -467,7 +470,7 @@ impl Connector {
         self.process = Some(command.spawn().expect("it starts"));
     }
 
-    /// Starts it again with another configuration.
+    /// Restarts the connector with `from` replaced by `to` in its configuration.
     pub fn change(&mut self, from: &str, to: &str) {
         let path = self.folder.join("gateway.toml");
         let text = fs::read_to_string(&path).expect("a configuration");
@@ -477,12 +480,12 @@ impl Connector {
         self.start();
     }
 
-    /// Waits until it has logged this since it was started.
+    /// Waits until the connector has logged `text` since its last start.
     pub fn until_says(&self, text: &str) {
         until(text, || self.has_said(text));
     }
 
-    /// Whether it has done so.
+    /// Returns whether the connector has logged `text` since its last start.
     pub fn has_said(&self, text: &str) -> bool {
         self.log().get(self.said..).is_some_and(|said| said.contains(text))
     }
@@ -491,17 +494,17 @@ impl Connector {
         fs::read_to_string(self.folder.join("log")).unwrap_or_default()
     }
 
-    /// Where it copies recordings to.
+    /// Returns the directory to which recordings are copied.
     pub fn copies(&self) -> PathBuf {
         self.folder.join("recordings")
     }
 
-    /// Waits until it has logged this.
+    /// Waits until the log contains `text`, from any run.
     pub fn until_logs(&self, text: &str) {
         until(text, || self.log().contains(text));
     }
 
-    /// Waits until it has ended by itself.
+    /// Waits for the connector to exit.
     pub fn until_ended(&mut self) {
         let mut process = self.process.take().expect("it runs");
         let begun = Instant::now();
@@ -511,7 +514,7 @@ impl Connector {
         }
     }
 
-    /// SIGKILL.
+    /// Kills the connector with SIGKILL.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
             process.kill().expect("it runs");
@@ -528,7 +531,7 @@ impl Drop for Connector {
             println!("{}", lines[lines.len().saturating_sub(LOG_LINES)..].join("\n"));
         }
         if let Some(mut process) = self.process.take() {
-            // What has ended already is no matter.
+            // The process may already have exited.
             let _ = process.kill();
             let _ = process.wait();
         }

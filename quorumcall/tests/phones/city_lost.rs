@@ -1,4 +1,4 @@
-//! A city whose Asterisk is gone for good, and its connector with it.
+//! Permanent loss of a site's Asterisk and connector.
 
 use phone_lab::{Asterisk, Config, Dial, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
@@ -22,7 +22,7 @@ phone = "lena"
 queues = { support = 1 }
 "#;
 
-/// Kyiv, where callers come in, and Lviv, where Lena works.
+/// Starts Asterisk and a connector in Kyiv, where calls arrive, and in Lviv, where Lena works.
 fn cities(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
     let kyiv = Config::new("kyiv", 1).queue("600", "support");
     let lviv = Config::new("lviv", 2).queue("600", "support").phone("lena", "301");
@@ -34,12 +34,12 @@ fn cities(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
 }
 
 #[test]
-fn customers_of_a_city_that_is_gone_are_called_back_by_another() {
+fn another_site_places_callbacks_of_lost_site() {
     with_asterisk(async || {
         let centre = Centre::with_three_nodes("called-elsewhere", LVIV);
         let ([mut kyiv, lviv], [mut at_kyiv, _at_lviv]) = cities(&centre);
         let (ann, lena) = (kyiv.caller("ann"), lviv.phone("lena"));
-        // The same customer, as Lviv's provider reaches her.
+        // The same customer, as reached through Lviv's carrier.
         let ann_by_lviv = lviv.caller("ann-by-lviv");
 
         let call = ann.dial(Dial::to("600").from("+380441234567"));
@@ -66,9 +66,10 @@ fn customers_of_a_city_that_is_gone_are_called_back_by_another() {
     });
 }
 
-/// The Asterisk in Kyiv dies, perhaps with its connector, while it calls a customer for Lena, who is in Lviv.
+/// Kills Kyiv's Asterisk, and optionally its connector, while it is dialling a customer for Lena in
+/// Lviv.
 async fn ring_until_kyiv_dies(name: &str, with_connector: bool) {
-    // On a busy machine, the time to connect them must not be over before anybody says what came of it.
+    // On a busy machine, the connect timeout must not expire before the outcome is reported.
     let patient = LVIV.replace("cool_down", "connect_timeout = \"2m\"\ncool_down");
     let centre = Centre::with_three_nodes(name, &patient);
     let ([mut kyiv, lviv], [mut at_kyiv, _at_lviv]) = cities(&centre);
@@ -87,7 +88,7 @@ async fn ring_until_kyiv_dies(name: &str, with_connector: bool) {
     }
     kyiv.kill();
     if with_connector {
-        // She hears nothing any more. The connector in Lviv sees only that her line ends.
+        // Her audio stops. The Lviv connector sees only that her channel hangs up.
         lenas.hang_up();
     }
     let show = ["contact", "show", contact.as_str()];
@@ -96,17 +97,17 @@ async fn ring_until_kyiv_dies(name: &str, with_connector: bool) {
 }
 
 #[test]
-fn a_customer_whose_telephone_rang_when_an_asterisk_died_is_left_to_another_city() {
+fn ringing_callback_moves_to_another_site_when_asterisk_dies() {
     with_asterisk(async || ring_until_kyiv_dies("left-ringing", false).await);
 }
 
 #[test]
-fn a_customer_whose_telephone_rang_when_a_city_died_is_left_to_that_of_the_agents_phone() {
+fn ringing_callback_moves_to_agents_site_when_site_dies() {
     with_asterisk(async || ring_until_kyiv_dies("left-by-both", true).await);
 }
 
 #[test]
-fn an_agent_whose_caller_is_lost_gets_the_next_one_and_both_cities_delete_what_is_erased() {
+fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
     const CUSTOMER: &str = "+380441234567";
 
     with_asterisk(async || {
@@ -122,13 +123,13 @@ fn an_agent_whose_caller_is_lost_gets_the_next_one_and_both_cities_delete_what_i
         call.until_hears("lena").await;
         let contact = centre.contact();
         at_kyiv.until_logs("RecordingSet");
-        // Asterisk agrees to record before it does.
+        // Asterisk acknowledges a recording request before it starts recording.
         until("it is recorded", || !files(&kyiv.recordings()).is_empty());
 
         at_kyiv.kill();
         kyiv.kill();
         lenas.until_over().await;
-        // The same customer, by another provider.
+        // The same customer, through another carrier.
         let next = olha.dial(Dial::to("600").from(CUSTOMER));
         let lenas = lena.until_rings().await;
         lenas.answer();
@@ -141,7 +142,8 @@ fn an_agent_whose_caller_is_lost_gets_the_next_one_and_both_cities_delete_what_i
         lenas.until_over().await;
         centre.until_closed(&contact);
 
-        // Kyiv is still away when the customer is erased. Connectors look at their start, and every ten minutes.
+        // Erase the customer while Kyiv is still down. Connectors check for erasures at startup and
+        // every ten minutes.
         centre.must(&["customer", "erase", CUSTOMER, "--yes", "--reason", "asked for it"]);
         kyiv.start_again();
         for (asterisk, connector) in [(&kyiv, &mut at_kyiv), (&lviv, &mut at_lviv)] {
@@ -156,12 +158,12 @@ fn an_agent_whose_caller_is_lost_gets_the_next_one_and_both_cities_delete_what_i
 }
 
 #[test]
-fn an_agent_at_home_whose_caller_is_lost_with_an_asterisk_gets_the_next_one() {
+fn home_agent_gets_next_call_after_asterisk_dies() {
     with_asterisk(async || {
         let at_home = LVIV.replace("phone = \"lena\"", "phone = \"+380447654321\"");
         let centre = Centre::with_three_nodes("lost-at-home", &at_home);
         let ([mut kyiv, lviv], _connectors) = cities(&centre);
-        // Her telephone, as the provider of each city reaches it.
+        // Her phone, as reached through each site's carrier.
         let (by_kyiv, by_lviv) = (kyiv.caller("lena"), lviv.caller("lena-by-lviv"));
         let (ann, olha) = (kyiv.caller("ann"), lviv.caller("olha"));
         let mut at_lena = Desk::open(&centre, "lena").await;
@@ -171,7 +173,7 @@ fn an_agent_at_home_whose_caller_is_lost_with_an_asterisk_gets_the_next_one() {
         call.until_hears("lena").await;
         at_lena.until(Stage::Connected).await;
 
-        // Nobody tells her telephone, and no other Asterisk has a line to it.
+        // Her phone is not notified, and no other Asterisk has a channel to it.
         kyiv.kill();
         assert_eq!(centre.until_closed(&contact), ("handled".into(), "lena".into()));
         let next = olha.call("600");

@@ -1,11 +1,12 @@
-//! Telephones that are off or lose power in a conversation, on both sides.
+//! Agent and customer phones that are switched off or lose power during a call.
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
 use crate::centre::Centre;
 use crate::talk;
 
-/// Anna's phone is called where it has registered. Asterisk notices telephones without power after 2 s.
+/// Returns a configuration in which Anna's phone registers and Asterisk detects dead phones after 2
+/// s.
 fn kyiv() -> Config {
     let kyiv = Config::new("kyiv", 1).queue("600", "support");
     let kyiv = kyiv.registering_phone("anna", "201").phone("vira", "203");
@@ -15,7 +16,7 @@ fn kyiv() -> Config {
 }
 
 #[test]
-fn whoever_talks_with_a_telephone_that_dies_gets_somebody_else() {
+fn surviving_party_is_rerouted_when_phone_dies() {
     with_asterisk(async || {
         let centre = Centre::found("dead-phones");
         let kyiv = Asterisk::start(kyiv());
@@ -23,7 +24,7 @@ fn whoever_talks_with_a_telephone_that_dies_gets_somebody_else() {
         let (anna, vira) = (kyiv.phone("anna"), kyiv.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
 
-        // Asterisk knows that Anna's phone is off, and does not call it.
+        // Asterisk knows that Anna's phone is off and does not dial it.
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
         let anns = ann.call("600");
@@ -36,12 +37,12 @@ fn whoever_talks_with_a_telephone_that_dies_gets_somebody_else() {
         annas.answer();
         anns.until_hears("anna").await;
 
-        // Only agents transfer a call.
+        // Only agents may transfer a call.
         assert_eq!(anns.transfer("601").await, 603);
         anns.until_hears("anna").await;
         annas.until_hears("ann").await;
 
-        // The customer's telephone loses power, and then Anna's, while she has somebody on hold.
+        // The customer's phone loses power, and later Anna's while she has a caller on hold.
         ann.switch_off();
         annas.until_over().await;
         let (olehs, annas) = talk(&oleh, &anna, "anna").await;

@@ -1,4 +1,5 @@
-//! `quorumcall demo --asterisk`: somebody calls, an agent answers, and nothing is left when it is killed.
+//! `quorumcall demo --asterisk`: an agent answers a real call, and killing the demo leaves no
+//! processes behind.
 
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::{PermissionsExt, symlink};
@@ -12,9 +13,9 @@ use tempfile::TempDir;
 
 use crate::cities::PATIENCE;
 
-/// A demonstration that finds the Asterisk of the tests. Its words are printed if the test fails.
+/// A demo process that uses the test Asterisk. Its output is printed if the test fails.
 struct Demo {
-    /// Its folder has the same path for the Asterisk, which runs in a change of root.
+    /// Path of the demo directory, which is also valid inside Asterisk's chroot.
     path: PathBuf,
     _folder: TempDir,
     process: Child,
@@ -46,7 +47,7 @@ impl Demo {
         Self { path, _folder: folder, process }
     }
 
-    /// Waits until a file has these words, and returns their line.
+    /// Waits until `file` contains `words` and returns the matching line.
     fn until_says(&mut self, file: &str, words: &str) -> String {
         let begun = Instant::now();
         loop {
@@ -61,11 +62,11 @@ impl Demo {
         }
     }
 
-    /// How many programs use its files: nodes, the connector, the Asterisk.
+    /// Counts the processes that use the demo's files: nodes, the connector and Asterisk.
     fn programs(&self) -> usize {
         let data = self.path.join("data").display().to_string();
         let processes = fs::read_dir("/proc").expect("a system with /proc");
-        // Those that end meanwhile cannot be read.
+        // Processes that exit in the meantime are unreadable.
         let lines = processes.filter_map(|entry| fs::read(entry.ok()?.path().join("cmdline")).ok());
         lines.filter(|line| String::from_utf8_lossy(line).contains(&data)).count()
     }
@@ -79,7 +80,7 @@ impl Drop for Demo {
                 println!("-- {file}\n{text}");
             }
         }
-        // What has ended already is no matter.
+        // The process may already have exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
         let _ = fs::remove_file(&self.path);
@@ -87,7 +88,7 @@ impl Drop for Demo {
 }
 
 #[test]
-fn an_agent_of_the_demonstration_answers_a_phone_and_nothing_outlives_it() {
+fn demo_agent_answers_call_and_no_process_outlives_demo() {
     with_asterisk(async || {
         let mut demo = Demo::start();
         let line = demo.until_says("said", "call sip:600@");
@@ -98,7 +99,7 @@ fn an_agent_of_the_demonstration_answers_a_phone_and_nothing_outlives_it() {
         let call = phone.call("600");
         let line = demo.until_says("said", " answered after ");
         assert!(["Kyiv", "Lviv", "Dnipro"].iter().any(|city| line.contains(city)), "{line}");
-        // The agent's phone gives back what it hears.
+        // The agent's phone echoes the audio.
         call.until_hears("ann").await;
 
         demo.process.kill().expect("it runs");

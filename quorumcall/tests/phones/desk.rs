@@ -1,4 +1,4 @@
-//! Agents at desktops: they accept there, and then their phones ring.
+//! Desktop agents, whose phones ring after they accept an offer.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub struct Desk {
 }
 
 impl Desk {
-    /// An agent who has logged in and is ready.
+    /// Logs an agent in and makes them ready.
     pub async fn open(centre: &Centre, agent: &str) -> Self {
         let identity = centre.identity(agent);
         let client = Client::new(&identity, &[], PATIENCE).expect("nodes");
@@ -54,7 +54,7 @@ impl Desk {
         news
     }
 
-    /// Asks for something, which is done.
+    /// Sends a request and asserts that it succeeds.
     pub async fn ask(&mut self, request: Request) {
         let asked = self.desktop.ask(request).expect("room");
         loop {
@@ -71,7 +71,7 @@ impl Desk {
         self.ask(Request::Work(stored::WorkCommand { command: Some(command) })).await;
     }
 
-    /// Waits until a contact stands here: its id, and its offer.
+    /// Waits until a contact reaches `stage`, and returns its ID and offer token.
     pub async fn until(&mut self, stage: Stage) -> (String, u64) {
         loop {
             if let Some(item) = self.items.values().find(|item| item.stage() == stage) {
@@ -81,7 +81,7 @@ impl Desk {
         }
     }
 
-    /// Waits until the agent talks with somebody: the offer by which they do.
+    /// Waits until the agent is connected to `contact` and returns the offer token.
     pub async fn until_talks_with(&mut self, contact: &str) -> u64 {
         loop {
             match self.items.get(contact).filter(|item| item.stage() == Stage::Connected) {
@@ -91,7 +91,7 @@ impl Desk {
         }
     }
 
-    /// Takes what is offered.
+    /// Waits for an offer and accepts it.
     pub async fn accept(&mut self) -> (String, u64) {
         let (contact, token) = self.until(Stage::Offered).await;
         self.work(Command::Accept(work::Accept { contact: contact.clone(), token })).await;
@@ -99,13 +99,13 @@ impl Desk {
     }
 }
 
-/// An agent as the target of a transfer or a question.
+/// Returns an agent as a transfer or consultation target.
 pub fn agent(name: &str) -> Option<stored::TransferTarget> {
     Some(stored::TransferTarget { target: Some(Target::Agent(name.to_owned())) })
 }
 
 #[test]
-fn a_colleague_is_asked_while_music_plays_and_takes_the_caller_on_the_same_line() {
+fn consultation_plays_music_and_transfer_reuses_channel() {
     with_asterisk(async || {
         let centre = Centre::found("asked");
         let kyiv = Asterisk::start(kyiv());
@@ -122,7 +122,8 @@ fn a_colleague_is_asked_while_music_plays_and_takes_the_caller_on_the_same_line(
         call.until_hears("anna").await;
         at_anna.until(Stage::Connected).await;
 
-        // On hold by the desktop: the agent's phone does nothing. A supervisor who talks to both stays.
+        // Hold from the desktop does not involve the agent's phone. A barging supervisor stays
+        // connected.
         let listen = ["agent", "listen", "anna", "--phone", "vira", "--barge", "--reason", "help"];
         centre.must(&listen);
         let viras = vira.until_rings().await;
@@ -144,7 +145,7 @@ fn a_colleague_is_asked_while_music_plays_and_takes_the_caller_on_the_same_line(
         boryss.answer();
         annas.until_hears("borys").await;
         call.until_hears("music").await;
-        // Nobody notices a restart.
+        // A connector restart does not affect the call.
         connector.kill();
         connector.start();
 

@@ -1,4 +1,4 @@
-//! The dial plan goes on with callers after the queue, and may do everything that it could before.
+//! After the queue, the dial plan resumes with all of its original privileges.
 
 use std::time::Duration;
 
@@ -7,11 +7,12 @@ use phone_lab::{Asterisk, with_asterisk};
 use crate::centre::Centre;
 use crate::{kyiv, talk};
 
-/// Outside numbers are dialled by the database, as FreePBX does it.
+/// Dials external numbers through a database lookup, as FreePBX does.
 const BY_DATABASE: &str =
     "[from-agents]\nexten => _0XXXXXXXXX,1,Dial(PJSIP/${EXTEN}@${DB(trunks/first)},30)\n";
-/// The sound of the survey has its name from all functions that Asterisk may forbid. It forbids none with `live_dangerously` in
-/// asterisk.conf, which is off by default and here.
+/// Builds the survey prompt's name from all the functions that Asterisk may restrict.
+/// `live_dangerously` in `asterisk.conf` lifts the restrictions, but is off by default and in this
+/// test.
 const SURVEY: (&str, &str) = (
     "Set(QC_SURVEY=)",
     "Set(QC_SURVEY=${DB(survey/sound)}-${SHELL(printf was)}-${FILE(FOLDER/etc/survey,0,2)}\
@@ -21,7 +22,7 @@ const SOUND: &str = "how-was-it-1-1";
 const MODULES: &str = "load = func_shell.so\nload = func_env.so\nload = func_lock.so\n";
 
 #[test]
-fn after_the_queue_the_dial_plan_of_a_caller_may_use_every_function() {
+fn dial_plan_may_use_every_function_after_queue() {
     with_asterisk(async || {
         let centre = Centre::found("database");
         let long = Duration::from_millis(800);
@@ -32,7 +33,7 @@ fn after_the_queue_the_dial_plan_of_a_caller_may_use_every_function() {
         kyiv.cli("database put survey sound how");
         kyiv.cli("database put trunks first trunk");
         let _connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
-        // Numbers outside lead to the first phone there.
+        // External numbers route to the first external phone.
         let (taxi, ann, anna) = (kyiv.caller("taxi"), kyiv.caller("ann"), kyiv.phone("anna"));
 
         let waits = ann.call("600");

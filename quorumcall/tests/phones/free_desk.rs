@@ -1,4 +1,4 @@
-//! Agents at phones that are not theirs, and phones whose agents work elsewhere.
+//! Hot desking: agents at other phones, and phones whose owners work elsewhere.
 
 use std::time::Duration;
 
@@ -43,14 +43,15 @@ phone = "borys"
 queues = { sales = 1 }
 "#;
 
-/// An Asterisk whose agents call customers without a key, as the sample of the dial plan shows it.
+/// Returns a configuration in which agents dial customers without a feature code, as in the sample
+/// dial plan.
 fn without_a_key() -> Config {
     const PATTERN: &str = "exten => _0XXXXXXXXX,1,Stasis(";
     kyiv().change("extensions.conf", &format!(";{PATTERN}"), PATTERN)
 }
 
 #[test]
-fn a_guest_logs_in_at_a_colleagues_phone_calls_a_customer_and_passes_them_on() {
+fn hot_desk_agent_logs_in_dials_out_and_transfers() {
     with_asterisk(async || {
         let centre = Centre::found_with("free-desk", DORA_IS_A_GUEST);
         let kyiv = Asterisk::start(without_a_key());
@@ -61,7 +62,7 @@ fn a_guest_logs_in_at_a_colleagues_phone_calls_a_customer_and_passes_them_on() {
         centre.until_ready("dora");
         centre.until_presence("vira", "offline");
 
-        // A break by the phone leaves the desktop open.
+        // Starting a break from the phone keeps the desktop session.
         let mut at_borys = Desk::open(&centre, "borys").await;
         assert_eq!(borys.call("*461").until_over().await.code, 0);
         centre.until_not_ready("borys", "lunch");
@@ -87,7 +88,7 @@ fn a_guest_logs_in_at_a_colleagues_phone_calls_a_customer_and_passes_them_on() {
         anns.until_hears("borys").await;
         doras.until_over().await;
 
-        // She does not go home before the call is wrapped up.
+        // She cannot log out before wrap-up ends.
         assert_eq!(vira.call("*47").until_over().await.code, 486);
         assert_eq!(vira.call("*48").until_over().await.code, 0);
         assert_eq!(vira.call("*48").until_over().await.code, 486, "there is nothing left");
@@ -100,9 +101,9 @@ fn a_guest_logs_in_at_a_colleagues_phone_calls_a_customer_and_passes_them_on() {
 }
 
 #[test]
-fn whoever_is_at_a_phone_logs_in_as_anybody_if_no_password_is_asked_for() {
+fn hot_desking_without_password_allows_any_login() {
     with_asterisk(async || {
-        // Dora has come from Lviv, where her own phone is.
+        // Dora is visiting from Lviv, where her own phone is.
         let at_lviv = "home_site = \"lviv\"\nphone = \"204\"";
         let visits = DORA_IS_A_GUEST.replace("home_site = \"kyiv\"\nphone = \"204\"", at_lviv);
         assert!(visits.contains(at_lviv));
@@ -112,7 +113,7 @@ fn whoever_is_at_a_phone_logs_in_as_anybody_if_no_password_is_asked_for() {
         let (ann, vira) = (kyiv.caller("ann"), kyiv.phone("vira"));
         assert_eq!(vira.call("*45").until_over().await.code, 0);
         centre.until_ready("vira");
-        // Dora works at her desktop, and loses her session to whoever is at Vira's phone.
+        // A login at Vira's phone takes over Dora's desktop session.
         let _at_dora = Desk::open(&centre, "dora").await;
         assert_eq!(vira.call("*44204").until_over().await.code, 0);
         centre.until_presence("vira", "offline");
@@ -130,12 +131,12 @@ fn whoever_is_at_a_phone_logs_in_as_anybody_if_no_password_is_asked_for() {
 }
 
 #[test]
-fn an_agent_at_a_desktop_takes_calls_at_a_free_desk_and_at_home() {
+fn desktop_agent_takes_calls_at_hot_desk_and_home() {
     with_asterisk(async || {
         let centre = Centre::found("named-phones");
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
-        // Numbers outside lead to the first phone there.
+        // External numbers route to the first external phone.
         let (home, ann, borys) = (kyiv.caller("home"), kyiv.caller("ann"), kyiv.phone("borys"));
         let oleh = kyiv.caller("oleh");
         let mut at_anna = Desk::open(&centre, "anna").await;
@@ -152,7 +153,8 @@ fn an_agent_at_a_desktop_takes_calls_at_a_free_desk_and_at_home() {
             rings.until_over().await;
         }
 
-        // She sits down at her own phone again while she still talks at that of Borys, who comes to work.
+        // She switches back to her own phone while still on a call at Borys's phone, and Borys logs
+        // in.
         let there = stored::Phone { name: "borys".to_owned(), site: "kyiv".to_owned() };
         at_anna.ask(Request::UsePhone(UsePhone { phone: Some(there), alone: false })).await;
         let call = ann.call("600");
@@ -173,7 +175,7 @@ fn an_agent_at_a_desktop_takes_calls_at_a_free_desk_and_at_home() {
     });
 }
 
-/// An Asterisk that asks for a password before somebody works at a free desk, as the sample of the dial plan says.
+/// Returns a configuration that requires a password for hot desking, as in the sample dial plan.
 fn with_passwords() -> Config {
     const AT_FREE_DESKS: &str = "exten => _*44X.,1,";
     const ASKS: &str = "Answer()\n same => n,VMAuthenticate(${EXTEN:3},s)\n same => n,";
@@ -186,7 +188,7 @@ fn with_passwords() -> Config {
 }
 
 #[test]
-fn nobody_logs_in_at_a_free_desk_without_the_password_that_is_asked_for() {
+fn hot_desking_requires_configured_password() {
     with_asterisk(async || {
         let centre = Centre::found_with("passwords", DORA_IS_A_GUEST);
         let kyiv = Asterisk::start(with_passwords());

@@ -1,7 +1,9 @@
-//! A FreePBX gets the queue by `deploy/asterisk/set-up`, and keeps all that it has.
+//! `deploy/asterisk/set-up` adds the queue to a FreePBX system without disturbing its
+//! configuration.
 //!
-//! FreePBX itself does not run here. The files are laid out as it generates them: see `etc/extensions.conf` and `genConfig` in
-//! github.com/FreePBX/core, and `etc/ari.conf` in github.com/FreePBX/arimanager.
+//! FreePBX itself does not run here. The files mimic its generated layout: see
+//! `etc/extensions.conf` and `genConfig` in github.com/FreePBX/core, and `etc/ari.conf` in
+//! github.com/FreePBX/arimanager.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -23,8 +25,8 @@ const FILES: [(&str, &str); 14] = [
          [from-internal-xfer]\ninclude => from-internal-custom\ninclude => from-internal-additional\n",
     ),
     ("extensions_override_freepbx.conf", ""),
-    // The phones, a ring group with the number 600, and the keys for FreePBX's own queues. The company's line leads to the
-    // queue by a custom destination.
+    // Phones, ring group 600, and the feature codes of FreePBX's own queues. The inbound trunk
+    // reaches the queue through a custom destination.
     (
         "extensions_additional.conf",
         "[from-internal-additional]\n\
@@ -59,7 +61,7 @@ const FILES: [(&str, &str); 14] = [
     ),
 ];
 
-/// Runs the command of the guide for this Asterisk, with more options.
+/// Runs the guide's set-up command against `asterisk`, with extra `options`.
 fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     let page = include_str!("../../../docs/asterisk.md");
     let folder = "/usr/share/doc/quorumcall/deploy/asterisk/";
@@ -75,7 +77,7 @@ fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     for sample in fs::read_dir(samples).expect("samples").flatten() {
         fs::copy(sample.path(), copies.join(sample.file_name())).expect("writable");
     }
-    // The folders of this Asterisk, and no user for the connector.
+    // Point the script at this Asterisk's directories, and skip the connector's user account.
     let script = fs::read_to_string(copies.join("set-up")).expect("a script");
     let script = script
         .replace("/etc/asterisk", &asterisk.etc().display().to_string())
@@ -103,7 +105,7 @@ fn files(folder: &Path) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn a_freepbx_gets_a_queue_and_keeps_its_numbers_and_files() {
+fn freepbx_set_up_preserves_numbers_and_files() {
     with_asterisk(async || {
         let agents = CENTRE.replace("phone = \"anna\"", "phone = \"201\"");
         let centre = Centre::found_with("freepbx", &agents);
@@ -114,7 +116,7 @@ fn a_freepbx_gets_a_queue_and_keeps_its_numbers_and_files() {
         let kyiv = Asterisk::start(config);
         kyiv.cli("database put DEVICE 202/dial PJSIP/202");
 
-        // 600 is the number of a ring group.
+        // 600 is already taken by a ring group.
         let before = files(&kyiv.etc());
         let run = set_up(&kyiv, "");
         let said = String::from_utf8_lossy(&run.stderr);
@@ -127,12 +129,12 @@ fn a_freepbx_gets_a_queue_and_keeps_its_numbers_and_files() {
             let is_free = name.ends_with("_custom.conf");
             assert!(after[name] == *text || is_free && after[name].starts_with(text), "{name}");
         }
-        // Repeated, it changes nothing.
+        // The script is idempotent.
         let run = set_up(&kyiv, "--number 699");
         assert!(run.status.success(), "{run:?}");
         assert_eq!(files(&kyiv.etc()), after);
 
-        // The address and the password that the connectors of tests have.
+        // Use the address and password that the test connectors expect.
         let ours = kyiv.etc().join("ari-quorumcall.conf");
         let password = after["ari-quorumcall.conf"].split_once("\npassword = ").expect("one").1;
         let text = after["ari-quorumcall.conf"].replace(password.trim(), "lab-only");
@@ -150,7 +152,7 @@ fn a_freepbx_gets_a_queue_and_keeps_its_numbers_and_files() {
         let rings = anna.until_rings().await;
         rings.answer();
         call.until_hears("201").await;
-        // FreePBX looks up in its database what to dial.
+        // FreePBX looks up the dial string in its database.
         rings.transfer("202").await;
         let rings = colleague.until_rings().await;
         rings.answer();
@@ -158,7 +160,8 @@ fn a_freepbx_gets_a_queue_and_keeps_its_numbers_and_files() {
         call.hang_up();
         rings.until_over().await;
 
-        // Its phones reach the queue, too. A number that nobody has leads back there.
+        // FreePBX phones can also call the queue. A transfer to an unassigned number returns to the
+        // queue.
         let call = colleague.call("699");
         let rings = anna.until_rings().await;
         rings.answer();

@@ -1,4 +1,4 @@
-//! Phones in calls of which whoever rings them does not know.
+//! Phones that are busy with a call unknown to the site that rings them.
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 use proto::api::v1::desktop_request::{Ready, Request};
@@ -30,7 +30,7 @@ queues = { support = 2 }
 "#;
 
 #[test]
-fn a_phone_in_a_call_is_busy_for_callers_and_conversations_of_other_cities() {
+fn phone_in_call_is_busy_for_other_sites() {
     with_asterisk(async || {
         let mut centre = Centre::with_three_nodes("guarded", AGENTS);
         let kyiv = Config::new("kyiv", 1).queue("600", "support").city("lviv", 2);
@@ -47,7 +47,7 @@ fn a_phone_in_a_call_is_busy_for_callers_and_conversations_of_other_cities() {
         kyiv.until_reaches("lviv");
         dnipro.until_reaches("lviv");
 
-        // In the backup, Lena is free.
+        // Lena is available in the backup.
         lena.call("*45").until_over().await;
         centre.until_ready("lena");
         let backup = centre.save_backup();
@@ -55,7 +55,7 @@ fn a_phone_in_a_call_is_busy_for_callers_and_conversations_of_other_cities() {
         let olehs = oleh.call("600");
         centre.until_waiting(1);
 
-        // The connector of Ann's city is away: nobody says that Lena still talks with her.
+        // The connector at Ann's site is down, so nothing reports that Lena is still on that call.
         in_kyiv.kill();
         in_lviv.kill();
         centre.restore(1, &backup);
@@ -75,7 +75,7 @@ fn a_phone_in_a_call_is_busy_for_callers_and_conversations_of_other_cities() {
         lenas.until_over().await;
         centre.until_ready("lena");
 
-        // Of a call to a colleague, only the telephone system in Lviv knows.
+        // Only the Lviv PBX knows about an internal call.
         let listen = ["agent", "listen", "vira", "--phone", "lena", "--site", "lviv"];
         let listen = [&listen[..], &["--reason", "coaching"]].concat();
         let lenas = lena.call("302");
@@ -87,11 +87,11 @@ fn a_phone_in_a_call_is_busy_for_callers_and_conversations_of_other_cities() {
         lenas.hang_up();
         centre.until_ready("lena");
 
-        // Whoever listens already may want to whisper.
+        // A supervisor who is already monitoring can switch to whisper.
         centre.must(&listen);
         let mut ear = lena.until_rings().await;
         while ear.is_over() {
-            ear = lena.until_rings().await; // That was refused.
+            ear = lena.until_rings().await; // That attempt was rejected.
         }
         ear.answer();
         ear.until_hears("oleh+vira").await;
@@ -103,7 +103,7 @@ fn a_phone_in_a_call_is_busy_for_callers_and_conversations_of_other_cities() {
 }
 
 #[test]
-fn a_phone_in_a_call_does_not_ring_for_another_city_though_its_own_connector_is_away() {
+fn busy_phone_does_not_ring_while_its_connector_is_down() {
     with_asterisk(async || {
         let centre = Centre::found_with("unguarded", AGENTS);
         let kyiv = Config::new("kyiv", 1).queue("600", "support").city("lviv", 2);
@@ -123,7 +123,7 @@ fn a_phone_in_a_call_does_not_ring_for_another_city_though_its_own_connector_is_
         assert_eq!(lena.called(), 0);
         lenas.until_hears("marko").await;
 
-        // Nobody waits for the end of this line.
+        // No connector is watching for this hang-up.
         lenas.hang_up();
         at_lena.ask(Request::Ready(Ready {})).await;
         at_lena.accept().await;
@@ -133,7 +133,7 @@ fn a_phone_in_a_call_does_not_ring_for_another_city_though_its_own_connector_is_
 }
 
 #[test]
-fn a_phone_rings_no_longer_for_a_caller_or_to_listen_when_its_user_calls_somebody_else() {
+fn dialling_out_cancels_ringing_for_offer_or_monitoring() {
     with_asterisk(async || {
         let centre = Centre::found("calls-instead");
         let kyiv = Asterisk::start(kyiv());
@@ -156,7 +156,7 @@ fn a_phone_rings_no_longer_for_a_caller_or_to_listen_when_its_user_calls_somebod
         annas.hang_up();
         anna.until_rings().await.answer();
         anns.until_hears("anna").await;
-        // The cluster is told a moment later.
+        // The cluster is notified slightly later.
         centre.until_stage(&centre.contact(), "connected");
 
         centre.must(&["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"]);

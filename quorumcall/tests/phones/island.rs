@@ -1,4 +1,5 @@
-//! A city that is cut off serves its own callers, and everybody is there once afterwards.
+//! A partitioned site serves its own callers in island mode, and each contact appears exactly once
+//! after the merge.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -57,30 +58,32 @@ id = "solved"
 name = "Solved"
 key = "1"
 "#;
-/// The connector's gateway also sends webhooks.
+/// Enables HTTP, so that the connector's gateway also delivers webhooks.
 const HTTP: &str = "[http]\nlisten = \"127.0.0.1:8080\"";
-/// The longest time from the cut until somebody is answered who has called since, beside what a call takes anyway.
+/// Maximum time from the partition until a new caller is answered, on top of the normal call set-up
+/// time.
 const SERVED_WITHIN: Duration = Duration::from_secs(15);
-/// The line is cut for this long at least.
+/// Minimum duration of the partition.
 const CUT_FOR: Duration = Duration::from_secs(60);
-/// The longest time for an island to be gone when its city works with the others again.
+/// Maximum time for an island to disappear after its site rejoins the cluster.
 const GONE_WITHIN: Duration = Duration::from_secs(60);
-/// How often somebody calls, and how long they talk.
+/// Interval between calls. `TALKS_FOR` is their duration.
 const CALL_EVERY: Duration = Duration::from_secs(2);
 const TALKS_FOR: Duration = Duration::from_millis(500);
-/// The line fails again as soon as it is back, for less time than it takes to count the city as lost.
+/// Duration of a link flap right after recovery. Too short for the site to be declared lost.
 const FLAPS_FOR: Duration = Duration::from_secs(2);
-/// How often people look whether something has changed.
+/// Polling interval.
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
-/// Reports count a wait until the two are connected, and phones until one hears the other.
+/// Tolerance for wait times: reports measure until the call is bridged, phones until audio arrives.
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
-/// Ann talks all the time. Oleh waits until somebody comes to work on the island. Ivan calls Lviv meanwhile.
+/// Ann stays on a call throughout. Oleh waits until an agent logs in on the island. Ivan calls Lviv
+/// during the partition.
 const ANN: &str = "+380441110001";
 const OLEH: &str = "+380441110002";
 const IVAN: &str = "+380321110003";
 
-/// A customer whom an agent has answered.
+/// A call that an agent answered.
 #[derive(Clone, Debug)]
 struct Served {
     number: String,
@@ -90,7 +93,7 @@ struct Served {
     over: Instant,
 }
 
-/// What customers have seen.
+/// Outcomes observed by the simulated callers.
 #[derive(Default)]
 struct Floor {
     served: Mutex<Vec<Served>>,
@@ -102,7 +105,7 @@ impl Floor {
         self.served.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The first one to be answered who has called since.
+    /// Waits for the first answered call among those placed after `since`.
     async fn until_served(&self, since: Instant) -> Served {
         let begun = Instant::now();
         loop {
@@ -116,7 +119,7 @@ impl Floor {
     }
 }
 
-/// Calls, waits, and talks for a moment with whoever answers.
+/// Places a call, waits for an agent, and talks briefly.
 async fn call(phone: Arc<Phone>, floor: Arc<Floor>, number: String) {
     let call = phone.dial(Dial::to("600").from(number.as_str()));
     let agent = loop {
@@ -138,7 +141,7 @@ async fn call(phone: Arc<Phone>, floor: Arc<Floor>, number: String) {
     floor.served.lock().unwrap_or_else(PoisonError::into_inner).push(served);
 }
 
-/// Has customers call until the floor is closed.
+/// Generates calls until the floor is closed.
 async fn let_them_call(phone: Arc<Phone>, floor: Arc<Floor>) -> JoinSet<()> {
     let (mut customers, mut next) = (JoinSet::new(), interval(CALL_EVERY));
     for number in 0..10_000 {
@@ -152,7 +155,7 @@ async fn let_them_call(phone: Arc<Phone>, floor: Arc<Floor>) -> JoinSet<()> {
     customers
 }
 
-/// Waits until no node has an island any more.
+/// Waits until no node has an island.
 async fn until_no_island(centre: &Centre) {
     let identity = centre.identity("pbx-kyiv");
     let client = Client::new(&identity, &[], PATIENCE).expect("nodes");
@@ -167,7 +170,8 @@ async fn until_no_island(centre: &Centre) {
     }
 }
 
-/// Passes a customer on who talks with Borys: not to Lviv, but to Maria, whom he asks first. Then he says what it was about.
+/// Has Borys transfer a customer: a transfer to Lviv fails, and an attended transfer to Maria
+/// succeeds. He then enters a disposition.
 async fn pass_on(
     customer: &Call,
     boryss: &Call,
@@ -197,7 +201,7 @@ async fn pass_on(
     marias
 }
 
-/// Presses these keys until there is a wrap-up that they end.
+/// Dials `keys` repeatedly until they end a wrap-up.
 async fn wrap_up(phone: &Phone, keys: &str) {
     let begun = Instant::now();
     while phone.call(keys).until_over().await.code != 0 {
@@ -206,8 +210,8 @@ async fn wrap_up(phone: &Phone, keys: &str) {
     }
 }
 
-/// Waits until a webhook has been told of the end of all these contacts. Returns those of which it was told, as often as it was. A
-/// repeat has the same id, and does not count.
+/// Waits until the webhook has received the closure of all `contacts`. Returns one contact ID per
+/// event; redeliveries with the same event ID are ignored.
 fn ended(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<String> {
     let mut told = BTreeMap::new();
     while !contacts.iter().all(|contact| told.values().any(|told| told == contact)) {
@@ -223,14 +227,14 @@ fn ended(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<String> {
     told
 }
 
-/// The wait that a report tells.
+/// Returns the wait time of a report row.
 fn waited(contact: &Value) -> Duration {
     let time = |name: &str| contact[name].as_u64().expect("a time");
     Duration::from_millis(time("answered_ms") - time("arrived_ms"))
 }
 
 #[test]
-fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once() {
+fn island_serves_callers_and_reports_count_each_once() {
     with_asterisk(async || {
         let mut centre = Centre::with_lines("island", CENTRE);
         centre.apply(ISLAND);
@@ -267,7 +271,7 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
         let took = first.answered - cut;
         println!("the first new caller is answered {took:.1?} after the cut");
         assert!(took < SERVED_WITHIN + (usual.answered - usual.called), "{first:?}");
-        // He logs in on the island, for somebody who has waited since before.
+        // Borys logs in on the island and gets a caller who was waiting before the partition.
         borys.call("*45").until_over().await;
         let boryss = borys.until_rings().await;
         boryss.answer();
@@ -277,7 +281,7 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
 
         assert!(!files(&kyiv.recordings()).is_empty(), "the island has Oleh recorded");
 
-        // The majority serves its own callers, and none of Kyiv.
+        // The quorum side serves its own callers, and none from Kyiv.
         assert_eq!(lena.call("*45").until_over().await.code, 0);
         let ivans = ivan.dial(Dial::to("601").from(IVAN));
         let lenas = lena.until_rings().await;
@@ -337,7 +341,7 @@ fn a_city_that_is_cut_off_serves_its_callers_and_reports_have_each_of_them_once(
         }
         let report = centre.report();
         let told = |contact: &Value, name: &str| contact[name].as_str().unwrap_or("–").to_owned();
-        // Whoever was answered at that moment and is gone since: nobody was there to note by whom.
+        // A call that was answered and ended while the connector was down has no recorded agent.
         let unheard = served.iter().find(|one| one.answered < restarted && one.over > killed);
         let is_unheard =
             |customer: &str| unheard.is_some_and(|one: &Served| one.number == customer);

@@ -1,4 +1,4 @@
-//! What agents say by the keys of their phones, and what a phone says of itself.
+//! Agent feature codes, and the state that phones report.
 
 use phone_lab::{Asterisk, with_asterisk};
 use proto::api::v1::desktop_request::{NotReady, Ready, Request};
@@ -8,13 +8,13 @@ use crate::desk::Desk;
 use crate::kyiv;
 
 #[test]
-fn an_agent_logs_in_takes_a_break_and_goes_home_by_keys_and_a_lamp_shows_it() {
+fn feature_codes_change_presence_and_blf_lamp() {
     with_asterisk(async || {
         let centre = Centre::found("keys");
         let kyiv = Asterisk::start(kyiv());
         let mut connector = centre.connect("kyiv", &kyiv);
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
-        // The lamp is at a colleague's phone.
+        // The BLF lamp is on a colleague's phone.
         let lamp = borys.watch("*45201");
         lamp.until_dark().await;
 
@@ -26,14 +26,14 @@ fn an_agent_logs_in_takes_a_break_and_goes_home_by_keys_and_a_lamp_shows_it() {
         centre.until_not_ready("anna", "lunch");
         anna.call("*45").until_over().await;
         lamp.until_lit().await;
-        // Whoever knows no key of a reason dials none.
+        // The reason code is optional.
         anna.call("*46").until_over().await;
         lamp.until_dark().await;
         centre.until_presence("anna", "not-ready");
         anna.call("*45").until_over().await;
         lamp.until_lit().await;
 
-        // The session goes on with the next connector, and so does the lamp.
+        // The session and the lamp state survive a connector restart.
         connector.kill();
         connector.start();
         centre.until_ready("anna");
@@ -41,13 +41,13 @@ fn an_agent_logs_in_takes_a_break_and_goes_home_by_keys_and_a_lamp_shows_it() {
         anna.call("*47").until_over().await;
         lamp.until_dark().await;
         centre.until_presence("anna", "offline");
-        // There is nothing to end.
+        // There is no wrap-up to end.
         assert_eq!(anna.call("*48").until_over().await.code, 486);
     });
 }
 
 #[test]
-fn an_agent_on_another_call_gets_no_callers_until_it_is_over() {
+fn agent_on_another_call_gets_no_offers() {
     with_asterisk(async || {
         let centre = Centre::found("another-call");
         let kyiv = Asterisk::start(kyiv());
@@ -75,14 +75,14 @@ fn an_agent_on_another_call_gets_no_callers_until_it_is_over() {
 }
 
 #[test]
-fn an_agent_who_says_ready_in_the_middle_of_another_call_gets_no_callers_either() {
+fn going_ready_during_another_call_yields_no_offers() {
     with_asterisk(async || {
         let centre = Centre::found("ready-on-a-call");
         let kyiv = Asterisk::start(kyiv());
         let connector = centre.connect("kyiv", &kyiv);
         let (anna, borys, ann) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
 
-        // It has begun before she logs in.
+        // The call starts before she logs in.
         let private = anna.call("202");
         let rings = borys.until_rings().await;
         rings.answer();

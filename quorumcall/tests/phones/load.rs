@@ -1,14 +1,18 @@
-//! Many calls over two Asterisks and three cities, on the way of which a city, a connector and an Asterisk are killed.
+//! Load test across two Asterisks and three sites, during which a site, a connector and an Asterisk
+//! are killed.
 //!
 //! ```text
 //! cargo test -p quorumcall --test phones load::                       # 150 calls, 10 a second
 //! QUORUMCALL_PHONE_CALLS=10000 cargo test --release -p quorumcall --test phones load:: -- --nocapture
 //! cargo test --release -p quorumcall --test phones -- --ignored --nocapture how_soon_a_phone_rings
 //! ```
-//! With the variable it is 25 calls a second. The last one kills nothing and measures 2,500 calls, or as many as the
-//! variable says; [`floor`] says what counts.
 //!
-//! Everybody in it does what people do ([`agent`], [`caller`]), and tells the [`floor`] what they hear.
+//! Setting the variable raises the rate to 25 calls per second. The last command injects no faults
+//! and measures 2,500 calls, or the number in the variable; [`floor`] defines which calls are
+//! measured.
+//!
+//! Simulated users ([`agent`], [`caller`]) behave like people and report what they hear to the
+//! [`floor`].
 
 mod agent;
 mod caller;
@@ -28,24 +32,24 @@ use crate::cities::Operator;
 use agent::Agent;
 use floor::Floor;
 
-/// How many calls there are.
+/// Environment variable that sets the number of calls.
 const CALLS: &str = "QUORUMCALL_PHONE_CALLS";
-/// Cities with an Asterisk. The third one has a node alone.
+/// Sites with an Asterisk. The third site has only a node.
 const CITIES: [&str; 2] = ["kyiv", "lviv"];
-/// Phones of the public network in each city: each has many calls at once.
+/// PSTN phones per site, each carrying many concurrent calls.
 const CALLERS: usize = 4;
-/// How often people look whether something has changed.
+/// Polling interval.
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
-/// How often the supervisor looks who is not ready.
+/// Interval at which the supervisor checks for agents that are not ready.
 const SUPERVISE_EVERY: Duration = Duration::from_secs(1);
-/// After the last call, no channel may be left for longer.
+/// Time within which all channels must be gone after the last call.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// New callers wait until there is a leader again, however long a busy machine needs. By default, they go on in the
-/// dial plan after 15 s, and it has no other queue here.
+/// Keeps new callers waiting for a leader, even on a busy machine. By default they return to the
+/// dial plan after 15 s, which has no fallback queue here.
 const WAITING: &str = "patience = \"2m\"";
 
-/// Nobody who lets a phone ring does so for long.
+/// Queue configuration with a short offer timeout.
 const QUEUE: &str = r#"
 [[queue]]
 id = "support"
@@ -55,12 +59,12 @@ cool_down = "5s"
 wrap_up = "0s"
 "#;
 
-/// How much there is to do, and for how many.
+/// Call volume and staffing of a run.
 #[derive(Clone, Copy)]
 struct Size {
     calls: usize,
     a_second: u32,
-    /// In each city: at most 97.
+    /// Agents per site, at most 97.
     agents: usize,
 }
 
@@ -68,7 +72,7 @@ const SHORT: Size = Size { calls: 150, a_second: 10, agents: 20 };
 const LONG: Size = Size { calls: 2_500, a_second: 25, agents: 60 };
 
 impl Size {
-    /// This, unless the variable says how many calls.
+    /// Returns `self`, or a long run if the environment variable sets the number of calls.
     fn unless_told(self) -> Self {
         let calls = env::var(CALLS).ok();
         let calls = calls.map(|calls| calls.parse().expect("a number of calls"));
@@ -77,7 +81,7 @@ impl Size {
 }
 
 #[test]
-fn nobody_is_forgotten_or_answered_twice_while_a_city_a_connector_and_an_asterisk_die() {
+fn no_call_is_lost_or_answered_twice_under_failures() {
     with_asterisk(async || {
         let size = SHORT.unless_told();
         let mut run = Run::begin("load", size);
@@ -94,12 +98,12 @@ fn how_soon_a_phone_rings() {
     with_asterisk(async || Run::begin("rings", LONG.unless_told()).end().await);
 }
 
-/// All that takes part.
+/// All participants of a run.
 struct Run {
     floor: Arc<Floor>,
     agents: JoinSet<Agent>,
     callers: JoinSet<JoinSet<()>>,
-    /// They answer until all is over.
+    /// Kept alive so that the phones respond until the run ends.
     _phones: [[Arc<Phone>; CALLERS]; 2],
     supervisor: JoinHandle<()>,
     connectors: [Connector; 2],
@@ -108,7 +112,7 @@ struct Run {
 }
 
 impl Run {
-    /// Starts everything, waits until all agents are ready, and lets the calls come.
+    /// Starts everything, waits until all agents are ready, and starts generating calls.
     fn begin(name: &str, size: Size) -> Self {
         let centre = Centre::with_three_nodes(name, &roster(size.agents));
         let asterisks = [0, 1].map(|city| Asterisk::start(telephones(city, size.agents)));
@@ -148,14 +152,14 @@ impl Run {
         Self { floor, agents, callers, _phones: phones, supervisor, connectors, centre, asterisks }
     }
 
-    /// When so many calls have come.
+    /// Waits until `count` calls have been placed.
     async fn until_called(&self, count: usize) {
         while self.floor.calls() < count {
             sleep(LOOK_AGAIN).await;
         }
     }
 
-    /// `kill -9` of the node that leads.
+    /// Kills the leader with SIGKILL and restarts it.
     async fn lose_a_city(&mut self, after: usize) {
         self.until_called(after).await;
         self.floor.trouble_begins();
@@ -164,7 +168,7 @@ impl Run {
         self.floor.trouble_ends();
     }
 
-    /// `kill -9`; systemd starts it again.
+    /// Kills a connector with SIGKILL and restarts it, as systemd would.
     async fn lose_a_connector(&mut self, after: usize) {
         self.until_called(after).await;
         self.floor.trouble_begins();
@@ -173,7 +177,7 @@ impl Run {
         self.floor.trouble_ends();
     }
 
-    /// `kill -9`; all who are on it are lost.
+    /// Kills an Asterisk with SIGKILL, dropping all of its calls.
     async fn lose_an_asterisk(&mut self, after: usize) {
         self.until_called(after).await;
         self.floor.trouble_begins();
@@ -184,7 +188,7 @@ impl Run {
         self.floor.trouble_ends();
     }
 
-    /// Waits until all callers have been served, and sees what is left.
+    /// Waits until all callers have been served, then checks for leftovers.
     async fn end(mut self) {
         while let Some(calls) = self.callers.join_next().await {
             let mut calls = calls.expect("callers come");
@@ -193,7 +197,7 @@ impl Run {
             }
         }
         self.floor.close();
-        // Their phones answer until all is over.
+        // Keep the agents' phones responding until the end.
         let mut at_home = Vec::new();
         while let Some(agent) = self.agents.join_next().await {
             at_home.push(agent.expect("an agent's phone works"));
@@ -209,16 +213,16 @@ impl Run {
     }
 }
 
-/// Tells agents who are not ready to press their key: a real desk has a lamp for that.
+/// Prompts agents that are not ready to dial the ready code, as a BLF lamp would.
 fn supervise(operator: Operator, floor: Arc<Floor>) -> JoinHandle<()> {
     let ask = ["agent", "list", "--presence", "not-ready", "--limit", "1000", "-o", "json"];
     thread::spawn(move || {
         while !floor.is_closed() {
-            // While there is no leader, nobody answers.
+            // The query fails while there is no leader.
             let list = operator.run(&ask).stdout;
             let list: serde_json::Value = serde_json::from_slice(&list).unwrap_or_default();
             for agent in list["agents"].as_array().into_iter().flatten() {
-                // Whoever is on another call is ready by itself afterwards.
+                // An agent on another call becomes ready automatically afterwards.
                 if agent["reason"]["kind"] != "other-call" {
                     floor.wants_calls(agent["id"].as_str().unwrap_or_default());
                 }
@@ -241,12 +245,12 @@ async fn until_no_channel(asterisk: &Asterisk) {
     }
 }
 
-/// An agent, the phone and its voice have the same name.
+/// Returns the name shared by an agent, their phone and their voice.
 fn agent_name(city: usize, number: usize) -> String {
     format!("{}{number}", CITIES[city])
 }
 
-/// Whose voice this is: an agent's, and not that of a caller or the music.
+/// Returns whether `voice` is an agent's, rather than a caller's or music.
 fn is_agent(voice: &str) -> bool {
     CITIES.iter().any(|city| voice.starts_with(city))
 }
@@ -265,13 +269,13 @@ fn roster(agents: usize) -> String {
     file
 }
 
-/// The telephone system of a city: its agents' phones, and a trunk to the other city.
+/// Returns a site's PBX configuration: its agents' phones and a trunk to the other site.
 fn telephones(city: usize, agents: usize) -> Config {
     let networks = [1, 2];
     let other = 1 - city;
     let config = Config::new(CITIES[city], networks[city]).queue("600", "support");
     let config = config.city(CITIES[other], networks[other]);
-    // Behind `[options]`: a call takes some ten files.
+    // Appended to `[options]`. Each call uses about ten file descriptors.
     let config = config.append("asterisk.conf", "maxfiles = 16384\n");
     (0..agents).fold(config, |config, number| {
         config.phone(&agent_name(city, number), &(1_000 * (city + 1) + number).to_string())

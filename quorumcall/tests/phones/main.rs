@@ -1,6 +1,7 @@
-//! Calls through a real Asterisk, the connector and a cluster of three cities, told by who hears whom.
+//! End-to-end call tests with a real Asterisk, the connector and a three-site cluster, verified by
+//! who hears whom.
 //!
-//! Each test runs in a network of its own. Where there is no Asterisk, it says so.
+//! Each test runs in its own network namespace, and reports a skip if Asterisk is not installed.
 
 mod availability;
 mod between_cities;
@@ -45,13 +46,13 @@ use phone_lab::{Asterisk, Call, Config, Phone, with_asterisk};
 
 use centre::{CENTRE, Centre};
 
-/// An Asterisk whose numbers 600 and 601 lead to the queues `support` and `sales`.
+/// Returns an Asterisk configuration that routes 600 and 601 to the queues `support` and `sales`.
 fn kyiv() -> Config {
     let kyiv = Config::new("kyiv", 1).queue("600", "support").queue("601", "sales");
     kyiv.phone("anna", "201").phone("borys", "202").phone("vira", "203")
 }
 
-/// Somebody calls 600, and an agent with this voice picks up: the two ends of their conversation.
+/// Calls 600 and has `agent` answer. Returns the caller's and the agent's legs.
 async fn talk(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
     let call = caller.call("600");
     let rings = agent.until_rings().await;
@@ -61,7 +62,7 @@ async fn talk(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
 }
 
 #[test]
-fn a_caller_waits_with_music_and_talks_with_whoever_picks_up() {
+fn caller_hears_music_until_agent_answers() {
     with_asterisk(async || {
         let centre = Centre::found("picks-up");
         let kyiv = Asterisk::start(kyiv());
@@ -85,7 +86,7 @@ fn a_caller_waits_with_music_and_talks_with_whoever_picks_up() {
         call.resume().await;
         rings.until_hears("ann").await;
 
-        // Passed on by the phone's keys, to a queue that only Borys serves.
+        // Transfer from the phone to a queue that only Borys serves.
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
         rings.transfer("601").await;
@@ -101,7 +102,7 @@ fn a_caller_waits_with_music_and_talks_with_whoever_picks_up() {
 }
 
 #[test]
-fn a_phone_that_is_not_picked_up_or_is_off_does_not_ring_for_the_next_caller() {
+fn unanswered_or_offline_phone_gets_no_further_calls() {
     with_asterisk(async || {
         let centre = Centre::found("not-picked-up");
         let kyiv = Asterisk::start(kyiv());
@@ -114,7 +115,7 @@ fn a_phone_that_is_not_picked_up_or_is_off_does_not_ring_for_the_next_caller() {
         call.until_hears("music").await;
         centre.until_not_ready("anna", "phone-off");
 
-        // The place is kept, and somebody else comes.
+        // The caller keeps their queue position and gets another agent.
         vira.call("*45").until_over().await;
         let rings = vira.until_rings().await;
         rings.answer();
@@ -125,7 +126,7 @@ fn a_phone_that_is_not_picked_up_or_is_off_does_not_ring_for_the_next_caller() {
 }
 
 #[test]
-fn people_go_on_talking_while_connector_and_cluster_are_away() {
+fn calls_continue_while_connector_and_cluster_are_down() {
     with_asterisk(async || {
         let mut centre = Centre::with_three_nodes("away", CENTRE);
         let kyiv = Asterisk::start(kyiv().sound("vm-nobodyavail", Duration::from_secs(5)));
@@ -139,7 +140,8 @@ fn people_go_on_talking_while_connector_and_cluster_are_away() {
         talk.until_hears("anna").await;
 
         connector.kill();
-        // A call that comes before Asterisk has noticed rings until the connector is back.
+        // A call that arrives before Asterisk notices the disconnect would ring until the connector
+        // returns.
         centre::until("Asterisk knows", || {
             kyiv.log().contains("Deactivating Stasis app 'quorumcall'")
         });
@@ -148,7 +150,7 @@ fn people_go_on_talking_while_connector_and_cluster_are_away() {
         talk.until_hears("anna").await;
         rings.until_hears("ann").await;
 
-        // It finds the conversation, and the caller who came meanwhile.
+        // The connector recovers the conversation and the caller who arrived meanwhile.
         connector.start();
         centre.until_waiting(1);
         talk.until_hears("anna").await;
@@ -162,9 +164,9 @@ fn people_go_on_talking_while_connector_and_cluster_are_away() {
         waits.until_hears("anna").await;
         rings.hang_up();
         waits.until_over().await;
-        // Nobody goes home who is still logged in.
+        // Logging out fails, since the agent remains logged in at the cluster.
         assert_eq!(anna.call("*47").until_over().await.code, 486);
-        // A new caller does not wait for the cluster for long: the dial plan goes on.
+        // A new caller waits only briefly for the cluster, then falls through to the dial plan.
         let late = oleh.call("600");
         late.until_hears("music").await;
         late.until_hears("vm-nobodyavail").await;

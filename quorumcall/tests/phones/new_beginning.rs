@@ -1,4 +1,4 @@
-//! The cluster begins anew while calls go on: with what is left of it, or from a backup.
+//! Cluster recovery and restore from backup while calls are in progress.
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
@@ -6,7 +6,7 @@ use crate::centre::{CENTRE, Centre};
 use crate::{kyiv, talk};
 
 #[test]
-fn phones_ring_after_a_recovery_and_after_a_restore_of_an_older_backup_without_a_restart_of_the_connector()
+fn connector_survives_recovery_and_restore_without_restart()
  {
     with_asterisk(async || {
         let mut centre = Centre::with_three_nodes("new-beginning", CENTRE);
@@ -19,16 +19,16 @@ fn phones_ring_after_a_recovery_and_after_a_restore_of_an_older_backup_without_a
         let backup = centre.save_backup();
         let (anns, annas) = talk(&ann, &anna, "anna").await;
 
-        // Two cities are gone for good.
+        // Two sites are lost permanently.
         centre.recover(1);
         vira.call("*45").until_over().await;
         let (olehs, viras) = talk(&oleh, &vira, "vira").await;
         anns.until_hears("anna").await;
 
-        // The log of the backup is shorter by all that has happened since.
+        // The backup's log lacks everything written since.
         centre.write_log(100);
         centre.restore(1, &backup);
-        // It knows of no conversation of hers: only the connector does.
+        // The restored cluster does not know of her call; only the connector does.
         centre.until_not_ready("anna", "other-call");
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
@@ -40,7 +40,7 @@ fn phones_ring_after_a_recovery_and_after_a_restore_of_an_older_backup_without_a
         olehs.until_hears("vira").await;
         viras.until_hears("oleh").await;
 
-        // Whoever has talked through all that gets the next caller.
+        // Agents who talked throughout get the next callers.
         for (customer, agent) in [(anns, annas), (olehs, viras), (lenas, boryss)] {
             customer.hang_up();
             agent.until_over().await;
@@ -96,7 +96,7 @@ queues = { sales = 1 }
 "#;
 
 #[test]
-fn two_cities_talk_on_through_a_restore_and_their_phones_ring_for_nobody_else_meanwhile() {
+fn cross_site_calls_survive_restore_and_keep_phones_busy() {
     with_asterisk(async || {
         let mut centre = Centre::with_three_nodes("restored-cities", TWO_CITIES);
         let kyiv = Config::new("kyiv", 1).phone("borys", "202").phone("vira", "203");
@@ -111,13 +111,13 @@ fn two_cities_talk_on_through_a_restore_and_their_phones_ring_for_nobody_else_me
         kyiv.until_reaches("lviv");
         lviv.until_reaches("kyiv");
 
-        // In the backup, both are free.
+        // Both agents are available in the backup.
         for (phone, agent) in [(&lena, "lena"), (&borys, "borys")] {
             phone.call("*45").until_over().await;
             centre.until_ready(agent);
         }
         let backup = centre.save_backup();
-        // Each talks with a caller of the other city, and another caller waits there.
+        // Each agent talks with a caller at the other site, where a second caller waits.
         let anns = ann.call("600");
         let lenas = lena.until_rings().await;
         lenas.answer();
@@ -135,7 +135,7 @@ fn two_cities_talk_on_through_a_restore_and_their_phones_ring_for_nobody_else_me
             centre.until_not_ready(agent, "other-call");
         }
         centre.until_waiting(2);
-        // Those who come to work serve who has waited through all that.
+        // Newly logged-in agents serve the callers who waited throughout.
         for (phone, waits, voice) in [(&vira, &ninas, "vira"), (&olha, &tarass, "olha")] {
             phone.call("*45").until_over().await;
             phone.until_rings().await.answer();
@@ -148,7 +148,7 @@ fn two_cities_talk_on_through_a_restore_and_their_phones_ring_for_nobody_else_me
         }
         assert_eq!((lena.called(), borys.called()), (1, 1), "they were talking");
 
-        // Whoever has talked gets the next caller, from either city.
+        // The agents who talked get the next callers, from either site.
         for (caller, number, phone, voice) in
             [(&ann, "600", &lena, "lena"), (&oleh, "601", &borys, "borys")]
         {

@@ -1,4 +1,4 @@
-//! The nodes of the cluster come and go.
+//! Connector behaviour as cluster nodes come and go.
 
 use phone_lab::{Asterisk, with_asterisk};
 
@@ -6,11 +6,11 @@ use crate::centre::{CENTRE, Centre};
 use crate::{kyiv, talk};
 
 #[test]
-fn a_connector_goes_on_with_nodes_that_it_did_not_know_at_the_start() {
+fn connector_fails_over_to_discovered_nodes() {
     with_asterisk(async || {
         let mut centre = Centre::with_three_nodes("nodes", CENTRE);
         let kyiv = Asterisk::start(kyiv());
-        // The one that it knows is away.
+        // The only node that the connector knows is down.
         let mut connector = centre.connector_of(1, "kyiv", &kyiv);
         centre.kill(1);
         connector.spawn();
@@ -29,7 +29,8 @@ fn a_connector_goes_on_with_nodes_that_it_did_not_know_at_the_start() {
         call.hang_up();
         rings.until_over().await;
 
-        // It remembers the others, though its identity names only the one that is down.
+        // The connector remembers the other nodes, although its identity lists only the node that
+        // is down.
         connector.kill();
         connector.start();
         centre.until_ready("anna");

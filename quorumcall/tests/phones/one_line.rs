@@ -1,4 +1,4 @@
-//! One line, one call: a customer on the line is not called back, and a phone that is in use does not ring.
+//! One call at a time: a customer on a call is not called back, and a phone in use does not ring.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -14,7 +14,7 @@ use crate::outgoing::OUTSIDE;
 use crate::{kyiv, talk};
 
 #[test]
-fn an_agent_whose_conversation_outlasts_a_cut_gets_the_next_caller_after_it() {
+fn agent_gets_next_caller_after_orphaned_call_ends() {
     with_asterisk(async || {
         let impatient = format!("{CENTRE}[settings]\norphan_after = \"2s\"\n");
         let centre = Centre::found_with("outlasts", &impatient);
@@ -28,7 +28,7 @@ fn an_agent_whose_conversation_outlasts_a_cut_gets_the_next_caller_after_it() {
         let next = oleh.call("600");
         next.until_hears("music").await;
 
-        // The cluster gives up a conversation of which it hears nothing.
+        // The cluster orphans a conversation whose connector is gone.
         connector.kill();
         assert_eq!(centre.until_closed(&contact).0, "orphaned");
         connector.start();
@@ -48,12 +48,12 @@ fn an_agent_whose_conversation_outlasts_a_cut_gets_the_next_caller_after_it() {
     });
 }
 
-/// Kyiv serves nobody alone, and is in service as soon as it is back.
+/// Disables island mode for Kyiv, and returns it to service as soon as it is reachable.
 const KYIV: &str =
     "[[site]]\nid = \"kyiv\"\nname = \"kyiv\"\nisland = \"never\"\nreturn_after = \"0s\"\n";
 
 #[test]
-fn an_agent_who_talks_while_the_city_is_cut_off_for_long_gets_the_next_caller_after_that() {
+fn agent_talking_through_long_partition_gets_next_caller() {
     with_asterisk(async || {
         let impatient = format!("{CENTRE}[settings]\norphan_after = \"1s\"\n");
         let mut centre = Centre::with_lines("talks-on", &impatient);
@@ -69,7 +69,8 @@ fn an_agent_who_talks_while_the_city_is_cut_off_for_long_gets_the_next_caller_af
         centre.until_waiting(1);
 
         centre.cut_off();
-        // A node notices within 20 s that it does not hear a connector any more. One that starts knows it.
+        // A running node takes up to 20 s to detect a lost connector; a restarted node knows
+        // immediately.
         centre.kill(2);
         centre.start_again(2);
         let outcome = centre.until_closed_elsewhere(&contact).await;
@@ -94,11 +95,11 @@ fn an_agent_who_talks_while_the_city_is_cut_off_for_long_gets_the_next_caller_af
 }
 
 #[test]
-fn a_promised_call_is_made_by_one_agent_once_its_customer_neither_talks_nor_waits() {
+fn scheduled_callback_waits_for_customer_and_dials_once() {
     const LATER: Duration = Duration::from_secs(1);
 
     with_asterisk(async || {
-        // The call does not wait for whoever has promised it.
+        // Do not reserve the callback for the agent who scheduled it.
         let anybody = CENTRE.replace("offer_timeout", "preferred_wait = \"0s\"\noffer_timeout");
         let centre = Centre::found_with("promised", &anybody);
         let kyiv = Asterisk::start(kyiv());
@@ -115,7 +116,7 @@ fn a_promised_call_is_made_by_one_agent_once_its_customer_neither_talks_nor_wait
         vira.call("*45").until_over().await;
         centre.until_ready("vira");
 
-        // Its time comes while they talk.
+        // The callback becomes due during the call.
         let at = (SystemTime::now() + LATER).duration_since(UNIX_EPOCH).expect("a time");
         let (promised, at_ms) = ("promised".to_owned(), at.as_millis() as u64);
         let (about, callback) = (contact.clone(), promised.clone());
@@ -123,7 +124,7 @@ fn a_promised_call_is_made_by_one_agent_once_its_customer_neither_talks_nor_wait
         at_anna.work(Command::CallBackAt(promise)).await;
         centre.operator().until(&["contact", "show", &promised], |json| {
             let way = json["way"].as_array().map_or(&[][..], Vec::as_slice);
-            // On a busy machine, it had come before the promise.
+            // On a busy machine, it may have been due before it was scheduled.
             json["live"]["arrived_ms"].as_u64().is_some_and(|arrived| arrived >= at_ms)
                 || way.iter().any(|moment| moment["what"] == "due")
         });
@@ -156,12 +157,12 @@ fn a_promised_call_is_made_by_one_agent_once_its_customer_neither_talks_nor_wait
     });
 }
 
-/// 602 is a menu that takes its time, and so does the survey.
+/// Dial plan with a long-running IVR menu at 602 and a long-running survey.
 const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\
     [from-trunk]\nexten => 602,1,Answer()\n same => n,MusicOnHold()\n";
 
 #[test]
-fn nobody_is_called_back_in_a_survey_or_a_menu() {
+fn no_callback_during_survey_or_ivr_menu() {
     const NUMBER: &str = "0441234567";
 
     with_asterisk(async || {
@@ -182,7 +183,7 @@ fn nobody_is_called_back_in_a_survey_or_a_menu() {
         vira.call("*45").until_over().await;
         centre.until_ready("vira");
 
-        // The callback is promised during the survey, which a new connector finds going on.
+        // Schedule the callback during the survey, which a restarted connector finds in progress.
         annas.hang_up();
         call.until_hears("how-was-it").await;
         connector.until_says("a customer is on the line");
@@ -195,14 +196,14 @@ fn nobody_is_called_back_in_a_survey_or_a_menu() {
         connector.start();
         connector.until_says("a customer is on the line");
 
-        // Nobody calls Oleh, who is in the menu. Only the connector can see that.
+        // Oleh cannot be dialled while he is in the IVR menu, which only the connector can see.
         let oleh = kyiv.caller("oleh");
         let menu = oleh.dial(Dial::to("602").from("0447654321"));
         menu.until_hears("music").await;
         assert_eq!(vira.call("*490447654321").until_over().await.code, 486);
         menu.hang_up();
 
-        // Ann calls it by another phone, before she is called.
+        // Ann calls the menu from another phone before her callback.
         let menu = oleh.dial(Dial::to("602").from(NUMBER));
         menu.until_hears("music").await;
         assert_eq!((ann.called(), vira.called()), (0, 0));
@@ -236,7 +237,7 @@ queues = { support = 1 }
 "#;
 
 #[test]
-fn nobody_is_called_or_rung_whose_line_is_in_use() {
+fn busy_customers_and_phones_are_not_rung() {
     const NUMBER: &str = "0441234567";
 
     with_asterisk(async || {
@@ -246,7 +247,7 @@ fn nobody_is_called_or_rung_whose_line_is_in_use() {
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
 
-        // Ann is to be called back, and calls again.
+        // Ann requests a callback, then calls again.
         let first = ann.dial(Dial::to("600").from(NUMBER));
         first.until_hears("music").await;
         first.press("1");
@@ -263,7 +264,7 @@ fn nobody_is_called_or_rung_whose_line_is_in_use() {
         centre.until_stage(&callback, "scheduled");
         assert_eq!(vira.call(&format!("*49{NUMBER}")).until_over().await.code, 486);
 
-        // A supervisor listens at Vira's phone: Oleh waits until she is free.
+        // A supervisor monitors from Vira's phone, so Oleh waits until Vira is available.
         centre.must(&["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"]);
         let ear = vira.until_rings().await;
         ear.answer();
@@ -277,7 +278,7 @@ fn nobody_is_called_or_rung_whose_line_is_in_use() {
         viras.answer();
         next.until_hears("vira").await;
 
-        // Olha would take the next call, at the phone at which Anna talks.
+        // Olha is next for a call, but Anna is using their shared phone.
         let mut at_olha = Desk::open(&centre, "olha").await;
         centre.until_ready("olha");
         next.hang_up();
@@ -288,7 +289,7 @@ fn nobody_is_called_or_rung_whose_line_is_in_use() {
         next.until_hears("music").await;
         assert_eq!((ann.called(), anna.called()), (0, 1));
 
-        // Ann hangs up. The phone rings for Olha, and then for Anna, who calls Ann back as she wished.
+        // Ann hangs up. The phone rings for Olha, then for Anna, who makes Ann's callback.
         call.hang_up();
         annas.until_over().await;
         at_olha.accept().await;

@@ -1,4 +1,4 @@
-//! What callers are told, and where the dial plan takes them afterwards.
+//! Announcements to callers, and where the dial plan continues afterwards.
 
 use std::time::Duration;
 
@@ -12,13 +12,13 @@ use crate::kyiv;
 use crate::outgoing::OUTSIDE;
 use crate::outsiders::bank;
 
-/// All callers are asked how it was, and those of 602 have entered a number in a menu.
+/// Dial plan with a survey for all callers. Calls to 602 carry digits from an IVR menu.
 const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\
     [from-trunk]\nexten => 602,1,Set(QC_DIGITS=123456)\n\
     \x20same => n,Gosub(quorumcall-queue,${EXTEN},1(support))\n";
 
 #[test]
-fn a_caller_hears_the_place_in_the_queue_and_says_how_it_was_or_goes_on_without_a_connector() {
+fn caller_gets_announcement_survey_and_fallback_without_connector() {
     with_asterisk(async || {
         let centre = Centre::found("told");
         let long = Duration::from_millis(800);
@@ -43,17 +43,17 @@ fn a_caller_hears_the_place_in_the_queue_and_says_how_it_was_or_goes_on_without_
         call.until_hears("how-was-it").await;
         call.press("4");
         call.until_over().await;
-        // Records show it after the next snapshot.
+        // The score appears in the records only after the next snapshot.
         connector.until_logs("CsatReceived(75)");
 
-        // The connector dies, and nobody starts it again.
+        // The connector dies and is not restarted.
         assert_eq!(anna.call("*47").until_over().await.code, 0);
         let call = ann.call("600");
-        // Music follows the announcement without the connector.
+        // Music resumes after the announcement without the connector.
         call.until_hears("queue-youarenext").await;
         connector.kill();
         call.until_hears("music").await;
-        // As if its 10 minutes were over.
+        // Simulate the expiry of the 10-minute timeout.
         let channels = kyiv.cli("core show channels concise");
         let line = channels.lines().find(|line| line.starts_with("PJSIP/trunk"));
         let line = line.and_then(|line| line.split('!').next()).expect("the caller's channel");
@@ -65,12 +65,12 @@ fn a_caller_hears_the_place_in_the_queue_and_says_how_it_was_or_goes_on_without_
 }
 
 #[test]
-fn an_agent_passes_a_caller_on_to_a_number_outside() {
+fn agent_transfers_caller_to_external_number() {
     with_asterisk(async || {
         let centre = Centre::found("outside");
         let kyiv = Asterisk::start(kyiv().append("extensions.conf", OUTSIDE));
         let _connector = centre.connect("kyiv", &kyiv);
-        // Numbers outside lead to the first phone there.
+        // External numbers route to the first external phone.
         let (taxi, ann, anna) = (kyiv.caller("taxi"), kyiv.caller("ann"), kyiv.phone("anna"));
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
@@ -89,7 +89,7 @@ fn an_agent_passes_a_caller_on_to_a_number_outside() {
         call.hang_up();
         rings.until_over().await;
 
-        // She calls there first: that call ends, and the caller's follows.
+        // Attended transfer: her consultation call ends, and the caller's call follows.
         let call = ann.call("600");
         let annas = anna.until_rings().await;
         annas.answer();
@@ -123,7 +123,7 @@ callbacks = { attempts = 2, pause = "2s" }
 "#;
 
 #[test]
-fn a_customer_who_cannot_be_reached_is_called_as_often_as_the_queue_says() {
+fn unreachable_customer_is_retried_as_configured() {
     with_asterisk(async || {
         let centre = Centre::found("unreached");
         centre.apply(CALLED_TWICE);
@@ -149,7 +149,7 @@ fn a_customer_who_cannot_be_reached_is_called_as_often_as_the_queue_says() {
 }
 
 #[test]
-fn a_caller_passed_on_to_a_number_that_nobody_has_waits_again() {
+fn transfer_to_unassigned_number_requeues_caller() {
     with_asterisk(async || {
         let centre = Centre::found("nobodys-number");
         let kyiv = Asterisk::start(kyiv());

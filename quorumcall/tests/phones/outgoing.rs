@@ -1,4 +1,4 @@
-//! Agents call customers: from the desktop, and by the keys of their phones.
+//! Outbound calls, from the desktop and by feature code.
 
 use phone_lab::{Asterisk, recorded, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
@@ -12,11 +12,11 @@ use crate::desk::{Desk, agent};
 use crate::kyiv;
 use crate::recording::files;
 
-/// Numbers outside lead to the first phone there.
+/// Dial plan that routes external numbers to the first external phone.
 pub const OUTSIDE: &str = "[from-agents]\nexten => _0XXXXXXXXX,1,Dial(PJSIP/${EXTEN}@trunk,30)\n";
 
 #[test]
-fn an_agent_calls_a_customer_talks_with_a_colleague_too_and_the_customer_goes_on_outside() {
+fn outbound_call_supports_conference_and_external_transfer() {
     with_asterisk(async || {
         let centre = Centre::found("calls-out");
         let kyiv = Asterisk::start(kyiv().append("extensions.conf", OUTSIDE));
@@ -30,7 +30,7 @@ fn an_agent_calls_a_customer_talks_with_a_colleague_too_and_the_customer_goes_on
         let call = Call { contact: contact.clone(), queue, number, ..Call::default() };
         at_anna.ask(Request::Call(call)).await;
         let annas = anna.until_rings().await;
-        // The call is not lost with the connector.
+        // The call survives a connector restart.
         connector.kill();
         connector.start();
         annas.answer();
@@ -39,7 +39,7 @@ fn an_agent_calls_a_customer_talks_with_a_colleague_too_and_the_customer_goes_on
         anns.until_hears("anna").await;
         annas.until_hears("ann").await;
 
-        // Nobody hears Anna for a while.
+        // Mute Anna for a while.
         let token = at_anna.until_talks_with(&contact).await;
         let mute = |muted| Command::Mute(work::Mute { contact: contact.clone(), token, muted });
         at_anna.work(mute(true)).await;
@@ -48,7 +48,7 @@ fn an_agent_calls_a_customer_talks_with_a_colleague_too_and_the_customer_goes_on
         at_anna.work(mute(false)).await;
         anns.until_hears("anna").await;
 
-        // She asks Borys, and then all three talk.
+        // Anna consults Borys, then starts a conference.
         let consult = "question".to_owned();
         let (asked, to) = (consult.clone(), agent("borys"));
         let ask = work::Consult { contact: contact.clone(), token, consult: asked, to };
@@ -65,7 +65,7 @@ fn an_agent_calls_a_customer_talks_with_a_colleague_too_and_the_customer_goes_on
         annas.until_hears("ann+borys").await;
         boryss.until_hears("ann+anna").await;
 
-        // Anna leaves: Borys has the customer, and his phone does not ring again.
+        // Anna leaves. Borys keeps the customer without his phone ringing again.
         annas.hang_up();
         anns.until_hears("borys").await;
         boryss.until_hears("ann").await;
@@ -121,13 +121,13 @@ key = "3"
 "#;
 
 #[test]
-fn an_agent_calls_by_keys_says_what_it_was_about_and_a_supervisor_hears_the_recording() {
+fn feature_code_call_gets_disposition_and_playable_recording() {
     with_asterisk(async || {
         let centre = Centre::found_with("by-keys", LISTS);
         let kyiv = Asterisk::start(kyiv());
         let connector = centre.connect("kyiv", &kyiv);
         let (ann, anna, vira) = (kyiv.caller("ann"), kyiv.phone("anna"), kyiv.phone("vira"));
-        // Who has not logged in does not call on behalf of a queue.
+        // An agent must be logged in to call on behalf of a queue.
         assert_eq!(anna.call("*490441234567").until_over().await.code, 486);
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
@@ -140,7 +140,7 @@ fn an_agent_calls_by_keys_says_what_it_was_about_and_a_supervisor_hears_the_reco
         anns.until_hears("anna").await;
         let contact = centre.contact();
         connector.until_logs("RecordingSet");
-        // Asterisk agrees to record before it does.
+        // Asterisk acknowledges a recording request before it starts recording.
         let both = "ann+anna".to_owned();
         until("both are recorded", || {
             let mut all = files(&kyiv.recordings()).into_iter();
@@ -155,7 +155,7 @@ fn an_agent_calls_by_keys_says_what_it_was_about_and_a_supervisor_hears_the_reco
         anna.call("*462").until_over().await;
         centre.until_not_ready("anna", "coffee");
 
-        // It is played once.
+        // The recording plays once.
         let play = ["recording", "play", &contact, "--phone", "vira", "--reason", "coaching"];
         centre.must(&play);
         let ear = vira.until_rings().await;

@@ -1,4 +1,4 @@
-//! Agents ask people outside about their customers, and leave the customers to them.
+//! Consultations with, and transfers to, external parties.
 
 use phone_lab::{Asterisk, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
@@ -10,18 +10,18 @@ use crate::centre::Centre;
 use crate::desk::Desk;
 use crate::kyiv;
 
-/// A number outside.
+/// Returns an external number as a transfer target.
 pub fn bank() -> Option<stored::TransferTarget> {
     Some(stored::TransferTarget { target: Some(Target::Number("0447654321".to_owned())) })
 }
 
 #[test]
-fn an_agent_asks_somebody_outside_who_takes_the_customer_over_or_talks_with_both() {
+fn external_consultation_ends_in_transfer_or_conference() {
     with_asterisk(async || {
         let centre = Centre::found("asks-outside");
         let kyiv = Asterisk::start(kyiv());
         let mut connector = centre.connect("kyiv", &kyiv);
-        // All numbers outside lead to the first phone there.
+        // External numbers route to the first external phone.
         let (bank_phone, ann, anna) = (kyiv.caller("bank"), kyiv.caller("ann"), kyiv.phone("anna"));
         let mut at_anna = Desk::open(&centre, "anna").await;
 
@@ -58,7 +58,7 @@ fn an_agent_asks_somebody_outside_who_takes_the_customer_over_or_talks_with_both
             annas.until_over().await;
             assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
 
-            // They talk on without a connector, and the next one ends the call for both.
+            // The call continues without a connector, and the restarted connector clears both legs.
             connector.kill();
             connector.start();
             call.until_hears("bank").await;

@@ -1,4 +1,4 @@
-//! Conversations whose agent changes, on purpose or not.
+//! Calls that change agent, by transfer or by failure.
 
 use phone_lab::{Asterisk, Call, with_asterisk};
 
@@ -6,10 +6,10 @@ use crate::centre::{Centre, until};
 use crate::kyiv;
 
 #[test]
-fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_dies() {
+fn caller_follows_phone_transfers_and_survives_dead_phone() {
     with_asterisk(async || {
         let centre = Centre::found("passing-on");
-        // Asterisk notices a phone without power by this.
+        // Asterisk detects a dead phone by the RTP timeout.
         let (usual, soon) =
             ("rtp_timeout = 30                ; a phone", "rtp_timeout = 2 ; a phone");
         let kyiv = kyiv().change("pjsip.conf", usual, soon);
@@ -19,7 +19,8 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         let ann = kyiv.caller("ann");
         anna.call("*45").until_over().await;
 
-        // Vira is not at work. She calls a queue for Borys, and connects him with whoever answers.
+        // Vira is logged out. She calls a queue for Borys and transfers him to the agent who
+        // answers.
         let call = borys.call("203");
         let viras = vira.until_rings().await;
         viras.answer();
@@ -39,7 +40,7 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         annas.hang_up();
         call.until_over().await;
 
-        // The next time she connects whoever answers with him without asking him first.
+        // This time she blind-transfers the answering agent to him.
         let asks = vira.call("600");
         let annas = anna.until_rings().await;
         annas.answer();
@@ -60,7 +61,7 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         annas.answer();
         call.until_hears("anna").await;
 
-        // By the keys of her phone she asks Borys first.
+        // Anna makes an attended transfer to Borys from her phone.
         annas.hold().await;
         call.until_hears("music").await;
         let asks = anna.call("202");
@@ -75,7 +76,7 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         boryss.answer();
         call.until_hears("borys").await;
 
-        // He asks in a queue first, where Anna answers.
+        // Borys makes an attended transfer to a queue, where Anna answers.
         boryss.hold().await;
         call.until_hears("music").await;
         let asks = borys.call("600");
@@ -90,7 +91,7 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         annas.answer();
         call.until_hears("anna").await;
 
-        // Nothing says goodbye when the power is cut.
+        // A phone that loses power sends no BYE.
         vira.call("*45").until_over().await;
         centre.until_ready("vira");
         anna.switch_off();
@@ -98,9 +99,9 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         viras.answer();
         call.until_hears("vira").await;
 
-        // To a colleague without asking: by the name of the phone.
+        // Blind transfer to a colleague, by phone name.
         centre.until_ready("borys");
-        // Nobody has such a phone or number: the customer stays, and she may try again.
+        // The target does not exist, so the customer stays and she can retry.
         for slip in ["nobody", "299"] {
             viras.transfer(slip).await;
             assert!(viras.until_transferred().await >= 400, "{slip}");
@@ -113,8 +114,8 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         boryss.answer();
         call.until_hears("borys").await;
 
-        // Some phones do not wait to hear whether it has worked. Nobody has the second name, so the caller gets the next
-        // agent, who is Vira again.
+        // Some phones do not wait for the transfer result. The second target does not exist, so the
+        // caller goes to the next agent, Vira again.
         centre.until_ready("vira");
         let mut talks = boryss;
         for to in ["vira", "nobody"] {
@@ -125,8 +126,8 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
             call.until_hears("vira").await;
         }
 
-        // She asks Borys first, and has Asterisk join her two lines. It needs half a second for that, and fails if he hangs
-        // up meanwhile.
+        // She consults Borys and has Asterisk join her two channels. That takes half a second, and
+        // fails if he hangs up meanwhile.
         centre.until_ready("borys");
         talks.hold().await;
         call.until_hears("music").await;
@@ -148,8 +149,8 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         boryss.answer();
         call.until_hears("borys").await;
 
-        // Borys does the same with Anna, who takes a break from calls. The connector restarts just then, and without it
-        // Asterisk cannot join the lines either.
+        // Borys does the same with Anna, who is on a break. The connector restarts at that moment,
+        // which also makes the join fail.
         anna.switch_on();
         anna.call("*461").until_over().await;
         centre.until_not_ready("anna", "lunch");
@@ -169,7 +170,8 @@ fn a_caller_goes_to_whoever_was_asked_first_and_to_the_next_agent_when_a_phone_d
         viras.answer();
         call.until_hears("vira").await;
 
-        // A second connector takes over; the first one says so and ends, and nobody notices.
+        // A second connector takes over without affecting the call. The first logs an error and
+        // exits.
         let mut second = centre.connect("kyiv", &kyiv);
         connector.until_ended();
         connector.until_logs("E-GATEWAY-REPLACED");

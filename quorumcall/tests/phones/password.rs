@@ -1,4 +1,4 @@
-//! The connector's password in Asterisk is changed.
+//! Changing the connector's password in Asterisk.
 
 use phone_lab::{Asterisk, with_asterisk};
 
@@ -6,7 +6,7 @@ use crate::centre::Centre;
 use crate::kyiv;
 
 #[test]
-fn a_connector_whose_password_was_changed_says_so_and_goes_on_when_it_is_right_again() {
+fn connector_reports_wrong_password_and_recovers() {
     with_asterisk(async || {
         const OLD: &str = "password = lab-only";
         const NEW: &str = "password = changed";
@@ -19,7 +19,7 @@ fn a_connector_whose_password_was_changed_says_so_and_goes_on_when_it_is_right_a
         centre.until_ready("anna");
 
         kyiv.change("ari.conf", OLD, NEW, "res_ari.so");
-        // The websocket stays open: the connector learns of it when it asks for something.
+        // The WebSocket stays open, so the connector notices only on its next request.
         let call = ann.call("600");
         connector.until_logs("Asterisk refuses the connector");
         kyiv.change("ari.conf", NEW, OLD, "res_ari.so");

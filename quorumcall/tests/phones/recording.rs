@@ -1,4 +1,4 @@
-//! Conversations are recorded as their queue says, copied, and deleted when their time is over.
+//! Calls are recorded as their queue specifies, copied, and deleted when retention expires.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ phone = "anna"
 queues = { support = 1 }
 "#;
 
-/// The recordings in a folder, each with its day.
+/// Returns the recordings in the per-day subdirectories of `folder`.
 pub fn files(folder: &Path) -> Vec<PathBuf> {
     let days = fs::read_dir(folder).expect("a folder").flatten();
     let files = days.flat_map(|day| fs::read_dir(day.path()).into_iter().flatten().flatten());
@@ -36,7 +36,7 @@ pub fn files(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// Ann talks with Anna, who serves one queue.
+/// Fixture: a call between Ann and Anna, who serves one queue.
 struct Talk {
     _phones: [Phone; 2],
     anns: Call,
@@ -66,7 +66,7 @@ impl Talk {
         self.anns.until_hears("anna").await;
     }
 
-    /// Only Anna speaks for a moment. Nobody is to find that in a recording.
+    /// Has only Anna speak for a moment. This marker must not appear in a recording.
     async fn anna_speaks_alone(&self) {
         self.anns.mute(true);
         self.annas.until_silent().await;
@@ -75,13 +75,15 @@ impl Talk {
         self.annas.until_hears("ann").await;
     }
 
-    /// Anna presses keys in haste, and hears that they have done something. Her beep must not leave Ann with an endless key.
+    /// Sends rapid DTMF from Anna and waits for the confirmation beep. The beep must not leave Ann
+    /// with a stuck tone.
     async fn press(&self, keys: &str) {
         self.annas.tap(keys);
         self.annas.until_hears("beep").await;
     }
 
-    /// Ends the conversation, and returns the copy of its only recording. Anna never speaks alone there.
+    /// Ends the call and returns the copy of its only recording, in which Anna must never speak
+    /// alone.
     async fn end(&self) -> PathBuf {
         self.annas.hang_up();
         self.anns.until_over().await;
@@ -96,13 +98,13 @@ impl Talk {
 }
 
 #[test]
-fn a_recording_has_each_part_of_a_conversation_but_not_what_is_said_in_a_pause() {
+fn recording_covers_whole_call_except_pauses() {
     with_asterisk(async || {
         let mut talk = Talk::begin("recording", SUPPORT).await;
         let (own, copies) = (talk.kyiv.recordings(), talk.connector.copies());
         until("it is recorded", || files(&own).len() == 1);
 
-        // Ann hears the music of Anna's hold, and then Anna, also if no connector hears that the hold is over.
+        // Ann hears hold music and then Anna, even if the hold ends while the connector is down.
         for is_restarted in [false, true] {
             talk.annas.hold().await;
             talk.anns.until_hears("music").await;
@@ -118,7 +120,7 @@ fn a_recording_has_each_part_of_a_conversation_but_not_what_is_said_in_a_pause()
 
         talk.press("*3").await;
         talk.anna_speaks_alone().await;
-        // Ann's phone can hold Anna, too.
+        // Ann's phone can also put Anna on hold.
         talk.anns.hold().await;
         talk.annas.until_hears("music").await;
         talk.connector.kill();
@@ -133,7 +135,7 @@ fn a_recording_has_each_part_of_a_conversation_but_not_what_is_said_in_a_pause()
         let goes_on = |heard: &[String]| heard == ["ann", "ann+anna"];
         assert!(voices.windows(2).any(goes_on), "it was recorded during the hold, too: {voices:?}");
 
-        // The cluster knows where it is.
+        // The cluster stores the recording's location.
         let day = copy.parent().and_then(Path::file_name).expect("a day").display().to_string();
         talk.connector.until_logs(&format!("RecordingSet(\"kyiv:{day}/{contact}-*\")"));
 
@@ -145,7 +147,7 @@ fn a_recording_has_each_part_of_a_conversation_but_not_what_is_said_in_a_pause()
 }
 
 #[test]
-fn an_agent_records_and_pauses_in_a_queue_that_records_nothing_by_itself() {
+fn agent_records_and_pauses_on_demand() {
     with_asterisk(async || {
         let on_demand = SUPPORT.replace("share = 100", "share = 0");
         let talk = Talk::begin("on-demand", &on_demand).await;

@@ -1,4 +1,5 @@
-//! Phones and lines that refuse a call: who is blamed, and that the caller keeps the place.
+//! Calls rejected by phones and trunks: which party is blamed, and that the caller keeps their
+//! queue position.
 
 use phone_lab::{Asterisk, Config, Dial, Reaction, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
@@ -10,8 +11,7 @@ use crate::desk::Desk;
 use crate::kyiv;
 use crate::outsiders::bank;
 
-/// Nobody is offered the same caller twice, and a customer who was called in vain is not called
-/// again.
+/// Queue that never offers a caller to the same agent twice and does not retry failed callbacks.
 const QUEUE: &str = r#"
 [[queue]]
 id = "support"
@@ -21,7 +21,7 @@ wrap_up = "0s"
 callbacks = { attempts = 1, pause = "10m" }
 "#;
 
-/// An agent of the queue, and the phone.
+/// Returns the configuration of an agent in the queue, with their phone.
 fn agent(name: &str, city: &str, phone: &str) -> String {
     format!(
         "[[agent]]\nid = \"{name}\"\nname = \"{name}\"\nhome_site = \"{city}\"\nphone = \"{phone}\"\n\
@@ -32,12 +32,12 @@ fn agent(name: &str, city: &str, phone: &str) -> String {
 const AT_KYIV: [&str; 6] = ["anna", "borys", "vira", "dora", "ira", "egor"];
 const AT_LVIV: [&str; 4] = ["lena", "marko", "ihor", "olha"];
 
-/// The dial plan's first step for calls from other cities, and the same when all lines are taken.
+/// First dial plan step for calls from other sites. `IS_FULL` replaces it to simulate a full trunk.
 const TAKES_CALLS: &str = ",1,Set(__QC_CONTACT=";
 const IS_FULL: &str = ",1,Hangup(34) ; ";
 
 #[test]
-fn a_phone_that_refuses_is_blamed_alone_and_no_agent_for_a_full_trunk() {
+fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
     with_asterisk(async || {
         let at_kyiv = AT_KYIV.map(|name| agent(name, "kyiv", name)).concat();
         let at_lviv = AT_LVIV.map(|name| agent(name, "lviv", name)).concat();
@@ -81,7 +81,7 @@ fn a_phone_that_refuses_is_blamed_alone_and_no_agent_for_a_full_trunk() {
             call.until_hears("music").await;
         }
 
-        // The caller is still before those who came later.
+        // The caller is still ahead of later arrivals.
         let later = oleh.call("600");
         centre.until_waiting(2);
         olha.call("*45").until_over().await;
@@ -101,7 +101,7 @@ fn a_phone_that_refuses_is_blamed_alone_and_no_agent_for_a_full_trunk() {
         centre.until_offer_ended(&centre.contact(), "olha", "bridge-failed");
         centre.until_ready("olha");
         assert_eq!(olha.called(), 2);
-        // Callers of her own city reach her, and the one in Kyiv gets somebody there.
+        // Local callers still reach her, and the Kyiv caller gets an agent in Kyiv.
         let near = ivan.call("600");
         let olhas = olha.until_rings().await;
         olhas.answer();
@@ -119,13 +119,13 @@ fn a_phone_that_refuses_is_blamed_alone_and_no_agent_for_a_full_trunk() {
 }
 
 #[test]
-fn without_a_free_line_outside_nobody_is_blamed_and_no_customer_is_lost() {
+fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
     with_asterisk(async || {
         let agents = agent("anna", "kyiv", "anna") + &agent("vira", "kyiv", "+380441112233");
         let centre = Centre::found_with("no-line", &format!("{QUEUE}{agents}"));
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
-        // All calls to numbers outside get there.
+        // All external calls go to this phone.
         let provider = kyiv.caller("provider");
         provider.react(Reaction::Refuse(503));
         let (ann, oleh, anna) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("anna"));
@@ -139,7 +139,7 @@ fn without_a_free_line_outside_nobody_is_blamed_and_no_customer_is_lost() {
         anna.until_rings().await.until_over().await;
         assert_eq!(centre.until_closed("to-ann"), unreached);
 
-        // She asks somebody outside, and keeps her customer.
+        // She consults an external number and keeps her customer.
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
         let annas = anna.until_rings().await;
@@ -152,7 +152,7 @@ fn without_a_free_line_outside_nobody_is_blamed_and_no_customer_is_lost() {
         call.until_hears("anna").await;
         annas.until_hears("ann").await;
 
-        // Vira works at home. Her caller gets Anna.
+        // Vira works from home, so her caller goes to Anna.
         let mut at_vira = Desk::open(&centre, "vira").await;
         let next = oleh.call("600");
         let (contact, _) = at_vira.accept().await;
@@ -168,7 +168,7 @@ fn without_a_free_line_outside_nobody_is_blamed_and_no_customer_is_lost() {
         next.hang_up();
         annas.until_over().await;
 
-        // A callback that reached no line is no attempt: the queue allows only one.
+        // A callback that gets no channel does not use up the queue's single attempt.
         for desk in [&mut at_anna, &mut at_vira] {
             desk.ask(Request::NotReady(NotReady { reason: "lunch".into() })).await;
         }

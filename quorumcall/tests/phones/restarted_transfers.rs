@@ -1,11 +1,11 @@
-//! The connector restarts while an agent's phone passes a caller on, or just after a hold.
+//! Connector restarts during a phone transfer or just after a hold.
 
 use phone_lab::{Asterisk, Call, Phone, with_asterisk};
 
 use crate::centre::{Centre, Connector, until};
 use crate::{kyiv, talk};
 
-/// Ann talks with Anna. Vira serves the same queue, and Borys another one.
+/// Fixture: a call between Ann and Anna. Vira serves the same queue, and Borys a different one.
 struct Story {
     centre: Centre,
     connector: Connector,
@@ -36,8 +36,8 @@ impl Story {
         Self { centre, connector, anna, borys, vira, anns, annas, _ann: ann, kyiv }
     }
 
-    /// Anna asks Borys first, and has Asterisk join her two lines. It needs half a second for that, and the connector ends
-    /// just then.
+    /// Has Anna consult Borys and join her two channels, and kills the connector during the half
+    /// second that Asterisk needs for the join.
     async fn join_unheard(&mut self) {
         self.annas.hold().await;
         self.anns.until_hears("music").await;
@@ -62,7 +62,7 @@ impl Story {
 }
 
 #[test]
-fn a_caller_gets_the_colleague_who_was_asked_though_the_connector_is_away_when_asterisk_fails() {
+fn attended_transfer_completes_after_failing_without_connector() {
     with_asterisk(async || {
         let mut story = Story::begin("joined-unheard").await;
         story.join_unheard().await;
@@ -73,7 +73,7 @@ fn a_caller_gets_the_colleague_who_was_asked_though_the_connector_is_away_when_a
 }
 
 #[test]
-fn a_caller_gets_the_colleague_who_was_asked_though_the_connector_restarts_in_between() {
+fn attended_transfer_completes_across_connector_restart() {
     with_asterisk(async || {
         let mut story = Story::begin("joined-between").await;
         story.join_unheard().await;
@@ -83,7 +83,7 @@ fn a_caller_gets_the_colleague_who_was_asked_though_the_connector_restarts_in_be
 }
 
 #[test]
-fn a_caller_who_has_said_goodbye_is_not_put_through_to_whom_the_agent_had_asked_long_before() {
+fn ended_call_is_not_transferred_to_stale_consult_target() {
     with_asterisk(async || {
         let mut story = Story::begin("asked-before").await;
         story.annas.hold().await;
@@ -92,7 +92,8 @@ fn a_caller_who_has_said_goodbye_is_not_put_through_to_whom_the_agent_had_asked_
         let asked = story.borys.until_rings().await;
         asked.answer();
         asks.until_hears("borys").await;
-        // The question ends while no connector is there, and the conversation during the next restart.
+        // The consultation ends while the connector is down, and the call ends during the next
+        // restart.
         story.connector.kill();
         asked.hang_up();
         asks.until_over().await;
@@ -111,7 +112,7 @@ fn a_caller_who_has_said_goodbye_is_not_put_through_to_whom_the_agent_had_asked_
 }
 
 #[test]
-fn a_conversation_that_ends_soon_after_a_hold_is_over_though_the_connector_restarts() {
+fn call_ending_after_hold_closes_despite_connector_restart() {
     with_asterisk(async || {
         let mut story = Story::begin("over-after-hold").await;
         let contact = story.centre.contact();

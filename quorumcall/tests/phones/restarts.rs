@@ -1,4 +1,4 @@
-//! What happens while the connector or its Asterisk is away is made up for when it is back.
+//! Reconciliation after an outage of the connector or Asterisk.
 
 use phone_lab::{Asterisk, with_asterisk};
 
@@ -6,14 +6,14 @@ use crate::centre::Centre;
 use crate::{kyiv, talk};
 
 #[test]
-fn whoever_hangs_up_while_nobody_notices_is_gone_when_connector_or_asterisk_is_back() {
+fn hang_ups_during_outage_are_reconciled() {
     with_asterisk(async || {
         let centre = Centre::found("restarts");
         let mut kyiv = Asterisk::start(kyiv());
         let mut connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
 
-        // This Asterisk lacks the sounds of the announcement. The music goes on.
+        // This Asterisk lacks the announcement prompts, so the music continues.
         let gives_up = ann.call("600");
         kyiv.until_logs("queue-youarenext does not exist");
         let olehs = oleh.call("600");
@@ -27,7 +27,7 @@ fn whoever_hangs_up_while_nobody_notices_is_gone_when_connector_or_asterisk_is_b
         olehs.until_hears("anna").await;
         annas.until_hears("oleh").await;
 
-        // The agent hangs up without a connector.
+        // The agent hangs up while the connector is down.
         let contact = centre.contact();
         connector.kill();
         annas.hang_up();
@@ -36,7 +36,7 @@ fn whoever_hangs_up_while_nobody_notices_is_gone_when_connector_or_asterisk_is_b
         olehs.until_over().await;
         assert_eq!(centre.until_closed(&contact), ("handled".into(), "anna".into()));
 
-        // So does the next customer.
+        // The next customer hangs up while the connector is down.
         let (anns, annas) = talk(&ann, &anna, "anna").await;
         connector.kill();
         anns.hang_up();
@@ -55,7 +55,7 @@ fn whoever_hangs_up_while_nobody_notices_is_gone_when_connector_or_asterisk_is_b
         annas.until_over().await;
         centre.until_no_contact();
 
-        // Asterisk hangs: it is there, and answers nothing. A caller who waits is offered to nobody until it goes on.
+        // Asterisk freezes. A waiting caller is not offered until it resumes.
         anna.call("*461").until_over().await;
         let anns = ann.call("600");
         anns.until_hears("music").await;

@@ -1,4 +1,4 @@
-//! What callers, agents and failures do while an agent's phone rings.
+//! Caller actions, agent actions and failures while an agent's phone rings.
 
 use phone_lab::{Asterisk, Call, Dial, Phone, Reaction, with_asterisk};
 
@@ -6,7 +6,7 @@ use crate::centre::{Centre, Connector};
 use crate::desk::Desk;
 use crate::kyiv;
 
-/// Nobody who lets a phone ring does so for long.
+/// Queue configuration with a short offer timeout.
 const QUEUE: &str = r#"
 [[queue]]
 id = "support"
@@ -29,7 +29,7 @@ fn agents() -> String {
 }
 
 #[test]
-fn a_phone_rings_for_as_long_as_somebody_waits_and_is_not_lost_with_the_connector() {
+fn phone_rings_while_caller_waits_and_survives_connector_restart() {
     with_asterisk(async || {
         let centre = Centre::found_with("ringing", &format!("{QUEUE}{}", agents()));
         let kyiv = Asterisk::start(kyiv());
@@ -38,7 +38,7 @@ fn a_phone_rings_for_as_long_as_somebody_waits_and_is_not_lost_with_the_connecto
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
 
-        // The phone shows who calls for what, and no missed call when they have hung up.
+        // The phone shows the queue and caller, and no missed call if the caller abandons.
         let call = ann.call("600");
         let rings = anna.until_rings().await;
         assert!(rings.header("From").contains("support: ann"), "{}", rings.header("From"));
@@ -48,17 +48,17 @@ fn a_phone_rings_for_as_long_as_somebody_waits_and_is_not_lost_with_the_connecto
             ending.reason.contains("cause=26") || ending.reason.contains("elsewhere"),
             "{ending:?}"
         );
-        // Whoever has no time at all leaves nothing behind.
+        // An immediate hang-up leaves nothing behind.
         ann.call("600").hang_up();
         centre.until_no_contact();
 
-        // Anna picks up while no connector is there.
+        // Anna answers while the connector is down.
         let call = ann.call("600");
         let rings = anna.until_rings().await;
         connector.kill();
         rings.answer();
         connector.start();
-        // The cluster has given up the offer meanwhile: her phone rings again.
+        // The cluster has withdrawn the offer meanwhile, so her phone rings again.
         rings.until_over().await;
         let rings = anna.until_rings().await;
         rings.answer();
@@ -67,7 +67,7 @@ fn a_phone_rings_for_as_long_as_somebody_waits_and_is_not_lost_with_the_connecto
         call.hang_up();
         rings.until_over().await;
 
-        // She declines the next caller, and Vira lets it ring.
+        // She declines the next caller, and Vira does not answer.
         vira.call("*45").until_over().await;
         centre.until_all_ready(2);
         let call = ann.call("600");
@@ -82,7 +82,7 @@ fn a_phone_rings_for_as_long_as_somebody_waits_and_is_not_lost_with_the_connecto
 }
 
 #[test]
-fn nobody_picks_up_after_the_agent_accepted_nor_when_the_customer_is_called_back() {
+fn ringing_times_out_after_accept_and_on_callback() {
     with_asterisk(async || {
         let centre = Centre::found_with("in-vain", &format!("{QUEUE}{}", agents()));
         let kyiv = Asterisk::start(kyiv());
@@ -111,7 +111,7 @@ fn nobody_picks_up_after_the_agent_accepted_nor_when_the_customer_is_called_back
     });
 }
 
-/// Anna has accepted Ann's call at her desktop, and her phone rings.
+/// Fixture: Anna has accepted Ann's call on her desktop, and her phone is ringing.
 struct AcceptedCall {
     anna: Phone,
     _ann: Phone,
@@ -124,7 +124,8 @@ struct AcceptedCall {
 }
 
 impl AcceptedCall {
-    /// The desktop comes with it. On a busy machine everything takes long to start again, so the other times are long.
+    /// Creates the fixture and returns it with Anna's desktop. The other timeouts are long, since
+    /// restarts are slow on a busy machine.
     async fn begin(name: &str, connect_timeout: &str) -> (Self, Desk) {
         let times = format!("\"2m\"\nconnect_timeout = \"{connect_timeout}\"");
         let queue = QUEUE.replace("\"4s\"", &times);
@@ -133,7 +134,7 @@ impl AcceptedCall {
         let mut connector = centre.connect("kyiv", &kyiv);
         connector.change("[phones]\n", "[phones]\nring_for = \"2m\"\n");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
-        // Her phone does not pick up by itself.
+        // Her phone does not auto-answer.
         anna.react(Reaction::RingOn);
         let mut at_anna = Desk::open(&centre, "anna").await;
         let call = ann.call("600");
@@ -143,7 +144,7 @@ impl AcceptedCall {
         (story, at_anna)
     }
 
-    /// Anna picks up, and the connector ends before it can tell the cluster.
+    /// Has Anna answer, and kills the connector before it can notify the cluster.
     async fn pick_up_unheard(&mut self) {
         self.centre.kill(1);
         self.rings.answer();
@@ -152,7 +153,8 @@ impl AcceptedCall {
         self.centre.start_again(1);
     }
 
-    /// The two still talk, until Ann hangs up. Anna's phone has rung once.
+    /// Checks that the call is still up, has Ann hang up, and checks that Anna's phone rang only
+    /// once.
     async fn hang_up(&self) {
         self.call.until_hears("anna").await;
         self.rings.until_hears("ann").await;
@@ -163,10 +165,10 @@ impl AcceptedCall {
 }
 
 #[test]
-fn customer_and_agent_go_on_talking_though_nobody_has_heard_that_they_do() {
+fn call_survives_when_bridging_was_not_reported() {
     with_asterisk(async || {
         let (mut story, at_anna) = AcceptedCall::begin("unheard", "2m").await;
-        // Her page is lost, and her phone rings on.
+        // Her desktop disconnects while her phone keeps ringing.
         drop(at_anna);
         story.centre.until_presence("anna", "unreachable");
         story.pick_up_unheard().await;
@@ -178,16 +180,16 @@ fn customer_and_agent_go_on_talking_though_nobody_has_heard_that_they_do() {
 }
 
 #[test]
-fn customer_and_agent_are_not_parted_by_a_connector_that_was_away_for_long() {
+fn call_survives_long_connector_outage() {
     with_asterisk(async || {
         let (mut story, _at_anna) = AcceptedCall::begin("heard-late", "15s").await;
         story.pick_up_unheard().await;
-        // The time to connect the two is over before anybody says that they talk.
+        // The connect timeout expires before the bridge is reported.
         story.centre.until_stage(&story.contact, "stranded");
         story.connector.start();
         assert_eq!(story.centre.until_closed(&story.contact).0, "orphaned");
         story.connector.until_says("verdict=Closed");
-        // The connector hears of a hold after that, so it has parted nobody.
+        // The connector still handles a later hold, so it has not torn the call down.
         story.rings.hold().await;
         story.call.until_hears("music").await;
         story.rings.resume().await;

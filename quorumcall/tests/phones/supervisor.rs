@@ -1,4 +1,4 @@
-//! Supervisors listen to a conversation, whisper to the agent, and talk to both.
+//! Supervisor monitor, whisper and barge.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use crate::centre::{CENTRE, Centre};
 use crate::{kyiv, talk};
 
 #[test]
-fn a_supervisor_listens_whispers_and_barges_in_from_a_phone() {
+fn supervisor_monitors_whispers_and_barges_from_phone() {
     with_asterisk(async || {
         let centre = Centre::found("supervisor");
         let kyiv = Asterisk::start(kyiv().sound("beep", Duration::from_millis(800)));
@@ -20,7 +20,7 @@ fn a_supervisor_listens_whispers_and_barges_in_from_a_phone() {
         let annas = anna.until_rings().await;
         annas.answer();
         call.until_hears("anna").await;
-        // The cluster is told a moment later.
+        // The cluster is notified slightly later.
         centre.until_stage(&centre.contact(), "connected");
 
         let listen = ["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"];
@@ -41,7 +41,7 @@ fn a_supervisor_listens_whispers_and_barges_in_from_a_phone() {
             annas.until_hears("ann").await;
             call.until_hears("anna").await;
         }
-        // Where the law wants it, agents are told by a tone.
+        // Agents can be notified by a tone where the law requires it.
         connector.change("[phones]\n", "[phones]\ntell_when_overheard = true\n");
         for (how, tone) in [(None, "ann+beep"), (Some("--barge"), "beep")] {
             let how: Vec<&str> = how.into_iter().collect();
@@ -66,7 +66,7 @@ roles = ["viewer", "supervisor", "operator", "admin", "listener"]
 "#;
 
 #[test]
-fn whoever_wants_to_listen_is_told_why_the_phone_does_not_ring() {
+fn monitoring_request_reports_why_phone_does_not_ring() {
     with_asterisk(async || {
         let recorded = "recording = { share = 100, keep = \"90d\" }\noffer_timeout";
         let recorded = CENTRE.replacen("offer_timeout", recorded, 1);
@@ -81,7 +81,7 @@ fn whoever_wants_to_listen_is_told_why_the_phone_does_not_ring() {
         let (call, annas) = talk(&kyiv.caller("ann"), &anna, "anna").await;
         let contact = centre.contact();
         connector.until_logs("RecordingSet");
-        // Vira calls a colleague, of which only the telephone system knows.
+        // Vira makes an internal call, which only the PBX knows about.
         let viras = vira.call("202");
         let boryss = borys.until_rings().await;
         boryss.answer();

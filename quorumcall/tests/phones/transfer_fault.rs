@@ -1,4 +1,5 @@
-//! Versions of Asterisk that a transfer by a phone would end, with all calls.
+//! Workaround for Asterisk versions in which a phone transfer crashes the process and drops all
+//! calls.
 
 use phone_lab::{Asterisk, Config, Phone, with_asterisk};
 
@@ -6,7 +7,7 @@ use crate::between_cities::TWO_CITIES;
 use crate::centre::{Centre, HAS_FIX, until};
 use crate::{kyiv, talk};
 
-/// Waits until Asterisk itself carries out the transfers on this phone's line.
+/// Waits until transfers on this phone's channel are handled by Asterisk itself.
 fn until_protected(asterisk: &Asterisk, phone: &str) {
     until("the line is protected", || {
         let lines = asterisk.cli("core show channels concise");
@@ -18,7 +19,8 @@ fn until_protected(asterisk: &Asterisk, phone: &str) {
     });
 }
 
-/// The phone transfers its call, wants no news of it, and hangs up once that is accepted.
+/// Transfers the phone's call without subscribing to progress notifications, and hangs up once the
+/// transfer is accepted.
 async fn send(phone: &Phone, to: &str) {
     let talks = phone.last();
     assert_eq!(talks.transfer_without_news(to).await, 200);
@@ -26,7 +28,7 @@ async fn send(phone: &Phone, to: &str) {
 }
 
 #[test]
-fn all_calls_go_on_when_a_phone_transfers_without_wanting_news() {
+fn calls_survive_transfer_without_notifications() {
     with_asterisk(async || {
         let centre = Centre::found("transfer-fault");
         let kyiv = Asterisk::start(kyiv());
@@ -42,7 +44,7 @@ fn all_calls_go_on_when_a_phone_transfers_without_wanting_news() {
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
 
-        // The lines are from a connector that did not know the fault.
+        // The channels were created by a connector that did not apply the workaround.
         connector.change(HAS_FIX, "");
         connector.until_says("can end this version of Asterisk");
         until_protected(&kyiv, "anna");
@@ -53,7 +55,7 @@ fn all_calls_go_on_when_a_phone_transfers_without_wanting_news() {
         annas.until_over().await;
         other.until_hears("vira").await;
 
-        // This one is its own. Other phones wait for news.
+        // The current connector created this channel. Other phones do wait for notifications.
         centre.until_ready("anna");
         assert_eq!(boryss.transfer("anna").await, 202);
         assert_eq!(boryss.until_transferred().await, 200);
@@ -61,7 +63,7 @@ fn all_calls_go_on_when_a_phone_transfers_without_wanting_news() {
         annas.answer();
         call.until_hears("anna").await;
 
-        // She asks Borys first.
+        // Attended transfer to Borys.
         centre.until_ready("borys");
         annas.hold().await;
         call.until_hears("music").await;
@@ -75,7 +77,7 @@ fn all_calls_go_on_when_a_phone_transfers_without_wanting_news() {
         boryss.answer();
         call.until_hears("borys").await;
 
-        // Nobody has this name: the caller waits for the next agent.
+        // The target does not exist, so the caller waits for the next agent.
         viras.hang_up();
         other.until_over().await;
         centre.until_ready("vira");
@@ -92,7 +94,7 @@ fn all_calls_go_on_when_a_phone_transfers_without_wanting_news() {
 }
 
 #[test]
-fn all_calls_of_a_city_go_on_when_a_phone_there_transfers_the_caller_of_another_one() {
+fn calls_survive_cross_site_transfer_without_notifications() {
     with_asterisk(async || {
         let centre = Centre::with_three_nodes("far-transfer-fault", TWO_CITIES);
         let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
@@ -117,7 +119,7 @@ fn all_calls_of_a_city_go_on_when_a_phone_there_transfers_the_caller_of_another_
         let (call, _) = talk(&ann, &lena, "lena").await;
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
-        // The second time, nobody has the name, and the caller waits for the next agent.
+        // The second target does not exist, so the caller waits for the next agent.
         for to in ["borys", "nobody"] {
             send(&lena, to).await;
             let boryss = borys.until_rings().await;

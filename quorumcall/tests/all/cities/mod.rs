@@ -1,4 +1,5 @@
-//! Three cities founded at once, of real processes, and somebody who operates them.
+//! Fixture: a three-site cluster of real processes, and an operator that runs CLI commands against
+//! it.
 
 use std::path::PathBuf;
 use std::process::{Command, Output};
@@ -11,25 +12,25 @@ use lab::local::{LocalCluster, LocalPlan};
 use lab::testbed::serving;
 use serde_json::Value;
 
-/// A busy machine needs its time.
+/// Test timeout, generous enough for a loaded machine.
 pub const PATIENCE: Duration = Duration::from_secs(120);
-/// Where nodes 1, 2 and 3 are.
+/// Sites of nodes 1, 2 and 3.
 pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 pub fn text(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).expect("UTF-8")
 }
 
-/// The same command, which waits for its answer for as long as tests do.
+/// Prepends a `--timeout` that matches `PATIENCE` to `args`.
 pub fn patiently<'a>(args: &[&'a str]) -> Vec<&'a str> {
     [&["--timeout", "2m"], args].concat()
 }
 
-/// Whoever has this identity.
+/// Runs CLI commands with a given identity file.
 pub struct Operator(PathBuf);
 
 impl Operator {
-    /// Whoever has the identity in this file.
+    /// Creates an operator that uses the given identity file.
     pub fn at(identity: PathBuf) -> Self {
         Self(identity)
     }
@@ -44,14 +45,14 @@ impl Operator {
         self.command(args).output().expect("the program starts")
     }
 
-    /// What a command prints that is carried out, however long a busy machine takes.
+    /// Runs a command with a long timeout, asserts that it succeeds, and returns its stdout.
     pub fn must(&self, args: &[&str]) -> String {
         let output = self.run(&patiently(args));
         assert!(output.status.success(), "{args:?}: {output:?}");
         text(&output.stdout).to_owned()
     }
 
-    /// Asks until the answer is as it should be, which is tried again if it is not.
+    /// Retries a command until its output satisfies `is_so`.
     pub fn until_answered(&self, args: &[&str], is_so: impl Fn(&Output) -> bool) -> Output {
         let begun = Instant::now();
         loop {
@@ -64,7 +65,7 @@ impl Operator {
         }
     }
 
-    /// Asks until it is so.
+    /// Watches a command until its JSON output satisfies `is_so`.
     pub fn until(&self, args: &[&str], is_so: impl Fn(&Value) -> bool) -> Value {
         let watched = self.command(&[args, &["-o", "json", "--watch=250ms"]].concat());
         test_support::watch(&args.join(" "), watched, PATIENCE, |line| {
@@ -73,18 +74,18 @@ impl Operator {
     }
 }
 
-/// All three are there, are heard of, and stand in the state with their nodes: that is written down
-/// after Raft knows them.
+/// Bootstraps three sites and waits until all are reachable and their nodes are recorded in the
+/// state, which happens after they join Raft.
 pub fn found(name: &str) -> (LocalCluster, Operator) {
     found_in(&CITIES, name, "metro")
 }
 
-/// The same for those that have a node, with the timing of this profile.
+/// Like `found`, with the given node sites and timing profile.
 pub fn found_in(cities: &[&str], name: &str, profile: &'static str) -> (LocalCluster, Operator) {
     start(set_up(cities, name, profile))
 }
 
-/// The same, before they are started.
+/// Like `found_in`, but does not start the nodes.
 pub fn set_up(cities: &[&str], name: &str, profile: &'static str) -> LocalCluster {
     let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
     let plan = LocalPlan {
@@ -98,7 +99,7 @@ pub fn set_up(cities: &[&str], name: &str, profile: &'static str) -> LocalCluste
     LocalCluster::found(daemon, &folder, &plan).expect("a folder")
 }
 
-/// Starts all, and waits until they serve.
+/// Starts all nodes and waits until they serve requests.
 pub fn start(mut cluster: LocalCluster) -> (LocalCluster, Operator) {
     let count = cluster.nodes().count();
     cluster.start_all().expect("nodes");
@@ -123,7 +124,7 @@ fn wait_until_serving(cluster: &LocalCluster) {
     let endpoints = cluster.nodes().filter_map(|node| cluster.endpoint(node)).map(str::to_owned);
     let endpoints: Vec<_> = endpoints.collect();
     let identity = cluster.operator().expect("an identity");
-    // On a thread of its own, as some tests wait for cities in a task.
+    // Use a separate thread, since some tests call this from an async task.
     let waiting = std::thread::spawn(move || {
         let runtime = tokio::runtime::Runtime::new().expect("threads");
         runtime.block_on(async {

@@ -1,4 +1,4 @@
-//! A night at the console: a real terminal, a real cluster of three cities, and what operators do.
+//! End-to-end console tests: operator workflows in a real terminal against a three-site cluster.
 
 pub mod pane;
 mod tasks;
@@ -49,11 +49,11 @@ id = "vera"
 roles = ["viewer"]
 "#;
 const AGENTS: usize = 6;
-/// What a drain would do to each queue.
+/// Column headers of the per-queue impact table in a drain plan.
 const COLUMNS: &str =
     "QUEUE  WAITING  HANDLED  THERE  AGENTS THERE  LEFT  LEFT FREE  LOAD NOW  LOAD THEN";
 
-/// Has commands carried out as `who`, once node 1 has heard of them.
+/// Executes `commands` as principal `who`, once node 1 knows that principal.
 fn carry_out(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
@@ -67,7 +67,7 @@ fn carry_out(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
     });
 }
 
-/// Six agents who are logged in and not ready, and mail that waits for them.
+/// Sets up six agents, logged in but not ready, and waiting e-mails.
 fn open_the_centre(cluster: &LocalCluster, operator: &Operator) {
     let mut centre = CENTRE.to_owned();
     for number in 0..AGENTS {
@@ -88,7 +88,7 @@ fn open_the_centre(cluster: &LocalCluster, operator: &Operator) {
     carry_out(cluster, "desk", (0..3).map(mail).collect());
 }
 
-/// An e-mail for the queue `post`.
+/// Returns a command that enqueues an e-mail in the queue `post`.
 fn mail(number: usize) -> Command {
     let enqueue = Enqueue {
         contact: ContactId::new(&format!("mail-{number}")).expect("an id"),
@@ -107,16 +107,16 @@ fn mail(number: usize) -> Command {
 }
 
 #[test]
-fn a_night_at_the_console() {
+fn console_supports_night_shift_workflow() {
     let _turn = Turn::quiet();
-    // A drill is refused while a city is silent. Distant ones have the most time to answer.
+    // A drill is rejected while a site is unresponsive. The WAN profile has the longest timeouts.
     let (mut cluster, operator) = found_in(&CITIES, "console", "wan");
     open_the_centre(&cluster, &operator);
-    // Scripts read the plan of a drain by the columns of release 32a586f.
+    // Scripts parse the drain plan by the columns of release 32a586f.
     let plan = operator.run(&["site", "drain", "kyiv", "--dry-run"]);
     let plan = text(&plan.stdout);
     assert!(has_columns(plan, COLUMNS), "{plan}");
-    // Whoever has chosen another clock than that of the centre remembers times by it.
+    // Search times are interpreted in the user's time zone if it overrides the centre's.
     let by_option = operator.command(&["--time-zone", "Asia/Tokyo", "find", "10:42"]);
     let mut by_variable = operator.command(&["find", "10:42"]);
     by_variable.env("TZ", "Asia/Tokyo");
@@ -128,11 +128,11 @@ fn a_night_at_the_console() {
     let mut pane = Pane::open(&identity);
     pane.until(&["Three cities", "read-only", "service level", "New here?"]);
 
-    // An error names its code, which the console explains without a shell.
+    // The console explains error codes without needing a shell.
     pane.press(":explain E-NOT-FOUND\r");
     pane.until(&["explain E-NOT-FOUND", "What you asked"]);
 
-    // Who waits, and why.
+    // Inspect the waiting contacts and why they are waiting.
     pane.press("3");
     pane.until(&["Рахунки", "post"]);
     pane.press("/post\r\r");
@@ -140,16 +140,16 @@ fn a_night_at_the_console() {
     pane.press("\r");
     pane.until(&["contact explain mail-0", "not ready"]);
 
-    // Nothing is changed before the cluster lets this session, and then by plan and consent.
+    // Changes require write access, then a plan and confirmation.
     pane.press("4");
     pane.until(&["agent-5", "just logged"]);
     pane.press(" r");
     pane.until(&["this session is read-only", "agent ready agent-0 --dry-run"]);
-    // The plan that was read comes once more, with its question.
+    // The same plan is shown again, now with a confirmation prompt.
     pane.press("Enight shift\r");
     pane.until(&["MAY CHANGE 14m", "Make 1 agent ready?"]);
     pane.press("n");
-    // One is marked already.
+    // One agent is already selected.
     pane.press("    m");
     pane.until(&["agent move agent-0 agent-1 agent-2 agent-3 agent-4 --to"]);
     pane.press("billing\r1h\r");
@@ -157,13 +157,13 @@ fn a_night_at_the_console() {
     pane.answer("Why?", "a flood of bills\r");
     pane.until(&["billing 1", "in 59m"]);
 
-    // A drain belongs to the cluster, not to the terminal.
+    // A drain is cluster state and outlives the terminal.
     pane.press("2/lviv\rd");
     pane.answer("Write lviv to drain it", "lviv\r");
     pane.answer("Why?", "works\r");
     pane.until(&["▲ drain"]);
     pane.hang_up();
-    // Nor does the right to change something outlive it.
+    // Write access does not outlive the terminal.
     operator.until_answered(&["audit", "list"], |listed| {
         text(&listed.stdout).contains("step down from elevation")
     });
@@ -179,7 +179,7 @@ fn a_night_at_the_console() {
     pane.press("2");
     pane.until(&["lviv", "● active"]);
 
-    // The lead goes where it is wanted, and that city is lost.
+    // Transfer leadership to a site, then kill that site.
     let kyiv = ["cluster", "transfer-leader", "--to", "1", "--yes", "--reason", "to begin with"];
     operator.until_answered(&kyiv, |output| output.status.success());
     pane.press("/dnipro\rL");
@@ -188,10 +188,10 @@ fn a_night_at_the_console() {
     pane.until(&["dnipro", "leads"]);
     cluster.kill(3);
     pane.until(&["✖ lost"]);
-    // Over a slow line, a key can come together with Escape.
+    // On a slow link, a key can arrive in the same read as Escape.
     pane.send("\u{1b}1");
     pane.until(&["contacts via dnipro: "]);
-    // Its phases, as the events of the nodes have them.
+    // The phases of the site loss, derived from node events.
     pane.press("f");
     pane.until(&["loss of dnipro"]);
     pane.until_so("the phases of the loss", |text| {
@@ -202,7 +202,7 @@ fn a_night_at_the_console() {
     pane.press("/site-lost\ra");
     pane.answer("A note for the next shift", "their power is out\r");
     pane.until(&["site-lost:dnipro", "operator", ": their power is out"]);
-    // Without another one nobody can decide: the boards go on, and say how old they are.
+    // A second loss costs the quorum. Dashboards remain visible and show their age.
     cluster.kill(2);
     pane.until(&["NO QUORUM"]);
     cluster.start(2).expect("a process");
@@ -215,7 +215,7 @@ fn a_night_at_the_console() {
         json["leader"].is_u64() && json["sites"].as_array().is_some_and(|all| all.iter().all(well))
     });
 
-    // What the first screen showed then.
+    // View the overview screen as it was at that time.
     pane.press("t");
     pane.until(&["timeline"]);
     pane.press("/dnipro is lost\r");
@@ -227,7 +227,7 @@ fn a_night_at_the_console() {
     pane.press("n");
     pane.until_so("the present", |text| text.contains("New here?") && !text.contains("THE PAST"));
 
-    // A drill, its phases, and its report.
+    // Run a drill and check its phases and report.
     pane.press(":drill run site-loss --site lviv --duration 10s\r");
     pane.answer("What should the drill show?", "nobody is lost\r");
     pane.answer("Write lviv to lose it for the drill", "lviv\r");
@@ -242,14 +242,15 @@ fn a_night_at_the_console() {
     operator.until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
     pane.press("6");
     pane.until(&["operations  1 of ", "lviv", " ago"]);
-    // What is over is found where it ran, and its report says what was seen here.
+    // A finished operation stays in the same list, and its report includes what this console
+    // observed.
     pane.press("f");
     pane.until(&["the drill is over"]);
     pane.press("r");
     pane.until(&["Drill 1: loss of lviv", "Objective: nobody is lost", "it watched from"]);
     assert!(pane.quit());
 
-    // A screen on the wall begins with its own view.
+    // `--wall` starts in the wallboard view.
     let words = ["--identity", identity.to_str().expect("UTF-8"), "console", "--wall"];
     let wall = Pane::run(&words.map(Path::new));
     wall.until(&["post", "Esc wallboard"]);
@@ -258,12 +259,13 @@ fn a_night_at_the_console() {
     a_viewer_changes_nothing(&cluster, &operator);
 }
 
-/// Whether a phase is on the screen, and not still to come.
+/// Returns whether the screen shows `phase` as reached.
 fn reached(text: &str, phase: &str) -> bool {
     text.lines().any(|line| line.contains(phase) && !line.contains("not yet"))
 }
 
-/// Neither by keys nor by what a hand-made request could say: the cluster refuses it.
+/// Checks that the cluster rejects a viewer's changes, whether made from the console or by a
+/// hand-crafted request.
 fn a_viewer_changes_nothing(cluster: &LocalCluster, operator: &Operator) {
     cluster.identity(&principal("vera")).expect("an identity");
     let path = cluster.folder().join("cluster/vera.identity");

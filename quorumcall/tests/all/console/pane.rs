@@ -1,4 +1,4 @@
-//! A real terminal: a pseudo-terminal with the program in it, and what somebody would see there.
+//! Runs a program in a pseudo-terminal and exposes the rendered screen.
 
 use std::io::{Read, Write};
 use std::path::Path;
@@ -13,19 +13,19 @@ use crate::world::PATIENCE;
 
 const ROWS: u16 = 34;
 const COLUMNS: u16 = 130;
-/// A program draws in several pieces, which come within this time.
+/// Time within which all writes of a single frame arrive.
 const DRAWN_WITHIN: Duration = Duration::from_millis(10);
 
-/// What is on the screen.
+/// The emulated screen.
 struct Screen {
     parser: vt100::Parser,
-    /// How often the program has drawn something.
+    /// Number of output chunks processed.
     drawn: u64,
 }
 
-/// A terminal with a console in it.
+/// A pseudo-terminal running the console.
 pub struct Pane {
-    /// The second part wakes who waits until something is drawn.
+    /// The condition variable is notified after each draw.
     screen: Arc<(Mutex<Screen>, Condvar)>,
     keys: Box<dyn Write + Send>,
     child: Box<dyn Child + Send + Sync>,
@@ -33,7 +33,7 @@ pub struct Pane {
 }
 
 impl Pane {
-    /// Opens `quorumcall` as whoever has this identity.
+    /// Starts `quorumcall` with the given identity file.
     pub fn open(identity: &Path) -> Self {
         Self::run(&["--identity".as_ref(), identity])
     }
@@ -53,7 +53,7 @@ impl Pane {
         Self::start(command)
     }
 
-    /// Runs a shell that people type in, in a folder.
+    /// Runs an interactive shell in `folder`.
     pub fn shell(folder: &Path, environment: &[(&str, &str)]) -> Self {
         let mut command = CommandBuilder::new("bash");
         command.args(["--norc", "--noprofile", "-i"]);
@@ -82,7 +82,7 @@ impl Pane {
         thread::spawn(move || {
             let (screen, is_drawn) = &*shown;
             let mut bytes = [0; 65_536];
-            // Ends with the program.
+            // The loop ends when the program exits.
             while let Ok(count @ 1..) = out.read(&mut bytes) {
                 let mut screen = screen.lock().expect("nobody panicked");
                 screen.parser.process(&bytes[..count]);
@@ -102,31 +102,31 @@ impl Pane {
         self.screen().parser.screen().contents()
     }
 
-    /// The number of the process in the terminal.
+    /// Returns the ID of the child process.
     pub fn process(&self) -> u32 {
         self.child.process_id().expect("it runs")
     }
 
-    /// Gives the terminal another size, as a window does that is drawn larger.
+    /// Resizes the terminal.
     pub fn resize(&self, rows: u16, cols: u16) {
         self.screen().parser.screen_mut().set_size(rows, cols);
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
         self.master.resize(size).expect("a pseudo-terminal");
     }
 
-    /// Whether a program draws on the whole screen.
+    /// Returns whether the alternate screen is active.
     pub fn is_taken(&self) -> bool {
         self.screen().parser.screen().alternate_screen()
     }
 
-    /// Sends a signal to the program in the foreground, as `kill` does.
+    /// Sends `signal` to the foreground process group.
     pub fn signal_foreground(&self, signal: Signal) {
         let group = self.master.process_group_leader().expect("a program is there");
         let group = Pid::from_raw(group).expect("a process");
         kill_process_group(group, signal).expect("it runs");
     }
 
-    /// Types, a moment between the keys; `\r` is Enter.
+    /// Types `keys` with a short pause after each; `\r` is Enter.
     pub fn press(&mut self, keys: &str) {
         for key in keys.chars() {
             self.send(key.encode_utf8(&mut [0; 4]));
@@ -134,18 +134,18 @@ impl Pane {
         }
     }
 
-    /// Sends keys that come at once.
+    /// Sends `keys` in a single write.
     pub fn send(&mut self, keys: &str) {
         self.keys.write_all(keys.as_bytes()).expect("it reads");
         self.keys.flush().expect("it reads");
     }
 
-    /// Looks until all of this is on the screen.
+    /// Waits until the screen contains every string in `all`.
     pub fn until(&self, all: &[&str]) -> String {
         self.until_so(&format!("{all:?}"), |text| all.iter().all(|what| text.contains(what)))
     }
 
-    /// Looks until the screen is as it should be, which `what` says in words.
+    /// Waits until the screen satisfies `is_so`. `what` describes the condition.
     pub fn until_so(&self, what: &str, is_so: impl Fn(&str) -> bool) -> String {
         let begun = Instant::now();
         loop {
@@ -164,35 +164,35 @@ impl Pane {
         }
     }
 
-    /// Waits for a question of a command, and answers it.
+    /// Waits for a prompt and answers it.
     pub fn answer(&mut self, question: &str, keys: &str) {
         self.until(&[question]);
         self.press(keys);
     }
 
-    /// Reads a plan, and says yes to it.
+    /// Waits for a plan and confirms it.
     pub fn consent(&mut self) {
         self.until(&["no, unless you press y"]);
         thread::sleep(Duration::from_millis(600));
         self.press("y");
     }
 
-    /// As if the terminal had been closed: the program hears of it, and has its time to end.
+    /// Simulates closing the terminal: signals the program and waits for it to exit.
     pub fn hang_up(mut self) {
         self.child.clone_killer().kill().expect("it runs");
         self.child.wait().expect("it ended");
     }
 
-    /// Waits until the program has ended by itself; whether it went well.
+    /// Waits for the program to exit and returns whether it succeeded.
     pub fn ended(mut self) -> bool {
         self.child.wait().expect("it ended").success()
     }
 
-    /// Leaves the console; whether it went well.
+    /// Quits the console and returns whether it exited successfully.
     pub fn quit(mut self) -> bool {
         self.press("q");
         let ended = self.child.wait().expect("it ended");
-        // Its last words may still be read.
+        // The final output may not have been read yet.
         let begun = Instant::now();
         while self.is_taken() || self.screen().parser.screen().hide_cursor() {
             assert!(begun.elapsed() < PATIENCE, "the terminal is not given back");
@@ -203,11 +203,11 @@ impl Pane {
 }
 
 impl Drop for Pane {
-    /// Closes the terminal: what is left in it would draw until the last test has ended.
+    /// Closes the terminal. Otherwise its processes would keep drawing until the test run ends.
     fn drop(&mut self) {
         if let Ok(None) = self.child.try_wait() {
             if let Some(group) = self.master.process_group_leader().and_then(Pid::from_raw) {
-                // It may have ended meanwhile.
+                // The process group may already have exited.
                 let _ = kill_process_group(group, Signal::HUP);
             }
             let _ = self.child.kill();

@@ -1,4 +1,5 @@
-//! Five tasks of a shift, each from the first screen by keys alone, in a real terminal. Their keys are counted.
+//! Counts the keystrokes needed for five routine tasks, each started from the overview screen in a
+//! real terminal.
 
 use std::thread;
 use std::time::Duration;
@@ -13,11 +14,12 @@ use super::pane::Pane;
 use super::{carry_out, open_the_centre};
 use crate::cities::{CITIES, found_in};
 
-/// Callers are unserved while no agent is ready; e-mails are not.
+/// Enables voice: calls count as unserved while no agent is ready, unlike e-mails.
 const CALLS: &str =
     "[[queue]]\nid = \"post\"\nname = \"Post\"\nchannels = [\"email\", \"voice\"]\n";
 
-/// Does a task from the first screen: keys, and what is then on the screen. Returns the number of keys.
+/// Performs a task from the overview screen and returns the number of keystrokes. Each step pairs
+/// keys with the expected screen text.
 fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
     pane.press("1");
     pane.until(&["service level"]);
@@ -25,7 +27,8 @@ fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
         match *keys {
             "y\r" => {
                 pane.consent();
-                // The reason of the elevation will do. An Enter that comes before the question is read does not count.
+                // Accept the elevation's reason as the default. The prompt ignores an Enter that
+                // arrives too early.
                 pane.until(&["Why?"]);
                 thread::sleep(Duration::from_millis(600));
                 pane.press("\r");
@@ -38,7 +41,7 @@ fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
 }
 
 #[test]
-fn five_tasks_of_a_shift_take_few_keys() {
+fn five_routine_tasks_take_few_keystrokes() {
     let _turn = Turn::quiet();
     let (cluster, operator) = found_in(&CITIES, "tasks", "wan");
     open_the_centre(&cluster, &operator);
@@ -75,7 +78,7 @@ fn five_tasks_of_a_shift_take_few_keys() {
     operator.until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
 
     let move_and_back = [
-        // The list comes a moment later. The first screen has ids of agents, too, but no names.
+        // The list loads asynchronously. Wait for a name, since the overview also shows agent IDs.
         ("4", "Agent 5"),
         ("*mb\t2h\r", "Move 6 agents to billing for 2h?"),
         ("y\r", "in 1h 59m"),

@@ -1,5 +1,5 @@
-//! A contact centre at work in three cities: front ends that put contacts in all the time, and a server
-//! of desktops that takes them for all agents.
+//! Workload for three sites: ingresses that enqueue contacts continuously, and a desktop server
+//! that handles them for all agents.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
@@ -34,20 +34,20 @@ use tokio::time::{Instant, sleep_until};
 
 use super::ledger::Ledger;
 
-/// The cities; node n is in the n-th.
+/// The sites, in order of node ID.
 pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Variable with the number of agents in the first one.
+/// Environment variable that sets the number of agents at the first site.
 const DRAINED: &str = "QUORUMCALL_DRAINED_AGENTS";
-/// Agents of each.
+/// Number of agents per site.
 pub static AGENTS: LazyLock<[usize; 3]> = LazyLock::new(|| {
     let first = env::var(DRAINED).map_or(40, |text| text.parse().expect("a number"));
     [first, first * 3 / 10, first * 3 / 10]
 });
-/// Conversations last so long, ms, by turns.
+/// Talk times in milliseconds, used round-robin.
 const TALKS_MS: [u64; 5] = [2_000, 3_500, 5_000, 2_500, 4_000];
-/// How long a call may take, elections included.
+/// RPC timeout, including elections.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// Who speaks for the agents.
+/// Principal that acts on behalf of the agents.
 pub const DESK: &str = "desk";
 const QUEUE: &str = "calls";
 
@@ -59,14 +59,14 @@ fn agent(city: &str, number: usize) -> AgentId {
     AgentId::new(&format!("{city}-{number}")).expect("a slug")
 }
 
-/// All agents, each with the node of its city.
+/// Returns all agents, each with its site and that site's node.
 fn agents() -> impl Iterator<Item = (AgentId, &'static str, NodeId)> {
     CITIES.into_iter().zip(*AGENTS).zip(1..).flat_map(|((city, count), node)| {
         (0..count).map(move |number| (agent(city, number), city, NodeId(node)))
     })
 }
 
-/// What an operator configures.
+/// Returns the commands that configure the centre.
 pub fn configuration() -> Vec<Command> {
     let grant = |name: &str, role, site| {
         let roles = Roles::of(&[role]);
@@ -80,7 +80,7 @@ pub fn configuration() -> Vec<Command> {
     let id = QueueId::new(QUEUE).expect("a slug");
     let config = QueueConfig {
         channels: Channels::of(&[Channel::Voice]),
-        // A machine that is busy with other things is slow, and nobody is to ring out for that.
+        // Long timeouts prevent RONA on a loaded machine.
         offer_timeout: Millis::seconds(600),
         connect_timeout: Millis::seconds(600),
         wrap_up: Millis::ZERO,
@@ -105,7 +105,7 @@ pub fn edge(city: &str) -> String {
     format!("edge-{city}")
 }
 
-/// Has commands carried out by one node, all at once; their replies.
+/// Pipelines `commands` to one node and returns the replies.
 pub async fn carry_out(client: &Client, who: &str, commands: Vec<Command>) -> Vec<Reply> {
     let (_, channel) = client.nodes().next().expect("a node");
     let mut stream = CommandStream::open(channel.clone()).await.expect("a stream");
@@ -130,7 +130,7 @@ pub async fn carry_out(client: &Client, who: &str, commands: Vec<Command>) -> Ve
     replies.into_values().collect()
 }
 
-/// Logs everybody in, and makes them ready.
+/// Logs in all agents and makes them ready.
 pub async fn come_to_work(client: &Client) {
     let log_in = |(agent, _, node)| AgentCommand::LogIn { agent, node }.into();
     let sessions = carry_out(client, DESK, agents().map(log_in).collect()).await;
@@ -141,7 +141,7 @@ pub async fn come_to_work(client: &Client) {
     carry_out(client, DESK, ready.collect()).await;
 }
 
-/// The endpoints of a front end: its own city first.
+/// Returns the endpoints for an ingress, local site first.
 pub fn endpoints(client: &Client, city: &str) -> Vec<Endpoint> {
     let nodes = CITIES.into_iter().zip(client.nodes());
     let mut endpoints: Vec<_> = nodes
@@ -155,8 +155,8 @@ pub fn endpoints(client: &Client, city: &str) -> Vec<Endpoint> {
     endpoints
 }
 
-/// A front end: keeps as many contacts in as ever, until it closes, and until none is left then. The
-/// contacts that were acknowledged.
+/// Runs an ingress that keeps a constant number of contacts live until `open` turns false, then
+/// waits for them to close. Returns the acknowledged contacts.
 pub async fn front_end(
     city: &str,
     client: Client,
@@ -166,7 +166,7 @@ pub async fn front_end(
     let mut acknowledged = BTreeSet::new();
     let mut alive = BTreeSet::new();
     let mut made = 0;
-    // More in all than there are agents.
+    // In total, the ingresses keep more contacts live than there are agents.
     let at_a_time = AGENTS.iter().sum::<usize>() * 2 / 5;
     loop {
         let is_open = *open.borrow_and_update();
@@ -218,8 +218,8 @@ pub async fn front_end(
     }
 }
 
-/// The server of desktops: takes what is offered, and ends it in time. What it sees goes into the ledger
-/// first. Ends when it is told to.
+/// Runs the desktop server until it is signalled to stop: accepts offers and ends each contact
+/// after its talk time. Events are recorded in the ledger first.
 pub async fn desk(
     client: Client,
     mut seen: Watch,
@@ -276,7 +276,7 @@ pub async fn desk(
     }
 }
 
-/// What is refused is over by now: the ledger knows.
+/// Accepts an offer. A rejection means that the offer has ended, which the ledger records.
 async fn accepts(client: Client, accept: Accept) {
     let asked = client.command(|channel| {
         let accept = accept.clone();

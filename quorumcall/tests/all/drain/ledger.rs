@@ -1,43 +1,43 @@
-//! A second account of a city that is drained, kept from what a watch tells.
+//! Independent model of a draining site, built from watch events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acd::event::{ContactEvent, Event, SiteState};
 
-/// What agents of the city have.
+/// Work held by the site's agents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Left {
-    /// Before them, or being connected to them.
+    /// Contacts that are offered or connecting.
     pub offered: u64,
-    /// Conversations.
+    /// Connected contacts.
     pub talking: u64,
 }
 
-/// A second account.
+/// Independent record of a site's state and work.
 pub struct Ledger {
     city: &'static str,
-    /// Contacts with agents of the city; whether they talk.
+    /// Contacts assigned to the site's agents, and whether each is connected.
     there: BTreeMap<String, bool>,
-    /// What they had from an index on.
+    /// Remaining work, keyed by the log index at which it changed.
     left: BTreeMap<u64, Left>,
-    /// The states of the city, from an index on.
+    /// Site state changes, with their log indexes.
     pub states: Vec<(u64, SiteState)>,
-    /// Who led, from an index on.
+    /// Leader changes, with their log indexes.
     pub leaders: Vec<(u64, u64)>,
-    /// Offers to agents of the city while it was given none.
+    /// Offers made to the site's agents while the site was to receive none.
     pub wrong_offers: Vec<(u64, String)>,
-    /// Offers to agents of the city since it was last given some.
+    /// Number of offers to the site's agents since the site last became eligible for offers.
     pub offers: u64,
-    /// Contacts that are in.
+    /// Live contacts.
     pub live: BTreeSet<String>,
-    /// Contacts that are over.
+    /// Closed contacts.
     pub closed: BTreeSet<String>,
-    /// The last entry it knows of.
+    /// Index of the last entry seen.
     pub last: u64,
 }
 
 impl Ledger {
-    /// Of a city that is in service, without contacts.
+    /// Creates a ledger for an active site without contacts.
     pub fn new(city: &'static str) -> Self {
         Self {
             city,
@@ -53,7 +53,7 @@ impl Ledger {
         }
     }
 
-    /// What happened in an entry.
+    /// Records the events of one log entry.
     pub fn note(&mut self, index: u64, events: &[Event]) {
         for event in events {
             match event {
@@ -102,24 +102,24 @@ impl Ledger {
         }
     }
 
-    /// The state of the city.
+    /// Returns the current site state.
     pub fn state(&self) -> SiteState {
         self.states.last().expect("it began in one").1
     }
 
-    /// Where it was first in a state, after it left service.
+    /// Returns the index at which the site first entered `state` after leaving service.
     pub fn since(&self, state: SiteState) -> Option<u64> {
         self.states.iter().skip(1).find(|(_, other)| *other == state).map(|(index, _)| *index)
     }
 
-    /// What agents of the city had at an index; none: it does not know yet.
+    /// Returns the remaining work at `index`, or `None` if the ledger has not reached that index.
     pub fn left_at(&self, index: u64) -> Option<Left> {
         let known = self.left.range(..=index).next_back().map(|(_, left)| *left);
-        // An entry in which nothing happened is not told: what is told later says so.
+        // Entries without events are not delivered, so only a later entry confirms them.
         known.filter(|_| self.last >= index)
     }
 
-    /// What they have now.
+    /// Returns the current remaining work.
     pub fn left(&self) -> Left {
         self.left.last_key_value().map(|(_, left)| *left).unwrap_or_default()
     }

@@ -1,5 +1,5 @@
-//! A city of busy agents is drained while contacts keep coming, by an operator whose terminal dies:
-//! real processes in three cities, judged by the log.
+//! Drains a busy site under continuous load while the operator's terminal dies. Uses real processes
+//! at three sites and checks the outcome against the log.
 
 mod floor;
 mod ledger;
@@ -28,7 +28,7 @@ use tokio::time::sleep;
 use crate::cities::{PATIENCE, patiently};
 
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// The city that is drained, and leads.
+/// The site to drain, which also hosts the leader.
 const CITY: &str = CITIES[0];
 
 fn found() -> LocalCluster {
@@ -36,7 +36,7 @@ fn found() -> LocalCluster {
     let plan = LocalPlan {
         name: "Three cities".into(),
         nodes: CITIES.map(site).to_vec(),
-        // A machine that is busy with other things elects nobody for that.
+        // This profile avoids spurious elections on a loaded machine.
         profile: "wan",
         replay: false,
         settings: String::new(),
@@ -47,7 +47,7 @@ fn found() -> LocalCluster {
     cluster
 }
 
-/// An operator's program.
+/// Builds a CLI command that uses `identity`.
 fn quorumcall(identity: &Path, args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     command.arg("--identity").arg(identity).args(args);
@@ -73,7 +73,7 @@ fn client(cluster: &LocalCluster, who: &str) -> Client {
     Client::new(&identity, &endpoints.collect::<Vec<_>>(), PATIENCE).expect("a way")
 }
 
-/// Looks until it is so.
+/// Polls until `is_so` returns `true`.
 async fn until(what: &str, mut is_so: impl AsyncFnMut() -> bool) {
     let begun = Instant::now();
     while !is_so().await {
@@ -82,7 +82,7 @@ async fn until(what: &str, mut is_so: impl AsyncFnMut() -> bool) {
     }
 }
 
-/// What the node of another city says of the one that is drained.
+/// Queries another site's node for the impact on the drained site.
 async fn impact(client: &Client) -> api::GetSiteImpactResponse {
     let (_, channel) = client.nodes().nth(1).expect("three nodes");
     let request = api::GetSiteImpactRequest { linearizable: false, site: CITY.to_owned() };
@@ -91,7 +91,7 @@ async fn impact(client: &Client) -> api::GetSiteImpactResponse {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[allow(clippy::await_holding_lock, reason = "no other task of this test takes a turn")]
-async fn a_city_of_busy_agents_is_drained_although_the_terminal_that_asked_dies() {
+async fn busy_site_drains_after_requesting_terminal_dies() {
     let _turn = Turn::loaded();
     let cluster = found();
     let operator_path = cluster.operator_path();
@@ -114,7 +114,7 @@ async fn a_city_of_busy_agents_is_drained_although_the_terminal_that_asked_dies(
     serving(&operator, true).await.expect("nodes that serve");
     come_to_work(&desk).await;
 
-    // Everybody works, and the city leads.
+    // Wait until all agents are busy and the site hosts the leader.
     let (_, elsewhere) = operator.nodes().nth(1).expect("three nodes");
     let mut seen = Watch::open(elsewhere.clone(), None, &[]).await.expect("a watch");
     seen.started().await.expect("it stands");
@@ -133,7 +133,7 @@ async fn a_city_of_busy_agents_is_drained_although_the_terminal_that_asked_dies(
     let (_, leader) = operator.transfer_leader(&choice, None).await.expect("it can lead");
     assert_eq!(leader, Some(1));
 
-    // The drain is asked for by a process that is killed as soon as it is known.
+    // Request the drain, and kill the requesting process as soon as the drain is visible.
     let args = ["site", "drain", CITY, "--reason", "works", "--yes", "--wait"];
     let mut terminal = quorumcall(&operator_path, &args);
     let mut terminal =
@@ -145,7 +145,7 @@ async fn a_city_of_busy_agents_is_drained_although_the_terminal_that_asked_dies(
     let busy = account().left();
     assert!(busy.talking > 0, "it is killed while there is work left");
 
-    // What is told of the progress is what the log says, all the way.
+    // Reported progress must match the log throughout.
     let mut told = Vec::new();
     until("the city is drained", async || {
         let answer = impact(&operator).await;
@@ -178,7 +178,7 @@ async fn a_city_of_busy_agents_is_drained_although_the_terminal_that_asked_dies(
         let cordon = account.since(SiteState::Draining).expect("it was drained");
         let drained = account.since(SiteState::Drained).expect("it is drained");
         let led = |at: u64| account.leaders.iter().rfind(|(from, _)| *from <= at).map(|(_, n)| *n);
-        // Should a slow machine have elected somebody in between, the lead need not leave.
+        // If a slow machine caused an election in between, leadership need not move.
         if led(cordon) == Some(1) {
             let left = account.leaders.iter().find(|(from, node)| *from > cordon && *node != 1);
             let (left, _) = left.expect("the lead left");
@@ -189,7 +189,7 @@ async fn a_city_of_busy_agents_is_drained_although_the_terminal_that_asked_dies(
         assert!(account.live.len() > AGENTS[1] + AGENTS[2], "others go on waiting");
     }
 
-    // It is put back, and works again.
+    // Return the site to service and check that it gets work again.
     let back = ["site", "return", CITY, "--reason", "works are over", "--yes", "-o", "json"];
     let back: &'static [&'static str] = Box::leak(Box::new(back));
     assert_eq!(json(operator_path, back).await["state"], "active");

@@ -1,6 +1,7 @@
-//! What people can press: whether they see all of it, and can read it, on each screen and in each language.
+//! Checks that every control is fully visible and legible on each screen size and in each language.
 //!
-//! Tests do each act once, and look at the page before. So no act is done nine times.
+//! Tests inspect the page before an action and then perform it once, rather than once for each of
+//! the nine combinations.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -12,21 +13,21 @@ use super::axe;
 use super::page::Page;
 use super::words::in_language;
 
-/// A telephone, a laptop, and a screen on the wall: width, height, and pixels of the screen for each of the page.
+/// Phone, laptop and wallboard viewports: width, height and device pixel ratio.
 const SCREENS: [(u32, u32, u32); 3] = [(390, 844, 2), (1366, 768, 1), (1920, 1080, 1)];
-/// English is the last one: tests go on in it.
+/// Languages to check. English is last because the tests continue in it.
 const LANGUAGES: [Language; 3] = [Language::Ukrainian, Language::Russian, Language::English];
 const SCRIPT: &str = include_str!("acts.js");
 
-/// Looks at pages while somebody works on them.
+/// Inspects a page's controls in the course of a test.
 pub struct Acts {
-    /// The screen with which the next look begins.
+    /// Index of the screen size with which the next inspection starts.
     next: Cell<usize>,
-    /// The English texts of what it has seen.
+    /// English labels of the controls seen so far.
     seen: RefCell<BTreeSet<String>>,
 }
 
-/// The list that a function of the script gives.
+/// Calls a function in `SCRIPT` and returns the resulting list.
 fn ask(page: &Page<'_>, function: &str) -> Vec<Value> {
     match page.run(&format!("{}.{function}", SCRIPT.trim_end())) {
         Value::Array(list) => list,
@@ -35,12 +36,13 @@ fn ask(page: &Page<'_>, function: &str) -> Vec<Value> {
 }
 
 impl Acts {
-    /// Tests begin with different screens, so that they combine them with the languages in all ways.
+    /// Creates an inspector that starts at `screen`. Tests use different values to cover every
+    /// combination of screen size and language.
     pub fn beginning_with(screen: usize) -> Self {
         Self { next: Cell::new(screen), seen: RefCell::default() }
     }
 
-    /// Looks at all that can be pressed now: once on each screen, and once in each language.
+    /// Checks all currently available controls, once per screen size and once per language.
     pub fn look(&self, page: &Page<'_>) {
         let first = self.next.get();
         self.next.set(first + 1);
@@ -53,7 +55,7 @@ impl Acts {
                 let (english, says) = (text("english"), text("says"));
                 let here = format!("{says:?} in {language:?} at {width}×{height}");
                 assert_eq!(text("trouble"), "", "{here}");
-                // What people have written is the same everywhere.
+                // User-supplied text is not translated.
                 if !english.is_empty() {
                     assert_eq!(says, in_language(language, english), "{here}");
                     assert_eq!(says == english, language == Language::English, "{here}");
@@ -64,7 +66,8 @@ impl Acts {
         axe::check(page);
     }
 
-    /// Makes sure that it has seen each button in these parts of the markup, so that no new one is left out.
+    /// Asserts that every button under the selector `parts` has been inspected, so that new buttons
+    /// cannot be missed.
     pub fn have_been_seen(&self, page: &Page<'_>, parts: &str) {
         let all = ask(page, &format!("ever({})", json!(parts)));
         assert!(!all.is_empty(), "{parts} has buttons");

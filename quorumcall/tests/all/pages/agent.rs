@@ -1,4 +1,4 @@
-//! What an agent does in a day.
+//! Everyday workflows in the agent workspace.
 
 use language::Language;
 use serde_json::json;
@@ -8,11 +8,11 @@ use super::centre::Centre;
 use super::page::Page;
 use super::screens::SCREENS;
 
-/// The seconds on an agent's clock.
+/// Script that returns the agent's timer in seconds.
 const SECONDS: &str = "document.getElementById('clock').textContent.split(':')
     .reduce((seconds, part) => 60 * seconds + Number(part), 0)";
 
-/// Answers what is offered, notes something about it, and ends it with the first result.
+/// Answers the offer, adds notes, and ends the contact with the first disposition.
 pub fn handle(page: &Page<'_>, notes: &str) {
     page.find("button", "Answer");
     page.press("Enter");
@@ -25,7 +25,7 @@ pub fn handle(page: &Page<'_>, notes: &str) {
     page.find("heading", "Ready");
 }
 
-/// Passes a day, from getting ready to signing out: by keys, or on a screen that is touched.
+/// Runs through a working day, from going ready to signing out, by keyboard or by touch.
 fn pass_day(centre: &Centre, anna: &Page<'_>, ihor: &Page<'_>, language: Language, has_keys: bool) {
     let code = language.code();
     let [lunch, solved] = match language {
@@ -39,7 +39,7 @@ fn pass_day(centre: &Centre, anna: &Page<'_>, ihor: &Page<'_>, language: Languag
     };
     let until = |state: &str| anna.until_said("state", state);
 
-    // Whether the list of breaks is there yet or not.
+    // This must work whether or not the break list has loaded.
     until("Not ready");
     act("Alt+P", "Break");
     anna.find("dialog", "Break");
@@ -64,7 +64,7 @@ fn pass_day(centre: &Centre, anna: &Page<'_>, ihor: &Page<'_>, language: Languag
     act("Alt+H", "Resume");
     until("Writing");
 
-    // Passed on to the only queue with this name, and the notes with it.
+    // Transfer the contact, with its notes, to the only matching queue.
     anna.fill("textbox", "Notes, also for colleagues", "Pays on Friday.");
     act("Alt+T", "Pass on");
     anna.fill("searchbox", "Colleague, queue or number", "compl");
@@ -90,7 +90,7 @@ fn pass_day(centre: &Centre, anna: &Page<'_>, ihor: &Page<'_>, language: Languag
     ihor.press("Alt+F");
     ihor.find("heading", "Ready");
 
-    // Whoever has this customer next knows all of it.
+    // The next agent for this customer sees the earlier contact.
     let reminder = format!("reminder-{code}");
     centre.write(&reminder, "billing", &customer);
     anna.until(&["Earlier contacts", solved, "Pays on Friday."]);
@@ -115,7 +115,7 @@ fn pass_day(centre: &Centre, anna: &Page<'_>, ihor: &Page<'_>, language: Languag
 }
 
 #[test]
-fn an_agent_passes_days_on_three_screens_in_three_languages() {
+fn agent_workflow_on_three_screens_in_three_languages() {
     let Some(centre) = Centre::shared() else { return };
     let ihor = centre.begin("ihor", &centre.gateway);
     let anna = centre.welcome("anna", &centre.gateway);
@@ -125,16 +125,16 @@ fn an_agent_passes_days_on_three_screens_in_three_languages() {
         if language != Language::English {
             anna.speak(language);
             centre.sign_in(&anna, "anna");
-            // Her day has what she has done before.
+            // Her daily statistics include the earlier work.
             anna.until_true("Number(document.querySelector('#day td')?.textContent) > 0");
         }
-        // An upright screen is that of a telephone.
+        // Portrait screens are phones, and use touch.
         pass_day(&centre, &anna, &ihor, language, width > height);
     }
 }
 
 #[test]
-fn a_refresh_and_a_second_tab_change_nothing() {
+fn reload_and_second_tab_preserve_state() {
     let Some(centre) = Centre::shared() else { return };
     let borys = centre.begin("borys", &centre.gateway);
     centre.write("question", "support", &json!({ "name": "Max Example" }));
@@ -161,7 +161,7 @@ fn a_refresh_and_a_second_tab_change_nothing() {
     second.press("Alt+H");
     second.find("heading", "Writing");
 
-    // Nobody signs out of a conversation, from whatever page.
+    // No page allows signing out during a conversation.
     let floor = format!("http://{}/floor#report", centre.gateway.address);
     let floor = second.open_beside(&floor);
     floor.until(&["You may not do this."]);
@@ -171,7 +171,7 @@ fn a_refresh_and_a_second_tab_change_nothing() {
 }
 
 #[test]
-fn a_colleague_is_asked_and_takes_the_customer() {
+fn consulted_colleague_takes_over_customer() {
     let Some(centre) = Centre::shared() else { return };
     let (ostap, nina) =
         (centre.begin("ostap", &centre.gateway), centre.begin("nina", &centre.gateway));
@@ -184,7 +184,7 @@ fn a_colleague_is_asked_and_takes_the_customer() {
     nina.run("void (window.ostap = document.querySelector('[name=to][value*=ostap]'))");
     nina.fill("searchbox", "Colleague, queue or number", "ostap");
     nina.until_true("document.querySelectorAll('[name=to]').length === 1");
-    // The list has changed while she was about to press his name.
+    // Click a stale element: the list changed just before she selected his name.
     nina.run("ostap.click()");
     ostap.until(&["A colleague asks you about a customer."]);
     ostap.press("Enter");
@@ -195,7 +195,7 @@ fn a_colleague_is_asked_and_takes_the_customer() {
 }
 
 #[test]
-fn an_agent_sees_how_long_an_offer_waits_declines_it_ends_work_and_begins_again_also_elsewhere() {
+fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     let Some(centre) = Centre::shared() else { return };
     let solomia = centre.begin("solomia", &centre.gateway);
     solomia.until_true(&format!("(window.readyFor ??= {SECONDS}) < {SECONDS}"));
@@ -220,7 +220,8 @@ fn an_agent_sees_how_long_an_offer_waits_declines_it_ends_work_and_begins_again_
     solomia.find("heading", "Not ready");
     solomia.until(&["You have just begun."]);
 
-    // A page that has lost its gateway a moment ago takes her back, and the other desk says it.
+    // A page that has just lost its gateway reclaims the session, so either page may show the
+    // notice.
     let other = centre.open("");
     centre.sign_in(&other, "solomia");
     let is_left = |desk: &Page<'_>| desk.says("You work elsewhere now");
@@ -229,7 +230,7 @@ fn an_agent_sees_how_long_an_offer_waits_declines_it_ends_work_and_begins_again_
 }
 
 #[test]
-fn an_agent_who_let_e_mails_ring_takes_them_again_also_from_a_colleague() {
+fn agent_resumes_email_after_rona_and_accepts_transfers() {
     let Some(centre) = Centre::shared() else { return };
     let khrystyna = centre.begin("khrystyna", &centre.gateway);
     let arsen = centre.begin("arsen", &centre.gateway);
@@ -255,10 +256,10 @@ fn an_agent_who_let_e_mails_ring_takes_them_again_also_from_a_colleague() {
 }
 
 #[test]
-fn customers_are_in_the_agents_window_as_soon_as_they_come_also_if_nobody_presses_answer() {
+fn screen_pop_opens_on_offer_and_with_auto_answer() {
     let Some(centre) = Centre::shared() else { return };
     let yulia = centre.welcome("yulia", &centre.gateway);
-    // By then, the page knows that her customers are in a CRM.
+    // Once the statistics appear, the page has also loaded the CRM settings.
     yulia.until_true("document.querySelector('#day td') !== null");
     yulia.find("heading", "Not ready");
     yulia.press("Alt+R");
@@ -282,7 +283,7 @@ fn customers_are_in_the_agents_window_as_soon_as_they_come_also_if_nobody_presse
 }
 
 #[test]
-fn an_offer_rings_and_notifies_while_nobody_looks() {
+fn offer_rings_and_notifies_in_background() {
     let Some(centre) = Centre::shared() else { return };
     let nadia = centre.begin("nadia", &centre.gateway);
     nadia.run(

@@ -1,4 +1,4 @@
-//! Whether people who hear a page, have no mouse or see little can use it, as far as [axe-core] can tell.
+//! Accessibility checks using [axe-core]: screen readers, keyboard-only use and low vision.
 //!
 //! [axe-core]: https://github.com/dequelabs/axe-core
 
@@ -8,15 +8,16 @@ use serde_json::json;
 
 use super::page::Page;
 
-/// Gives the rules that elements break. Whatever is open lies over the others.
+/// Script that returns the rule violations. An open dialog covers the page, so only the dialog is
+/// checked.
 const BROKEN: &str = "rules => axe.run(document.querySelector('dialog[open]') ?? document, {
     iframes: false, preload: false, resultTypes: ['violations'], runOnly: rules,
 }).then(({violations}) => violations.flatMap(({id, nodes}) =>
     nodes.map(({html, failureSummary}) => `${id}: ${html}: ${failureSummary}`)), String)";
-/// The colours differ, and nothing else.
+/// Colour schemes and the rules to check in each. The schemes differ only in colour.
 const LOOKS: [(&str, &str); 2] = [("dark", "['color-contrast']"), ("light", "undefined")];
 
-/// Makes sure that a page, or the form that is open there, breaks no rule in the light and in the dark look.
+/// Asserts that the page, or its open dialog, has no violations in the light and dark themes.
 pub fn check(page: &Page<'_>) {
     let library = test_support::cache().join("clients/node_modules/axe-core/axe.min.js");
     let Ok(axe) = fs::read_to_string(&library) else {
@@ -24,12 +25,12 @@ pub fn check(page: &Page<'_>) {
         test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
         return;
     };
-    // What is being done is pale for a moment.
+    // Busy elements are dimmed temporarily.
     page.until_true(
         "![...(document.querySelector('dialog[open]') ?? document).querySelectorAll('[aria-busy=true]')]
             .some(one => one.checkVisibility())",
     );
-    // Tests look at most pages again and again.
+    // Most pages are checked repeatedly, so inject the library only once.
     if page.run("typeof axe") != "object" {
         page.run(&axe);
     }

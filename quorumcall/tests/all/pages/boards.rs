@@ -1,4 +1,4 @@
-//! The supervisor's page, and the screen on the wall.
+//! Supervisor dashboard and wallboard tests.
 
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
@@ -9,7 +9,7 @@ use super::axe;
 use super::centre::{Centre, serve};
 use crate::world::address;
 
-/// Lets a day pass for a page. From then on, its pauses are short.
+/// Script that advances the page's clock by a day and shortens later timeouts.
 const A_DAY_LATER: &str = "(() => {
     const [now, wait] = [performance.now.bind(performance), setTimeout]
     performance.now = () => now() + 86_400_000
@@ -17,7 +17,7 @@ const A_DAY_LATER: &str = "(() => {
     return window.isOld = true
 })()";
 
-/// Plays the curves of a gateway that knows the last half an hour, and has the page ask for them at once.
+/// Script that mocks time series for the last half hour and makes the page fetch them immediately.
 const HALF_AN_HOUR: &str = "(() => {
     const [now, send] = [performance.now.bind(performance), fetch]
     const at = ago => new Date(Date.now() - ago).toISOString()
@@ -28,7 +28,7 @@ const HALF_AN_HOUR: &str = "(() => {
     return true
 })()";
 
-/// Plays a centre whose agents do all kinds of things, some of them few.
+/// Script that mocks agents in every state, some states with very few agents.
 const ALL_KINDS: &str = "(() => {
     const [send, since] = [fetch, new Date().toISOString()]
     const counts = {talking: 15, ringing: 8, 'wrap-up': 2, ready: 36, 'not-ready': 12, unreachable: 3}
@@ -38,7 +38,8 @@ const ALL_KINDS: &str = "(() => {
     window.fetch = async (to, how) => (to.includes('/v1/agents') ? roster() : send(to, how))
     return true
 })()";
-/// Whether the wallboard shows the whole title of each group of them. Widths are rounded.
+/// Script that checks that no agent group title on the wallboard is truncated. Allows for rounded
+/// widths.
 const HAS_WHOLE_TITLES: &str = "(() => {
     const titles = [...document.querySelectorAll('#agents p')]
     const all = [document.getElementById('agents'), ...titles]
@@ -46,7 +47,7 @@ const HAS_WHOLE_TITLES: &str = "(() => {
 })()";
 
 #[test]
-fn an_agent_sees_who_has_given_them_a_break_and_who_has_logged_them_out() {
+fn agent_sees_which_supervisor_changed_their_state() {
     let Some(centre) = Centre::shared() else { return };
     let taras = centre.begin("taras", &centre.gateway);
     let olena = centre.welcome("olena", &centre.gateway);
@@ -58,7 +59,7 @@ fn an_agent_sees_who_has_given_them_a_break_and_who_has_logged_them_out() {
     };
     centre.write("repair", "repairs", &json!({}));
     taras.find("button", "Not now");
-    // What is planned from older news is not done.
+    // Wait for the update: an action planned from stale state is rejected.
     olena.until_true(
         "document.querySelector('#agents > [data-key=ringing]')?.textContent.includes('Taras')",
     );
@@ -73,7 +74,7 @@ fn an_agent_sees_who_has_given_them_a_break_and_who_has_logged_them_out() {
 }
 
 #[test]
-fn a_supervisor_moves_an_agent_to_another_queue_and_back() {
+fn supervisor_moves_agent_to_another_queue_and_back() {
     let Some(centre) = Centre::shared() else { return };
     let marko = centre.begin("marko", &centre.gateway);
     let lesia = centre.welcome("lesia", &centre.gateway);
@@ -98,7 +99,7 @@ fn a_supervisor_moves_an_agent_to_another_queue_and_back() {
     lesia.choose("For how long", "no longer: back to the usual queues");
     lesia.until(&["Then serves: Warranty."]);
     lesia.fill("textbox", "Reason", "few letters");
-    // It is done, but the page never hears of it.
+    // The action succeeds, but its response is lost.
     lesia.run(
         "window.send = fetch;
         window.fetch = async (to, how) => {
@@ -121,7 +122,7 @@ fn a_supervisor_moves_an_agent_to_another_queue_and_back() {
 }
 
 #[test]
-fn a_queue_is_closed_with_all_who_wait_and_opened_again() {
+fn queue_closes_for_waiting_contacts_and_reopens() {
     let Some(centre) = Centre::shared() else { return };
     centre.write("stand", "fairs", &json!({}));
     let bohdan = centre.welcome("bohdan", &centre.gateway);
@@ -160,7 +161,7 @@ fn a_queue_is_closed_with_all_who_wait_and_opened_again() {
 }
 
 #[test]
-fn what_a_supervisor_pressed_while_no_gateway_answered_is_not_done_later() {
+fn supervisor_action_during_outage_is_not_executed_later() {
     let Some(centre) = Centre::shared() else { return };
     let here = address();
     let kyiv = serve(&centre.world, "kyiv", &here, &here);
@@ -176,12 +177,12 @@ fn what_a_supervisor_pressed_while_no_gateway_answered_is_not_done_later() {
     polina.click("button", "Do it");
     polina.until(&["This is not current"]);
     kill_process(kyiv.id(), Signal::CONT).expect("it runs");
-    // On a busy machine, the page may have given up before.
+    // On a busy machine, the page may have timed out first.
     polina.until_so("what became of it", |seen| {
         let says = |words: &str| seen.iter().any(|one| one.name.contains(words));
         says("so it was not done") || says("It may have been done")
     });
-    // The form has kept what was filled in.
+    // The form has kept its input.
     polina.click("button", "Do it");
     polina.until(&["Example ferries: done"]);
     let trail = centre.world.must(&["audit", "list"]);
@@ -189,7 +190,7 @@ fn what_a_supervisor_pressed_while_no_gateway_answered_is_not_done_later() {
 }
 
 #[test]
-fn a_supervisor_moves_a_contact_that_waits_and_turns_another_one_away() {
+fn supervisor_moves_and_rejects_waiting_contacts() {
     let Some(centre) = Centre::shared() else { return };
     centre.write("tour-1", "tours", &json!({ "name": "Max Example" }));
     let ruslana = centre.welcome("ruslana", &centre.gateway);
@@ -232,7 +233,8 @@ fn a_supervisor_listens_to_a_conversation_and_says_why() {
     roman.until_said("state", "Writing");
     let yana = centre.welcome("yana", &centre.gateway);
     yana.find("heading", "Queues");
-    // Of a letter there is nothing to hear. There are no phones here, so the page takes it for a call.
+    // An e-mail cannot be monitored, and there are no phones here, so make the page treat it as a
+    // call.
     yana.run(
         "window.send = fetch;
         window.fetch = async (to, how) => {
@@ -255,12 +257,12 @@ fn a_supervisor_listens_to_a_conversation_and_says_why() {
     acts.have_been_seen(&yana, "#steer, #listen");
     yana.click("button", "Do it");
     yana.until(&["Roman: done"]);
-    // The next time, it is the same phone.
+    // The form remembers the phone.
     yana.click("button", "Roman");
     yana.click("button", "Listen in");
     yana.until_filled("7001");
     yana.until_true("document.querySelector('#listen [name=site]').value === 'lviv'");
-    // There is no telephone system here that could say so.
+    // Mock the error, since there is no PBX to report it.
     yana.run(
         "window.sent = fetch;
         window.fetch = async (to, how) => {
@@ -276,7 +278,7 @@ fn a_supervisor_listens_to_a_conversation_and_says_why() {
 }
 
 #[test]
-fn a_supervisor_compares_a_day_with_the_week_before_and_sees_whom_to_call_back() {
+fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
     let Some(centre) = Centre::shared() else { return };
     centre.write("lost-parcel", "parcels", &json!({ "from": "+380441112233" }));
     centre.withdraw("lost-parcel");
@@ -297,7 +299,7 @@ fn a_supervisor_compares_a_day_with_the_week_before_and_sees_whom_to_call_back()
     ivanna.until_true("document.querySelector('#period [name=repeat_days]').disabled");
     ivanna.click("button", "Show");
     ivanna.until(&["Let ring"]);
-    // The title of a month has its first and its last day.
+    // A month's title shows its first and last day.
     ivanna.click("link", "Last month");
     ivanna.find("heading", " – ");
     ivanna.click("link", "Yesterday");
@@ -308,14 +310,14 @@ fn a_supervisor_compares_a_day_with_the_week_before_and_sees_whom_to_call_back()
     ivanna.until(&["+380 44 111 22 33"]);
     axe::check(&ivanna);
 
-    // Each number leads to what is behind it.
+    // Each number links to the underlying contacts.
     ivanna.click("link", "Today");
     let gave_up = "document.querySelector('#report [href*=\"queue=parcels\"][href*=abandoned]')";
     ivanna.until_true(&format!("{gave_up} !== null"));
     ivanna.run(&format!("{gave_up}.click()"));
     ivanna.until(&["Gave up · Parcels", "+380 44 111 22 33"]);
 
-    // Today is that of the centre, wherever she is.
+    // "Today" uses the centre's time zone, not the browser's.
     ivanna.travel(&centre.far_away());
     ivanna.go(&format!("http://{}/floor", centre.gateway.address));
     ivanna.click("link", "Today");
@@ -323,7 +325,7 @@ fn a_supervisor_compares_a_day_with_the_week_before_and_sees_whom_to_call_back()
 }
 
 #[test]
-fn the_time_of_breaks_leads_to_each_break() {
+fn break_time_drills_down_to_individual_breaks() {
     let Some(centre) = Centre::shared() else { return };
     let hanna = centre.begin("hanna", &centre.gateway);
     hanna.press("Alt+P");
@@ -341,7 +343,7 @@ fn the_time_of_breaks_leads_to_each_break() {
     }
     axe::check(&stefania);
 
-    // Reports lead there.
+    // Reports link to the same view.
     stefania.go(&format!("http://{}/floor#contacts?counted_as=breaks", centre.gateway.address));
     stefania.click("link", "Hanna");
     stefania.find("heading", "Breaks · Hanna");
@@ -352,13 +354,13 @@ fn the_time_of_breaks_leads_to_each_break() {
 }
 
 #[test]
-fn what_a_supervisor_had_open_goes_when_they_are_signed_out() {
+fn sign_out_clears_open_supervisor_views() {
     let Some(centre) = Centre::shared() else { return };
     let maria = centre.welcome("maria", &centre.gateway);
     maria.find("heading", "Queues");
     maria.fill("searchbox", "Name", "Nobody");
     maria.until(&["No agent found."]);
-    // Who is not at work can be given other queues for the next day.
+    // Logged-out agents can be assigned other queues for the next day.
     maria.fill("searchbox", "Name", "Zoya");
     maria.until(&["1 not at work"]);
     maria.click("button", "Zoya");
@@ -371,12 +373,12 @@ fn what_a_supervisor_had_open_goes_when_they_are_signed_out() {
     maria.run("document.getElementById('sign-out').click()");
     maria.find("heading", "Sign in");
     axe::check(&maria);
-    // The next person looks at that tab.
+    // The next user switches to that tab.
     report.run("document.dispatchEvent(new Event('visibilitychange'))");
     report.find("heading", "Sign in");
     report.until_true("document.querySelector('#report h1').textContent === ''");
 
-    // Whoever has forgotten the password is invited again.
+    // A forgotten password is reset by a new invitation.
     let pages = &centre.gateway.pages;
     let link = centre.world.must(&["identity", "invite", "maria", "--address", pages]);
     let invitation = centre.visit(link.trim());
@@ -385,12 +387,12 @@ fn what_a_supervisor_had_open_goes_when_they_are_signed_out() {
 }
 
 #[test]
-fn whoever_comes_back_to_the_numbers_of_before_is_told_that_they_are_old() {
+fn dashboard_warns_of_stale_data_on_return() {
     let Some(centre) = Centre::shared() else { return };
     let halyna = centre.welcome("halyna", &centre.gateway);
     halyna.find("heading", "Queues");
     halyna.until_true("document.getElementById('time').textContent !== ''");
-    // She may change nobody, so nothing in the long list of agents has the keyboard.
+    // She cannot manage agents, so nothing in the long agent list is focusable.
     halyna.resize(1280, 720, 1);
     halyna.find("button", "Zoya");
     axe::check(&halyna);
@@ -403,7 +405,7 @@ fn whoever_comes_back_to_the_numbers_of_before_is_told_that_they_are_old() {
 }
 
 #[test]
-fn a_screen_comes_in_by_a_key_and_loads_its_page_anew_each_day() {
+fn wallboard_authenticates_by_key_and_reloads_daily() {
     let Some(centre) = Centre::shared() else { return };
     let key = centre.world.must(&["identity", "key", "add", "lobby", "--name", "lobby screen"]);
     let screen = centre.open(&format!("wall#key={}&queues=parcels", key.trim()));
@@ -411,17 +413,17 @@ fn a_screen_comes_in_by_a_key_and_loads_its_page_anew_each_day() {
     screen.until_true("location.hash === '#queues=parcels'");
     screen.reload();
     screen.find("heading", "Parcels");
-    // Nobody touches it for weeks, and nothing adds up in its page.
+    // Wallboards run unattended for weeks; the reload keeps state from accumulating.
     assert_eq!(screen.run(A_DAY_LATER), true);
     screen.until_true("window.isOld === undefined");
     screen.find("heading", "Parcels");
-    // Whoever stands before it finds nothing else.
+    // The key gives no access to other pages.
     screen.go(&format!("http://{}/floor", centre.gateway.address));
     screen.find("heading", "Sign in");
 }
 
 #[test]
-fn an_admin_makes_a_wallboard_of_a_screen_by_a_button() {
+fn admin_turns_screen_into_wallboard() {
     let Some(centre) = Centre::shared() else { return };
     let screen = centre.welcome("zinaida", &centre.gateway);
     screen.find("heading", "Queues");
@@ -434,7 +436,7 @@ fn an_admin_makes_a_wallboard_of_a_screen_by_a_button() {
     screen.find("heading", "Contact centre");
     screen.reload();
     screen.until_true("document.querySelector('#queues article') !== null");
-    // She is not signed in there any more.
+    // She is now signed out on that screen.
     screen.go(&format!("http://{}/floor", centre.gateway.address));
     screen.find("heading", "Sign in");
     let keys = centre.world.must(&["identity", "key", "list"]);
@@ -442,13 +444,13 @@ fn an_admin_makes_a_wallboard_of_a_screen_by_a_button() {
 }
 
 #[test]
-fn the_wallboard_shows_who_waits_and_a_curve_and_says_when_that_is_old() {
+fn wallboard_shows_waiting_contacts_chart_and_staleness() {
     let Some(centre) = Centre::shared() else { return };
     let here = address();
     let gateway = serve(&centre.world, "kyiv", &here, &here);
     let board = centre.welcome("board", &gateway);
     board.find("heading", "Queues");
-    // Of many queues, some have their turn later.
+    // With many queues the wallboard rotates, so select this queue.
     board.go(&format!("http://{here}/wall#queues=parcels"));
     for contact in ["parcel-1", "parcel-2"] {
         centre.write(contact, "parcels", &json!({}));
@@ -473,7 +475,7 @@ fn the_wallboard_shows_who_waits_and_a_curve_and_says_when_that_is_old() {
 }
 
 #[test]
-fn every_page_shows_that_customers_wait_and_nobody_is_there_for_them() {
+fn every_page_warns_of_unstaffed_queue() {
     let Some(centre) = Centre::shared() else { return };
     centre.chat("parcel-question", "chats");
     let danylo = centre.welcome("danylo", &centre.gateway);
@@ -488,12 +490,12 @@ fn every_page_shows_that_customers_wait_and_nobody_is_there_for_them() {
         page.until(&["nobody is there for them"]);
     }
     axe::check(&wall);
-    // In every view, whatever somebody looks at.
+    // The warning appears in every view.
     for view in ["report?time=today", "now"] {
         floor.go(&format!("http://{}/floor#{view}", centre.gateway.address));
         floor.until(&["Chats: customers wait, and nobody is there for them."]);
     }
-    // On a telephone, all of them are seen without moving the table.
+    // On a phone, all columns fit without scrolling.
     floor.resize(390, 844, 2);
     floor.until_true(
         "(it => it.scrollWidth <= it.clientWidth)(document.querySelector('#now .wide'))",

@@ -1,4 +1,4 @@
-//! A Chromium without windows, told what to do by its [DevTools protocol].
+//! Headless Chromium, driven through the [DevTools protocol].
 //!
 //! [DevTools protocol]: https://chromedevtools.github.io/devtools-protocol/
 
@@ -20,42 +20,44 @@ use serde_json::{Value, json};
 use super::names::DOMAIN;
 use crate::world::{PATIENCE, host};
 
-/// Needs two thirds of the processor time of `chromium --headless`, which has windows that nobody sees.
+/// Browser binary. Uses two thirds of the CPU time of `chromium --headless`, which keeps invisible
+/// windows.
 const PROGRAM: &str = "chromium-headless-shell";
-/// It reads commands from descriptor 3 and answers on 4, and ends when nobody is at the other end.
+/// Shell wrapper for the pipe protocol: Chromium reads commands from descriptor 3, replies on 4,
+/// and exits when the pipe closes.
 const SHELL: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null"#;
 const OPTIONS: [&str; 7] = [
     "--remote-debugging-pipe",
     "--mute-audio",
     "--disable-gpu",
     "--disable-dev-shm-usage",
-    // It looks for nobody outside.
+    // Do not contact external hosts.
     "--disable-background-networking",
-    // Those of tests are from authorities that it does not know.
+    // Test certificates are issued by CAs unknown to the browser.
     "--ignore-certificate-errors",
-    // There is a mouse: buttons show their keys only then.
+    // Report a mouse: buttons show their shortcuts only when one is present.
     "--blink-settings=primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4",
 ];
 
-/// A browser for many people.
+/// A browser process shared by several users.
 pub struct Browser {
     process: Child,
     commands: Mutex<ChildStdin>,
-    /// The number of the next command.
+    /// ID of the next command.
     next: AtomicU64,
     heard: Arc<Heard>,
 }
 
-/// What it says.
+/// State shared with the thread that reads the browser's messages.
 #[derive(Default)]
 struct Heard {
-    /// Who waits for the answer to a command, by its number.
+    /// Reply channels for pending commands, by command ID.
     waiting: Mutex<HashMap<u64, Sender<Value>>>,
-    /// What went wrong on pages.
+    /// Errors reported by pages.
     errors: Mutex<Vec<String>>,
 }
 
-/// The lid of a laptop, closed until this is dropped.
+/// Guard that keeps the browser suspended, like a closed laptop lid, until dropped.
 pub struct Lid(Pid);
 
 impl Drop for Lid {
@@ -64,21 +66,21 @@ impl Drop for Lid {
     }
 }
 
-/// Pages are also closed while a test fails.
+/// Locks `mutex`, ignoring poisoning: pages are also closed while a test is panicking.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // Debian's program is a script that starts it. All of it may have ended already.
+        // Debian's binary is a wrapper script, so kill the whole group. It may already have exited.
         let _ = kill_process_group(Pid::from_child(&self.process), Signal::KILL);
         let _ = self.process.wait();
     }
 }
 
 impl Browser {
-    /// Whether this machine has one. Says so if it has none.
+    /// Returns whether the browser is installed, and reports a skip if it is not.
     pub fn is_installed() -> bool {
         let folders = env::var_os("PATH").unwrap_or_default();
         let is_there = env::split_paths(&folders).any(|folder| folder.join(PROGRAM).is_file());
@@ -88,7 +90,7 @@ impl Browser {
         is_there
     }
 
-    /// Starts one that knows nothing, with its files in a new folder, and what it says beside that.
+    /// Starts a browser with a fresh profile in `folder` and a log file next to it.
     pub fn start(folder: &Path, time_zone: &str) -> Self {
         let profile = format!("--user-data-dir={}", folder.display());
         let names = format!("--host-resolver-rules=MAP *.{DOMAIN} {}", host());
@@ -96,7 +98,7 @@ impl Browser {
         let mut command = Command::new("sh");
         command.args(["-c", SHELL, PROGRAM, &profile, &names]);
         if rustix::process::geteuid().is_root() {
-            // It does not start otherwise.
+            // Chromium does not start as root with the sandbox enabled.
             command.arg("--no-sandbox");
         }
         command.args(OPTIONS).env("TZ", time_zone).process_group(0);
@@ -110,7 +112,8 @@ impl Browser {
         Self { process, commands, next: AtomicU64::new(1), heard }
     }
 
-    /// Stops everything in it, as if its computer slept. What is sent to it arrives, and is read later.
+    /// Suspends all browser processes to simulate system sleep. Incoming data is buffered and read
+    /// on resume.
     #[must_use]
     pub fn close_lid(&self) -> Lid {
         let group = Pid::from_child(&self.process);
@@ -118,7 +121,7 @@ impl Browser {
         Lid(group)
     }
 
-    /// Has a command carried out by a page, or by the browser itself if `session` is empty.
+    /// Sends a command to a page, or to the browser itself if `session` is empty.
     pub fn call(&self, session: &str, method: &str, params: Value) -> Result<Value, String> {
         let id = self.next.fetch_add(1, Ordering::Relaxed);
         let mut command = json!({ "id": id, "method": method, "params": params });
@@ -137,7 +140,7 @@ impl Browser {
         }
     }
 
-    /// What went wrong on a page.
+    /// Returns the errors reported by a page.
     pub fn errors(&self, session: &str) -> Vec<String> {
         let errors = lock(&self.heard.errors);
         errors.iter().filter(|error| error.contains(session)).cloned().collect()
@@ -145,15 +148,16 @@ impl Browser {
 }
 
 impl Heard {
-    /// Passes on what the browser says, until it ends.
+    /// Dispatches the browser's messages until it exits.
     fn listen(&self, answers: ChildStdout) {
         for message in BufReader::new(answers).split(0).map_while(Result::ok) {
-            // Unlike other ways to read JSON, this one is compiled with its crate, and so optimized in tests, too.
+            // Unlike the generic deserialisers, `parse` is compiled in its own crate and is
+            // therefore optimised in test builds too.
             let message = str::from_utf8(&message).ok().and_then(|text| text.parse::<Value>().ok());
             let message = message.unwrap_or_default();
             let asked = message["id"].as_u64().and_then(|id| lock(&self.waiting).remove(&id));
             if let Some(asked) = asked {
-                // Whoever has asked may have given up.
+                // The caller may have timed out.
                 let _ = asked.send(message);
             } else if message["method"] == "Runtime.exceptionThrown"
                 || message["method"] == "Log.entryAdded"
@@ -161,7 +165,7 @@ impl Heard {
                 lock(&self.errors).push(message.to_string());
             }
         }
-        // Nobody gets an answer any more.
+        // Fail all pending commands.
         lock(&self.waiting).clear();
     }
 }

@@ -1,4 +1,5 @@
-//! What agents do on the phone. The telephone system is played: it hears what it has to do.
+//! Voice workflows in the agent workspace, against a mock PBX that receives the call-control
+//! events.
 
 use proto::stored::v1::contact_command::{Bridged, Command, HangUp, SetRecording};
 use proto::stored::v1::contact_event::{Event, Ring};
@@ -11,13 +12,14 @@ use super::centre::Centre;
 use super::page::Page;
 use super::telephones::Telephones;
 
-/// A number outside, as it is typed and shown, and as it is dialled.
+/// An external number, in display format and in dial format.
 const OUTSIDE: [&str; 2] = ["+380 44 123 45 67", "+380441234567"];
 
-/// Customers of two tests. Nobody calls a customer who is on the line, and tests run beside each other: each has its own.
+/// Customer numbers, one per test: tests run concurrently, and a customer who is already on a call
+/// cannot be called.
 const CUSTOMERS: [&str; 2] = ["+380670002345", "+380670003456"];
 
-/// The phone that is to ring.
+/// Extracts the request to ring a phone.
 fn ring(event: Event) -> Option<Ring> {
     match event {
         Event::Ring(ring) => Some(ring),
@@ -25,7 +27,7 @@ fn ring(event: Event) -> Option<Ring> {
     }
 }
 
-/// Whether a conversation is to be recorded from now on.
+/// Extracts the requested recording state.
 fn recording_asked(event: Event) -> Option<bool> {
     match event {
         Event::RecordingAsked(on) => Some(on),
@@ -33,7 +35,7 @@ fn recording_asked(event: Event) -> Option<bool> {
     }
 }
 
-/// Whether nobody is to hear the agent from now on.
+/// Extracts the requested mute state.
 fn muted(event: Event) -> Option<bool> {
     match event {
         Event::Muted(on) => Some(on),
@@ -41,12 +43,12 @@ fn muted(event: Event) -> Option<bool> {
     }
 }
 
-/// Whether agent, customer and a third one are to hear each other from now on.
+/// Matches the start of a three-way conference.
 fn conference(event: Event) -> Option<()> {
     matches!(event, Event::ConferenceStarted(_)).then_some(())
 }
 
-/// The number that a customer is left to.
+/// Extracts the destination of an external transfer.
 fn passed_out(event: Event) -> Option<String> {
     match event {
         Event::PassedOut(passed) => Some(passed.number),
@@ -54,7 +56,8 @@ fn passed_out(event: Event) -> Option<String> {
     }
 }
 
-/// Names another phone for an agent. `answers`: calls are answered by picking it up, and not on the page.
+/// Sets the agent's phone. If `answers` is set, calls are answered by picking up the phone rather
+/// than in the workspace.
 fn use_phone(page: &Page<'_>, number: &str, answers: bool) {
     page.click("button", "My phone");
     page.fill("textbox", "Number", number);
@@ -65,7 +68,7 @@ fn use_phone(page: &Page<'_>, number: &str, answers: bool) {
     page.until_done();
 }
 
-/// Looks at a form that was opened, and leaves it.
+/// Inspects the open dialog and closes it.
 fn look_into_form(page: &Page<'_>, acts: &Acts) {
     page.find("button", "Close");
     acts.look(page);
@@ -73,7 +76,8 @@ fn look_into_form(page: &Page<'_>, acts: &Acts) {
     page.until_done();
 }
 
-/// Takes a break, ends work, and begins again. Looks at all that there is without a contact.
+/// Takes a break, logs out and logs in again, inspecting every control that is available without a
+/// contact.
 fn begin_twice(page: &Page<'_>, acts: &Acts) {
     page.press("Alt+P");
     page.find("button", "Lunch");
@@ -94,13 +98,13 @@ fn begin_twice(page: &Page<'_>, acts: &Acts) {
     page.find("heading", "Ready");
 }
 
-/// Answers a call. The keyboard may still be with a button that was pressed before.
+/// Answers a call, first waiting for focus to move from any previously pressed button.
 fn answer(page: &Page<'_>) {
     page.until_true("document.activeElement?.dataset.do === 'accept'");
     page.press("Enter");
 }
 
-/// Chooses somebody outside, in the form that `key` opens.
+/// Selects an external number in the dialog that `key` opens.
 fn choose_outside(page: &Page<'_>, key: &str) {
     page.press(key);
     page.fill("searchbox", "Colleague, queue or number", OUTSIDE[0]);
@@ -108,7 +112,7 @@ fn choose_outside(page: &Page<'_>, key: &str) {
 }
 
 #[test]
-fn an_agent_talks_at_another_phone_has_it_recorded_and_promises_a_call() {
+fn agent_changes_phone_records_call_and_schedules_callback() {
     let Some(centre) = Centre::shared() else { return };
     let mut telephones = Telephones::start(&centre.world, "telephones");
     let lev = centre.begin("lev", &centre.gateway);
@@ -116,7 +120,7 @@ fn an_agent_talks_at_another_phone_has_it_recorded_and_promises_a_call() {
     lev.click("DisclosureTriangle", "More");
     begin_twice(&lev, &acts);
     use_phone(&lev, "7001", true);
-    // The form has the phone of now. Saved as it is, it changes nothing.
+    // The form shows the current phone, and saving it unchanged is a no-op.
     lev.click("button", "My phone");
     lev.until_filled("7001");
     lev.click("button", "Save");
@@ -180,12 +184,12 @@ fn an_agent_talks_at_another_phone_has_it_recorded_and_promises_a_call() {
     lev.until_so("the promise in the notes", |seen| {
         seen.iter().any(|one| one.value.contains("Call back: "))
     });
-    // Those beside a colleague who is asked are looked at below.
+    // The consultation controls are checked below.
     acts.have_been_seen(&lev, "body > :not(#consult)");
 }
 
 #[test]
-fn a_new_agent_takes_a_first_call_by_buttons_and_an_expert_the_next_one_by_keys_alone() {
+fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
     let Some(centre) = Centre::shared() else { return };
     let mut switchboard = Telephones::start(&centre.world, "switchboard");
     let zlata = centre.welcome("zlata", &centre.gateway);
@@ -235,7 +239,7 @@ fn a_new_agent_takes_a_first_call_by_buttons_and_an_expert_the_next_one_by_keys_
 }
 
 #[test]
-fn an_agent_calls_a_customer_and_others_whom_the_customer_is_left_to() {
+fn agent_dials_out_consults_and_transfers() {
     let Some(centre) = Centre::shared() else { return };
     let mut exchange = Telephones::start(&centre.world, "exchange");
     let severyn = centre.begin("severyn", &centre.gateway);
@@ -250,7 +254,7 @@ fn an_agent_calls_a_customer_and_others_whom_the_customer_is_left_to() {
     severyn.find("heading", "Talking");
     assert_eq!(centre.agent("severyn")["contacts"][0]["contact"], customer);
 
-    // A colleague is asked, but not for long.
+    // Start a consultation and cancel it.
     severyn.press("Alt+C");
     severyn.click("button", "Tamara");
     severyn.until(&["Tamara is being called"]);
@@ -262,7 +266,7 @@ fn an_agent_calls_a_customer_and_others_whom_the_customer_is_left_to() {
         !seen.iter().any(|one| one.name.contains("is being called"))
     });
 
-    // All three talk together, until the colleague has the customer alone.
+    // Start a conference, then complete the transfer.
     severyn.press("Alt+C");
     severyn.click("button", "Tamara");
     answer(&tamara);
@@ -290,7 +294,7 @@ fn an_agent_calls_a_customer_and_others_whom_the_customer_is_left_to() {
     severyn.click("button", "Close");
     severyn.until_done();
 
-    // Whoever gives up is called back from the list of those who did.
+    // Call a customer back from the list of abandoned contacts.
     exchange.call("hasty", "loans", "+380670009900");
     severyn.find("button", "Answer");
     exchange.tell(Command::HangUp(HangUp { contact: "hasty".to_owned() }));
@@ -310,7 +314,7 @@ fn an_agent_calls_a_customer_and_others_whom_the_customer_is_left_to() {
     severyn.press("Alt+F");
     severyn.find("heading", "Ready");
 
-    // Somebody outside is asked first, in a call of its own.
+    // Consult an external party first, on a separate call.
     exchange.call("loan", "loans", "+380670005678");
     answer(&severyn);
     assert_eq!(exchange.connect(), "loan");

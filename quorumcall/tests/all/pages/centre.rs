@@ -1,4 +1,4 @@
-//! What the tests of pages share: a cluster, its gateway and a browser.
+//! Shared fixture for the web app tests: a cluster, its gateway and a browser.
 
 use std::fs;
 use std::ops::Deref;
@@ -15,7 +15,7 @@ use super::page::Page;
 use crate::http::Gateway;
 use crate::world::{PATIENCE, World, address};
 
-/// Agents, each with a queue that nobody else serves: so no test gets the contacts of another one.
+/// Agents, each with a dedicated queue, so that tests cannot receive each other's contacts.
 pub const DESKS: [(&str, &str); 32] = [
     ("Anna", "Billing"),
     ("Ihor", "Complaints"),
@@ -47,11 +47,12 @@ pub const DESKS: [(&str, &str); 32] = [
     ("Orysia", "Samples"),
     ("Myroslava", "Mistakes"),
     ("Zlata", "Deposits"),
-    // These are never there.
+    // These agents never log in.
     ("Zoya", "Parcels"),
     ("Rostyslav", "Deliveries"),
 ];
-/// Ends the names of Vira, of her queue and of a result there: markup, quotes, braces, and letters that run to the left.
+/// Awkward suffix for the names of Vira, her queue and one of its dispositions: markup, quotes,
+/// braces and right-to-left text.
 pub const ODD: &str = " <u>\"&amp;'</u> {name} שלום";
 const OTHERS: &str = r#"
 [[site]]
@@ -206,23 +207,23 @@ roles = ["wallboard"]
 "#;
 const PASSWORD: &str = "four words nobody combines";
 
-/// How many centres there were, and the one there is.
+/// Number of centres created so far, and the current centre.
 static SHARED: Mutex<(u32, Weak<Centre>)> = Mutex::new((0, Weak::new()));
 
 pub struct Centre {
-    /// Starts when somebody opens a page in it: they may have a computer of their own.
+    /// Started on first use, since some tests use their own browser.
     browser: OnceLock<Browser>,
-    /// Has a page about each customer of `returns`, `reviews` and `opinions`.
+    /// Serves a screen pop for each customer of `returns`, `reviews` and `opinions`.
     pub crm: Crm,
-    /// A gateway that goes on for as long as the centre.
+    /// A gateway that lives as long as the centre.
     pub gateway: Gateway,
     pub world: World,
     time_zone: String,
-    /// The key of a program that puts contacts in.
+    /// API key for enqueuing contacts.
     key: String,
 }
 
-/// One test's place in the centre of all.
+/// One test's handle to the shared centre.
 pub struct Visit {
     centre: Arc<Centre>,
     _turn: Turn,
@@ -236,35 +237,36 @@ impl Deref for Visit {
     }
 }
 
-/// A time zone in which it is about noon: no day ends in the midst of a test.
+/// Returns a time zone in which it is about noon, so that the date cannot change during a test.
 fn at_noon() -> String {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
     let hour = (since.as_secs() / 3600 % 24).cast_signed();
-    // These names have a plus where it is earlier than in Greenwich.
+    // `Etc/GMT` names use a plus sign for zones behind Greenwich.
     format!("Etc/GMT{:+}", hour - 12)
 }
 
-/// A time zone in which it is another day when it is about noon in this one of [`at_noon`].
+/// Returns a time zone whose date differs from that in `noon`, a result of [`at_noon`].
 fn on_another_day(noon: &str) -> String {
     let behind: i32 = noon.trim_start_matches("Etc/GMT").parse().expect("hours");
-    // These names go from GMT-14 to GMT+12.
+    // `Etc/GMT` names range from GMT-14 to GMT+12.
     let far = if behind >= -2 { behind - 12 } else { behind + 13 };
     format!("Etc/GMT{far:+}")
 }
 
-/// Starts the gateway of a city, which knows that of another one.
+/// Starts a site's gateway, with `other` as its fallback gateway.
 pub fn serve(world: &World, city: &str, address: &str, other: &str) -> Gateway {
     let pages = format!("[pages]\naddress = \"http://{address}\"\nothers = [\"http://{other}\"]\n");
     Gateway::serve(world, city, address, &pages)
 }
 
 impl Centre {
-    /// The centre of all tests that run now, once this one may burden the machine. None: there is no browser here.
+    /// Waits for a turn and returns the centre shared by the running tests, or `None` if no browser
+    /// is installed.
     pub fn shared() -> Option<Visit> {
         if !Browser::is_installed() {
             return None;
         }
-        // It is there while somebody waits for a turn, and founded once.
+        // Hold the centre while waiting for a turn, so that it is bootstrapped only once.
         let centre = Self::running();
         Some(Visit { centre, _turn: Turn::loaded() })
     }
@@ -276,18 +278,19 @@ impl Centre {
             return centre;
         }
         *count += 1;
-        // The one before may still be ending.
+        // The previous centre may still be shutting down.
         let founded = Arc::new(Self::found(&format!("pages-{count}")));
         *centre = Arc::downgrade(&founded);
         founded
     }
 
-    /// A centre of its own, for a test that changes the settings of all. None: there is no browser here.
+    /// Creates a private centre for a test that changes global settings. Returns `None` if no
+    /// browser is installed.
     pub fn apart(name: &str) -> Option<Self> {
         Browser::is_installed().then(|| Self::found(name))
     }
 
-    /// The same in three cities, for a test that loses one.
+    /// Like `apart`, but with three sites, for tests of site loss.
     pub fn in_three_cities(name: &str) -> Option<Self> {
         Browser::is_installed().then(|| {
             let mut centre = Self::begin_in(World::found_with(name, "metro"));
@@ -321,7 +324,7 @@ impl Centre {
                     crm.address
                 ),
                 "Refunds" => "auto_answer = true\n".to_owned(),
-                // Anna reads what became of customers whom she has passed on there.
+                // Anna reads the history of contacts that she transferred to this queue.
                 "Complaints" => "past_for = \"everybody\"\n".to_owned(),
                 "Hotline" | "Loans" | "Deposits" => "connect_timeout = \"10m\"\n".to_owned(),
                 _ => String::new(),
@@ -332,7 +335,7 @@ impl Centre {
                 "Chats" => "\"chat\"",
                 _ => "\"email\"",
             };
-            // Machines may be busy, and nobody is to be late for it, but where nobody answers.
+            // Long timeouts prevent RONA on a busy machine, except in the queue that tests RONA.
             let offer_timeout = if queue == "Parts" { "1s" } else { "10m" };
             let end = if queue == "Returns" { ODD } else { "" };
             let at_once = if queue == "Enquiries" { 2 } else { 1 };
@@ -360,27 +363,27 @@ impl Centre {
         self.browser.get_or_init(|| self.new_browser("browser"))
     }
 
-    /// A time zone where it is another day than in the centre.
+    /// Returns a time zone whose date differs from the centre's.
     pub fn far_away(&self) -> String {
         on_another_day(&self.time_zone)
     }
 
-    /// Starts the browser of another computer.
+    /// Starts a separate browser, representing another computer.
     pub fn new_browser(&self, name: &str) -> Browser {
         Browser::start(&self.world.data(name), &self.time_zone)
     }
 
-    /// Opens a page as somebody whom the browser does not know.
+    /// Opens `path` on the gateway in a fresh browser profile.
     pub fn open(&self, path: &str) -> Page<'_> {
         Page::open(self.browser(), &format!("http://{}/{path}", self.gateway.address))
     }
 
-    /// Opens an address as somebody who was nowhere yet.
+    /// Opens `address` in a fresh browser profile.
     pub fn visit(&self, address: &str) -> Page<'_> {
         Page::open(self.browser(), address)
     }
 
-    /// Invites somebody, who chooses a password.
+    /// Invites a user and sets their password.
     pub fn welcome(&self, person: &str, gateway: &Gateway) -> Page<'_> {
         self.welcome_at(self.browser(), person, gateway)
     }
@@ -390,7 +393,7 @@ impl Centre {
         let page = Page::open(browser, link.trim());
         page.fill("textbox", "New password", PASSWORD);
         page.press("Enter");
-        // Nothing is done while no node leads, and people try again.
+        // Requests fail while there is no leader, so retry as a user would.
         while page.says("the cluster does not answer now") {
             page.press("Enter");
         }
@@ -399,19 +402,19 @@ impl Centre {
         page
     }
 
-    /// Signs somebody in again who was welcome before.
+    /// Signs in a user who has already accepted an invitation.
     pub fn sign_in(&self, page: &Page<'_>, person: &str) {
         page.fill("textbox", "Name", person);
         page.fill("textbox", "Password", PASSWORD);
         page.press("Enter");
     }
 
-    /// Invites an agent, who gets ready.
+    /// Invites an agent and makes them ready.
     pub fn begin(&self, agent: &str, gateway: &Gateway) -> Page<'_> {
         self.begin_at(self.browser(), agent, gateway)
     }
 
-    /// The same at a computer of their own.
+    /// Like `begin`, in the given browser.
     pub fn begin_at<'a>(&self, browser: &'a Browser, agent: &str, gateway: &Gateway) -> Page<'a> {
         let page = self.welcome_at(browser, agent, gateway);
         page.find("heading", "Not ready");
@@ -420,12 +423,12 @@ impl Centre {
         page
     }
 
-    /// Puts an e-mail into a queue.
+    /// Enqueues an e-mail.
     pub fn write(&self, contact: &str, queue: &str, attributes: &Value) {
         self.put(contact, &json!({ "queue": queue, "channel": "email", "attributes": attributes }));
     }
 
-    /// Has a customer begin a chat.
+    /// Enqueues a chat.
     pub fn chat(&self, contact: &str, queue: &str) {
         self.put(contact, &json!({ "queue": queue, "channel": "chat" }));
     }
@@ -436,14 +439,14 @@ impl Centre {
         assert_eq!(put["state"], "queued", "{put}");
     }
 
-    /// Takes a contact out again, whose customer has given up.
+    /// Withdraws a contact as abandoned.
     pub fn withdraw(&self, contact: &str) {
         let request = format!("DELETE /v1/contacts/{contact}");
         let status = self.gateway.ask(&self.key, &request, "", "").status;
         assert!((200..300).contains(&status), "{status}");
     }
 
-    /// What the contact centre has of an agent: the state, since when, and the contacts.
+    /// Returns an agent's state, its start time and the agent's contacts.
     pub fn agent(&self, agent: &str) -> Value {
         self.known(&format!("agents/{agent}"))
     }
@@ -454,7 +457,7 @@ impl Centre {
         known
     }
 
-    /// Waits until the contact centre has something like this: `agents/anna`, or `contacts/invoice`.
+    /// Waits until a resource, such as `agents/anna` or `contacts/invoice`, satisfies `is_so`.
     pub fn until_known(&self, what: &str, is_so: impl Fn(&Value) -> bool) {
         let begun = Instant::now();
         loop {
@@ -467,7 +470,7 @@ impl Centre {
         }
     }
 
-    /// What a node has of something: `queues/billing`.
+    /// Fetches an API resource, such as `queues/billing`.
     pub fn get(&self, path: &str) -> Value {
         self.gateway.ask(&self.key, &format!("GET /v1/{path}"), "", "").json()
     }

@@ -1,4 +1,4 @@
-//! A city that is lost while an agent works, and a computer that sleeps through it.
+//! Web app failover when a site is lost, including while the agent's computer is asleep.
 
 use std::cell::Cell;
 use std::fs;
@@ -17,37 +17,38 @@ use super::page::{Page, Seen};
 use crate::http::Gateway;
 use crate::world::{PATIENCE, address};
 
-/// The longest time in which a page notices that its gateway is gone, as the tests of its scripts demand.
+/// Maximum time for a page to detect the loss of its gateway, as enforced by the JavaScript tests.
 const NOTICED: Duration = Duration::from_secs(2);
-/// The rest of the 3 s after which everything is there again.
+/// Remainder of the 3 s recovery budget.
 const REST: Duration = Duration::from_secs(1);
-/// The rest on a busy machine, as a multiple of the time in which it loads the same page without a failure.
+/// Remainder of the budget on a busy machine, as a multiple of the page's normal load time.
 const REST_IN_LOADS: u32 = 3;
-/// The service worker of a page gives a gateway this time before it takes what it has.
+/// Time for which the service worker waits for the gateway before using its cache.
 const KEPT_AFTER: Duration = Duration::from_millis(700);
-/// After a shorter sleep, the page reads on.
+/// Sleep duration. After a shorter sleep, the page would simply resume its stream.
 const SLEEP: Duration = Duration::from_secs(6);
-/// Has a page find, once it has slept, that ten minutes more have passed: what counts then is the time of day.
+/// Script that advances the wall clock by ten minutes after a sleep. The page relies on wall time
+/// to measure sleep.
 const SLEEP_LONG: &str = "(() => {
     const [now, closed] = [Date.now, Date.now()]
     Date.now = () => now() + (now() - closed > 3_000 ? 600_000 : 0)
     return true
 })()";
 
-/// Whether a page is connected with this city, and the agent is in one of these states.
+/// Returns whether the page is connected to `city` and the agent is in one of `states`.
 fn is_in(city: &str, states: &[&str], seen: &[Seen]) -> bool {
     let is = |one: &Seen, name: &str| one.name.eq_ignore_ascii_case(name);
     let has = |name: &str| seen.iter().any(|one| one.role == "heading" && is(one, name));
     seen.iter().any(|one| is(one, city)) && states.iter().any(|state| has(state))
 }
 
-/// The same in a conversation with the customer, who is there once.
+/// Like `is_in`, for a conversation in which the customer appears exactly once.
 fn is_whole(city: &str, seen: &[Seen]) -> bool {
     let is_customer = |one: &&Seen| one.role == "heading" && one.name == "Max Example";
     is_in(city, &["Writing", "On hold"], seen) && seen.iter().filter(is_customer).count() == 1
 }
 
-/// Loads a page again, and returns how long it takes until it is so.
+/// Reloads the page and returns the time until `is_so` holds.
 fn load(page: &Page<'_>, is_so: impl Fn(&[Seen]) -> bool) -> Duration {
     let begun = Instant::now();
     page.reload();
@@ -55,7 +56,8 @@ fn load(page: &Page<'_>, is_so: impl Fn(&[Seen]) -> bool) -> Duration {
     begun.elapsed()
 }
 
-/// The same in Kyiv, where the page was. On a busy machine, it may take the other city instead, which answers sooner.
+/// Like `load`, for a page connected to Kyiv. On a busy machine the page may pick the other site if
+/// that responds sooner.
 fn load_in_kyiv(
     page: &Page<'_>,
     kyiv: &Gateway,
@@ -77,13 +79,13 @@ fn load_in_kyiv(
     }
 }
 
-/// Closes the lid for what the page takes for ten minutes.
+/// Suspends the browser for what the page will measure as ten minutes.
 fn close_lid(laptop: &Browser, page: &Page<'_>) -> Lid {
     assert_eq!(page.run(SLEEP_LONG), true);
     laptop.close_lid()
 }
 
-/// Makes sure that a page was there again within 3 s, or on a busy machine not much later.
+/// Asserts that the page recovered within 3 s, with an allowance for a busy machine.
 fn check(took: Duration, load: Duration) {
     println!("everything is there again after {took:.1?}; the page loads in {load:.1?}");
     let longest = NOTICED + REST.max(REST_IN_LOADS * load);
@@ -93,10 +95,11 @@ fn check(took: Duration, load: Duration) {
     );
 }
 
-/// Petro talks with a customer when the city of his page is lost: he has it on hold in Lviv then.
+/// Takes down Petro's site during a conversation. Returns his page, connected to Lviv with the
+/// contact on hold.
 fn go_on<'a>(centre: &'a Centre, kyiv: &Gateway, lose: impl FnOnce(&Gateway)) -> Page<'a> {
     let page = centre.begin("petro", kyiv);
-    // From the second visit on, the browser has the page itself.
+    // From the second visit on, the service worker has the page cached.
     page.until_true("navigator.serviceWorker.controller !== null");
     page.reload();
     centre.write("offer", "sales", &json!({ "name": "Max Example" }));
@@ -108,17 +111,17 @@ fn go_on<'a>(centre: &'a Centre, kyiv: &Gateway, lose: impl FnOnce(&Gateway)) ->
 
     let lost = Instant::now();
     lose(kyiv);
-    // No city hears it yet.
+    // No site is reachable yet for this action.
     page.press("Alt+H");
     page.until_so("in Lviv, with the customer", |seen| is_whole("Lviv", seen));
     let took = lost.elapsed();
-    // On a busy machine this may take longer than a button counts.
+    // On a busy machine, failover may outlast the action timeout.
     if page.says("so it was not done") || page.says("It may have been done") {
         page.press("Alt+H");
     }
     page.find("heading", "On hold");
 
-    // Its own city is still gone.
+    // The original site is still down.
     let after = load(&page, |seen| is_whole("Lviv", seen));
     page.find("heading", "On hold");
     page.until_filled("Wants two.");
@@ -127,13 +130,13 @@ fn go_on<'a>(centre: &'a Centre, kyiv: &Gateway, lose: impl FnOnce(&Gateway)) ->
 }
 
 #[test]
-fn a_page_whose_gateway_is_killed_goes_on_in_another_city_under_another_name() {
+fn page_fails_over_to_gateway_with_another_hostname() {
     let Some(centre) = Centre::shared() else { return };
     let [kyiv, lviv] = serve_by_name(&centre.world);
     let page = go_on(&centre, &kyiv, |gateway| {
         kill_process(gateway.id(), Signal::KILL).expect("it runs");
     });
-    // Whoever opens the page of that city need not sign in, either.
+    // The other site's own URL does not require a new sign-in either.
     let other = page.open_beside("about:blank");
     drop(page);
     other.go(&lviv.pages);
@@ -141,7 +144,7 @@ fn a_page_whose_gateway_is_killed_goes_on_in_another_city_under_another_name() {
 }
 
 #[test]
-fn a_page_whose_whole_city_falls_silent_goes_on_in_another_one_and_says_so() {
+fn page_fails_over_from_frozen_site_and_reports_outage() {
     let _turn = Turn::loaded();
     let Some(centre) = Centre::in_three_cities("pages-cities") else { return };
     let (city, node) = &centre.world.nodes[0];
@@ -156,11 +159,11 @@ fn a_page_whose_whole_city_falls_silent_goes_on_in_another_one_and_says_so() {
     let signal = |process: Pid, signal: Signal| kill_process(process, signal).expect("it runs");
     let node = Pid::from_child(node);
     let petro = go_on(&centre, &kyiv, |gateway| {
-        // As without power: nobody closes a connection.
+        // Simulate a power cut: connections are not closed.
         signal(gateway.id(), Signal::STOP);
         signal(node, Signal::STOP);
     });
-    // On a busy machine, a session may go on in Dnipro.
+    // On a busy machine, the session may move to Dnipro.
     let hears = || {
         petro.until_true(
             "['Lviv', 'Dnipro', 'dnipro'].some(city => document.getElementById('outage').textContent
@@ -171,14 +174,14 @@ fn a_page_whose_whole_city_falls_silent_goes_on_in_another_one_and_says_so() {
     signal(node, Signal::CONT);
     petro.until_said("outage", "");
 
-    // He hears of his own city also while his page stays where it is.
+    // An outage of his home site is reported even when the page does not fail over.
     signal(node, Signal::STOP);
     hears();
     petro.find("heading", "On hold");
 }
 
 #[test]
-fn a_page_that_has_slept_shows_what_is_so_now_and_takes_no_offer_of_before() {
+fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     let Some(centre) = Centre::shared() else { return };
     let laptop = centre.new_browser("laptop");
     let (here, there) = (address(), address());
@@ -186,7 +189,7 @@ fn a_page_that_has_slept_shows_what_is_so_now_and_takes_no_offer_of_before() {
     let _lviv = serve(&centre.world, "lviv", &there, &here);
     let oksana = centre.begin_at(&laptop, "oksana", &kyiv);
     let loads = load_in_kyiv(&oksana, &kyiv, |city, seen| is_in(city, &["Ready"], seen));
-    // Notes what the page does.
+    // Record the page's requests.
     oksana.run(
         "window.done = []; window.send = fetch;
         window.fetch = (to, how) => (done.push(`${to} ${how?.body}`), send(to, how)); true",
@@ -194,7 +197,7 @@ fn a_page_that_has_slept_shows_what_is_so_now_and_takes_no_offer_of_before() {
 
     let closed = Instant::now();
     let lid = close_lid(&laptop, &oksana);
-    // Her page would take it at once.
+    // Her page would auto-answer this contact.
     centre.write("refund", "refunds", &json!({ "name": "Max Example" }));
     centre.until_known("agents/oksana", |agent| agent["contacts"][0]["state"] == "offered");
     thread::sleep(SLEEP.saturating_sub(closed.elapsed()));
@@ -210,7 +213,7 @@ fn a_page_that_has_slept_shows_what_is_so_now_and_takes_no_offer_of_before() {
 }
 
 #[test]
-fn whoever_opens_the_lid_after_a_long_time_finds_the_conversation_or_is_told_where_it_is() {
+fn long_sleep_restores_conversation_or_reports_its_outcome() {
     let _turn = Turn::loaded();
     let Some(centre) = Centre::apart("pages-lid") else { return };
     let file = centre.world.data("settings.toml").display().to_string();
@@ -240,7 +243,7 @@ fn whoever_opens_the_lid_after_a_long_time_finds_the_conversation_or_is_told_whe
     check(opened.elapsed(), loads);
     petro.until_filled("Wants two.");
 
-    // The next time, colleagues do not wait for him.
+    // This time the contact is orphaned before he returns.
     set("unreachable_for = \"5s\"\norphan_after = \"1s\"\n");
     let has_nothing = |agent: &Value| agent["contacts"] == json!([]);
     let told = ["Max Example · e-mail", "It went back to the queue Sales"];
@@ -253,7 +256,7 @@ fn whoever_opens_the_lid_after_a_long_time_finds_the_conversation_or_is_told_whe
     axe::check(&petro);
     petro.click("button", "Close");
 
-    // He has the next one when he closes his browser.
+    // He closes his browser while handling the next contact.
     centre.write("another", "sales", &json!({ "name": "Max Example" }));
     petro.press("Alt+R");
     petro.find("button", "Answer");

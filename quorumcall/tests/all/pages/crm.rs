@@ -1,20 +1,22 @@
-//! A CRM that is played. It notes who asks it for what.
+//! Mock CRM that records the requests it receives.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-/// It takes the keyboard, as search pages do, and says so. It also tries to replace the agent's page.
+/// The CRM page. It grabs focus, as search pages do, and reports that. It also tries to navigate
+/// the agent's page away.
 const PAGE: &str = "<!doctype html><title>CRM</title><input autofocus><script>\
     try { opener.top.location = 'about:blank' } catch {}
     document.querySelector('input').focus()
     fetch('/focused' + location.search, {referrerPolicy: 'no-referrer'})</script>";
 
 pub struct Crm {
-    /// `http://127.0.0.1:PORT`: another name than that of the gateways, so browsers send it none of their cookies.
+    /// `http://127.0.0.1:PORT`. The host differs from the gateways', so browsers do not send it
+    /// their cookies.
     pub address: String,
-    /// The heads of all requests for pages.
+    /// Heads of all page requests.
     asked: Arc<Mutex<Vec<String>>>,
 }
 
@@ -33,7 +35,7 @@ impl Crm {
         crm
     }
 
-    /// The heads of the requests about a contact, whose id ends their addresses.
+    /// Returns the heads of the requests whose URL ends with the contact's ID.
     pub fn asked(&self, contact: &str) -> Vec<String> {
         let end = format!("id={contact} HTTP");
         let asked = self.asked.lock().expect("nobody panics");
@@ -41,7 +43,7 @@ impl Crm {
     }
 }
 
-/// Answers one request. A browser may also open a line that it does not use.
+/// Serves one request. Browsers may also open a connection without using it.
 fn answer(stream: TcpStream, asked: &Mutex<Vec<String>>) -> Option<()> {
     let mut stream = BufReader::new(stream);
     let mut head = String::new();

@@ -1,4 +1,4 @@
-//! The demonstration in a browser, as a newcomer finds it.
+//! The demo in a browser, as a new user sees it.
 
 use std::cell::Cell;
 use std::path::Path;
@@ -7,32 +7,33 @@ use std::time::{Duration, Instant};
 use super::browser::Browser;
 use super::page::{Page, are_pictures_wanted};
 
-/// The longest time until a newcomer who takes contacts talks with a customer. It begins anew after a call that a busy machine
-/// has let ring in vain.
+/// Maximum time from going ready to talking with a customer. Restarts after a RONA caused by a busy
+/// machine.
 const TALKS_WITHIN: Duration = Duration::from_secs(60);
-/// Whether a queue has a curve: it takes some seconds.
+/// Script that checks whether a queue's chart has been drawn, which takes a few seconds.
 const DRAWN: &str =
     "[...document.querySelectorAll('path + path')].some(path => path.getAttribute('d'))";
 
-/// Takes a call at the address on the first screen, given without `http://`, and looks at the wallboard. The browser's files
-/// come into `folder`.
+/// Takes a call at `address` (as shown on the first screen, without `http://`) and checks the
+/// wallboard. Browser files are stored in `folder`.
 pub fn take_a_call(folder: &Path, address: &str) {
     if !Browser::is_installed() {
         return;
     }
-    // Without a time zone, the contact centre has the days of UTC.
+    // A centre without a time zone uses UTC days.
     let browser = Browser::start(&folder.join("browser"), "UTC");
     let agent = Page::open(&browser, &format!("http://{address}"));
     agent.click("button", "Take contacts");
     let begun = Cell::new(Instant::now());
-    // A customer may give up at this moment, and a few calls cannot be connected: then the next one comes.
+    // A customer may abandon just now, and some calls fail to connect. In either case, take the
+    // next call.
     agent.until_so("in a conversation", |seen| {
         let has =
             |role: &str, name: &str| seen.iter().any(|one| one.role == role && one.name == name);
         if has("button", "Answer") {
             agent.press("Enter");
         } else if has("button", "Take contacts") {
-            // On a busy machine it may have rung in vain.
+            // A busy machine may have caused a RONA.
             agent.press("Alt+R");
             begun.set(Instant::now());
         }
@@ -47,7 +48,7 @@ pub fn take_a_call(folder: &Path, address: &str) {
     }
 }
 
-/// Makes the pictures of the manual.
+/// Takes the screenshots for the manual.
 fn keep_pictures(agent: &Page<'_>, address: &str) {
     let keep = |page: &Page<'_>, name: &str| {
         page.resize(1280, 720, 1);

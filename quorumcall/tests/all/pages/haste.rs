@@ -1,4 +1,5 @@
-//! Agents who are faster than the page: they type without a look at the focus, and press buttons while the line is slow.
+//! Races between the agent and the page: typing regardless of focus, and pressing buttons on a slow
+//! link.
 
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
@@ -8,7 +9,7 @@ use super::centre::{Centre, serve};
 use super::page::Page;
 use crate::world::address;
 
-/// Notes the acts that the page sends from now on, and keeps lists of whom to ask until `gate` is open.
+/// Script that records the page's actions and delays target lists until `gate` resolves.
 const WATCH: &str = "window.acts = []
     window.gate = Promise.resolve()
     window.send = fetch
@@ -19,9 +20,9 @@ const WATCH: &str = "window.acts = []
         return answer
     }
     true";
-/// Keeps the next lists back until `open` is called.
+/// Script that delays target lists until `open` is called.
 const SLOW: &str = "window.gate = new Promise(open => (window.open = open)); true";
-/// Clicks on the first row of a list at the moment when that has changed, and notes what the page says.
+/// Script that clicks the first row just as the list changes, and records the page's message.
 const CLICK_EARLY: &str = "(() => {
     const list = document.querySelector('#targets .choices')
     new MutationObserver((_, observer) => {
@@ -32,14 +33,14 @@ const CLICK_EARLY: &str = "(() => {
     }).observe(list, {attributes: true})
     return true
 })()";
-/// Clicks on `Not now` at the moment when an offer comes, as if something else had been there before.
+/// Script that clicks `Not now` just as an offer appears, as if aiming at the previous content.
 const DECLINE_EARLY: &str = "new MutationObserver((_, observer) => {
         const button = document.querySelector('[data-do=decline]')
         if (!button?.checkVisibility()) return
         observer.disconnect()
         button.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
     }).observe(document.getElementById('contacts'), {attributes: true, childList: true, subtree: true}), true";
-/// Clicks on `End` at the moment when the page says that no city answers, above the contact.
+/// Script that clicks `End` just as the connection-lost banner appears above the contact.
 const END_EARLY: &str = "new MutationObserver((_, observer) => {
         if (document.getElementById('cut-off').hidden) return
         observer.disconnect()
@@ -50,10 +51,10 @@ const END_EARLY: &str = "new MutationObserver((_, observer) => {
         window.early = trouble.textContent
         trouble.textContent = before
     }).observe(document.getElementById('cut-off'), {attributes: true}), true";
-/// What the acts were.
+/// Script that lists the kinds of action sent.
 const DONE: &str = "[...new Set(acts.map(act => act.do))].join()";
 
-/// Has an agent write with a customer.
+/// Enqueues an e-mail and has the agent answer it.
 fn answer(centre: &Centre, page: &Page<'_>, contact: &str, queue: &str) {
     centre.write(contact, queue, &json!({ "name": "Max Example" }));
     page.find("button", "Answer");
@@ -62,7 +63,7 @@ fn answer(centre: &Centre, page: &Page<'_>, contact: &str, queue: &str) {
 }
 
 #[test]
-fn what_an_agent_types_is_a_note_whatever_has_the_focus_and_presses_nothing() {
+fn typing_goes_to_notes_regardless_of_focus() {
     let Some(centre) = Centre::shared() else { return };
     let bohdana = centre.begin("bohdana", &centre.gateway);
     bohdana.run(WATCH);
@@ -71,14 +72,14 @@ fn what_an_agent_types_is_a_note_whatever_has_the_focus_and_presses_nothing() {
     bohdana.until_filled("He wants a refund. ");
     assert_eq!(bohdana.run(DONE), "accept");
 
-    // After a reload, and with another layout.
+    // After a reload, with another keyboard layout.
     centre.until_known("contacts/enquiry-1", |it| it["notes"] != "");
     bohdana.reload();
     bohdana.run(WATCH);
     bohdana.find("heading", "Writing");
     bohdana.write("Уточнити суму. ");
     bohdana.until_filled("He wants a refund. Уточнити суму. ");
-    // With the keyboard on a button, and after a dialog.
+    // With a button focused, and after closing a dialog.
     bohdana.run("document.querySelector('[data-do=end]').focus()");
     bohdana.write("He is ");
     bohdana.click("button", "Pass on");
@@ -90,7 +91,7 @@ fn what_an_agent_types_is_a_note_whatever_has_the_focus_and_presses_nothing() {
     bohdana.find("heading", "Writing");
     assert_eq!(bohdana.run(DONE).as_str().unwrap_or_default().replace("notes", ""), "");
 
-    // An offer comes to where the agent was about to click.
+    // An offer appears where the agent was about to click.
     bohdana.run(DECLINE_EARLY);
     centre.write("enquiry-early", "enquiries", &json!({}));
     bohdana.until(&["This page has just changed"]);
@@ -98,10 +99,10 @@ fn what_an_agent_types_is_a_note_whatever_has_the_focus_and_presses_nothing() {
     centre.withdraw("enquiry-early");
     bohdana.until_so("one customer", |seen| !seen.iter().any(|one| one.name == "Not now"));
 
-    // The next one comes in the midst of a sentence for which there is no field any more.
+    // The next offer arrives mid-sentence, after the notes field has gone.
     bohdana.click("button", "End");
     bohdana.find("heading", "Wrap-up");
-    // Nothing is chosen from the start. What is chosen counts without a result, too.
+    // Nothing is preselected. The choice is recorded even without a disposition.
     assert_eq!(bohdana.run("document.querySelector('[data-do=solved]').ariaPressed"), "false");
     bohdana.press("Alt+S");
     bohdana.until_done();
@@ -121,7 +122,7 @@ fn what_an_agent_types_is_a_note_whatever_has_the_focus_and_presses_nothing() {
 }
 
 #[test]
-fn a_customer_is_passed_on_to_whom_the_agent_has_typed_however_slow_the_list_is() {
+fn transfer_goes_to_typed_target_despite_slow_list() {
     let Some(centre) = Centre::shared() else { return };
     let denys = centre.begin("denys", &centre.gateway);
     denys.run(WATCH);
@@ -131,11 +132,11 @@ fn a_customer_is_passed_on_to_whom_the_agent_has_typed_however_slow_the_list_is(
     denys.run(CLICK_EARLY);
     denys.write("deliver");
     denys.until_true("window.early === 'The list has just changed: look again.'");
-    // Two queues have this in their names.
+    // Two queue names match.
     denys.press("Enter");
     denys.until(&["Several fit"]);
 
-    // A part of a word names nobody, unless the agent has seen whom the list has.
+    // A partial word selects a target only after the agent has seen the list.
     denys.run(SLOW);
     denys.fill("searchbox", "Colleague, queue or number", "sland");
     denys.press("Enter");
@@ -154,7 +155,7 @@ fn a_customer_is_passed_on_to_whom_the_agent_has_typed_however_slow_the_list_is(
 }
 
 #[test]
-fn what_was_pressed_while_no_gateway_answered_is_not_done_later_but_notes_are_kept() {
+fn outage_discards_actions_but_keeps_notes() {
     let Some(centre) = Centre::shared() else { return };
     let here = address();
     let kyiv = serve(&centre.world, "kyiv", &here, &here);
@@ -169,7 +170,7 @@ fn what_was_pressed_while_no_gateway_answered_is_not_done_later_but_notes_are_ke
     fedir.until(&["No city answers this page."]);
     axe::check(&fedir);
     kill_process(kyiv.id(), Signal::CONT).expect("it runs");
-    // By then, the gateway has read all that was sent to it.
+    // Once the notes arrive, the gateway has read all buffered requests.
     centre.until_known("contacts/invoice-copy", |it| it["notes"] == "Wants a copy.");
     fedir.find("heading", "Writing");
     let events = centre.get("contacts/invoice-copy/records").to_string();

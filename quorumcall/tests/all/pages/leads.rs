@@ -1,4 +1,4 @@
-//! What a lead finds again, and takes along.
+//! Search and export for team leads.
 
 use std::collections::BTreeSet;
 
@@ -9,9 +9,9 @@ use super::axe;
 use super::centre::Centre;
 use super::page::Page;
 
-/// The text of the e-mail that a link begins.
+/// Script that returns the text of the e-mail link.
 const MAIL: &str = "decodeURIComponent(document.querySelector('#record a').href)";
-/// The file that is saved next, as text.
+/// Script that captures the next saved file as text.
 const SAVED: &str = "(() => {
     window.saved = ''
     const make = URL.createObjectURL
@@ -19,8 +19,8 @@ const SAVED: &str = "(() => {
     return true
 })()";
 
-/// Addresses that show lists of each kind but reports, each with the lines that paper has at least. Of the last list, the page
-/// reads one line at first.
+/// URL fragments for every kind of list except reports, each with the minimum number of printed
+/// rows. The last list initially loads only one row.
 const LISTS: [(&str, u32); 8] = [
     ("now", 2),
     ("team", 2),
@@ -31,11 +31,11 @@ const LISTS: [(&str, u32); 8] = [
     ("states?agent=myroslava", 2),
     ("contacts?queue=mistakes&limit=1", 2),
 ];
-/// What a report can be about.
+/// Script that lists the report subjects.
 const SUBJECTS: &str =
     "[...document.querySelectorAll('#period [name=subject] option')].map(({value}) => value)";
-/// Presses the headings of the list that is shown, each of them twice. Gives its place on the page, the headings that do not
-/// turn it round, and whether its lines have changed their order.
+/// Script that clicks each header of the visible list twice. Returns the list's container, the
+/// headers that fail to reverse the order, and whether the row order changed.
 const ORDER: &str = "(() => {
     const table = document.querySelector('main > :not([hidden]) table')
     const [heads, lines] = [() => [...table.tHead.rows[0].cells], () => [...table.tBodies[0].rows]]
@@ -52,7 +52,7 @@ const ORDER: &str = "(() => {
     }
     return {place: table.closest('main > *').id, wrong, isOrdered: orders.size > 1}
 })()";
-/// Whether paper has all of what is shown: nothing is cut off, and nothing there is to be pressed.
+/// Script that checks the print layout: nothing is clipped and no controls are visible.
 const IS_WHOLE: &str = "(() => {
     const lists = [...document.querySelectorAll('main table, #agents')].filter(one => one.checkVisibility())
     const cuts = one => one !== null && (getComputedStyle(one).overflow !== 'visible' || cuts(one.parentElement))
@@ -60,7 +60,7 @@ const IS_WHOLE: &str = "(() => {
     return !lists.some(cuts) && !others.some(one => document.querySelector(one).checkVisibility())
 })()";
 
-/// Orders, prints and saves each list that there is.
+/// Sorts, prints and exports every list.
 fn take_all_along(floor: &Page<'_>) {
     let subjects = floor.run(SUBJECTS);
     let subjects = subjects.as_array().expect("a list").iter().filter_map(Value::as_str);
@@ -113,13 +113,13 @@ fn take_all_along(floor: &Page<'_>) {
         places.collect::<BTreeSet<_>>(),
         "each place has a list that can be ordered"
     );
-    // Cities and news are few lines, and the agents stand in a table of their own, too.
+    // The site and news lists are short, and agents also appear in a table.
     let others = "[...document.querySelectorAll('main ul')].filter(one => !one.closest('#sites, #news, #agents')).length";
     assert_eq!(floor.run(others), 0, "lists that are no tables");
 }
 
 #[test]
-fn a_lead_finds_a_complaint_by_four_digits_and_a_word_and_sends_it_on() {
+fn lead_finds_complaint_by_partial_search_and_forwards_it() {
     let Some(centre) = Centre::shared() else { return };
     let desk = centre.begin("myroslava", &centre.gateway);
     for (contact, from, notes) in [
@@ -146,7 +146,7 @@ fn a_lead_finds_a_complaint_by_four_digits_and_a_word_and_sends_it_on() {
     }
     floor.click("button", "Close");
 
-    // All of them, ordered by the notes, and in a spreadsheet.
+    // Find both contacts, sort them by notes, and export them.
     floor.fill("searchbox", "Number, name or word", "MARTA example");
     floor.press("Enter");
     floor.until_true("document.querySelectorAll('#contacts tbody tr').length === 2");
@@ -167,7 +167,7 @@ fn a_lead_finds_a_complaint_by_four_digits_and_a_word_and_sends_it_on() {
     floor.click("button", "Save as a table");
     floor.until_true("/Arrived.*Customer.*\\r\\n.*twice.*\\r\\n.*too/.test(saved)");
 
-    // By their result, also on paper, where only the list is; and by the day.
+    // Filter by disposition, check that only the list is printed, then filter by day.
     floor.choose("Result", "Solved");
     floor.click("button", "Show");
     floor.until_true(
@@ -180,7 +180,7 @@ fn a_lead_finds_a_complaint_by_four_digits_and_a_word_and_sends_it_on() {
             && document.querySelector('#contacts tbody').checkVisibility()",
     );
     floor.call("Emulation.setEmulatedMedia", json!({ "media": "" }));
-    // In one go: the list of the last search may still come, and brings its days along.
+    // Set and submit atomically: a late response to the previous search would reset the dates.
     floor.run(
         "void (form => {
             form.elements.last.value = form.elements.from.value
@@ -189,7 +189,7 @@ fn a_lead_finds_a_complaint_by_four_digits_and_a_word_and_sends_it_on() {
     );
     floor.until(&["There are none."]);
 
-    // Somebody waits for her, and somebody else has given up.
+    // Add one contact for her and one abandoned contact.
     centre.write("mistake-3", "mistakes", &json!({}));
     centre.write("lost-delivery", "deliveries", &json!({ "from": "+380441230987" }));
     centre.withdraw("lost-delivery");

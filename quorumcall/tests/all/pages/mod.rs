@@ -1,8 +1,8 @@
-//! The pages of agents and supervisors in a real browser: Debian's `chromium-headless-shell`, which is Chromium without
-//! windows.
+//! Web app tests in a real browser: Debian's `chromium-headless-shell`.
 //!
-//! Tests look for what people see and hear there: headings, buttons, fields and texts, as the browser tells them to a screen
-//! reader. `QUORUMCALL_SCREENSHOTS` names a folder for pictures of the pages. This makes those of the manual:
+//! Tests locate headings, buttons, fields and text through the accessibility tree, as a screen
+//! reader does. `QUORUMCALL_SCREENSHOTS` names a directory for screenshots. To regenerate those in
+//! the manual:
 //!
 //! ```text
 //! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all the_demonstration_opens

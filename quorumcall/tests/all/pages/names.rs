@@ -1,4 +1,5 @@
-//! Gateways with names below one domain, and certificates of one authority, as companies have them.
+//! Gateways with hostnames under one domain and certificates from one CA, as in a corporate
+//! deployment.
 
 use std::fs;
 use std::net::TcpStream;
@@ -13,10 +14,10 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore};
 use crate::http::Gateway;
 use crate::world::{World, address};
 
-/// What all names end with. Browsers of tests find them on this machine.
+/// Parent domain of all hostnames. Test browsers resolve it to this machine.
 pub const DOMAIN: &str = "desk.example";
 
-/// Starts those of Kyiv and Lviv, each with its own name.
+/// Starts the Kyiv and Lviv gateways, each with its own hostname.
 pub fn serve_by_name(world: &World) -> [Gateway; 2] {
     let mut authority = CertificateParams::new(Vec::<String>::new()).expect("no names");
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -30,7 +31,7 @@ pub fn serve_by_name(world: &World) -> [Gateway; 2] {
         let pages = format!("https://{name}:{port}");
         (city, name, listen, pages)
     });
-    // The same list may be in the files of all cities.
+    // All sites may use the same gateway list.
     let all: Vec<_> = gateways.iter().map(|(.., pages)| pages.clone()).collect();
     gateways.map(|(city, name, listen, pages)| {
         let key = KeyPair::generate().expect("a key");
@@ -48,7 +49,8 @@ pub fn serve_by_name(world: &World) -> [Gateway; 2] {
     })
 }
 
-/// Makes sure that whoever trusts the authority alone may speak with a gateway: browsers of tests trust everybody.
+/// Asserts that a client that trusts only the CA can connect. Test browsers ignore certificate
+/// errors.
 fn check(authority: &Certificate, name: String, address: &str) {
     let mut roots = RootCertStore::empty();
     roots.add(authority.der().clone()).expect("an authority");

@@ -1,4 +1,4 @@
-//! What people write stays text on each page, and no page gives way to it.
+//! Checks that user-supplied text is escaped on every page and does not break the layout.
 
 use serde_json::json;
 
@@ -8,15 +8,15 @@ use super::page::Page;
 use super::screens::fits;
 
 const MARKUP: &str = "<img src=x onerror=alert(1)> \"&amp;' {name}";
-/// Customers write addresses, too: no agent opens one by accident.
+/// A customer-supplied URL, which agents must not open by accident.
 const PAGE: &str = "https://example.net/";
 const NOTES: &str = "</textarea><script>alert(2)</script>";
-/// Letters that run to the left, and a word that is wider than a telephone.
+/// Right-to-left text and a word wider than a phone screen.
 const LONG: &str = "שלום Rindfleischetikettierungsüberwachungsaufgabenübertragungsgesetz";
-/// Elements that are nowhere in the pages, but in these texts.
+/// Script that counts elements that could only come from unescaped test strings.
 const MADE: &str = "document.querySelectorAll('i, img, u, script:not([src])').length";
 
-/// Makes sure that a page shows texts as they were written, and still fits each screen.
+/// Asserts that the page shows `texts` literally and still fits every screen size.
 fn keeps_its_shape(page: &Page<'_>, name: &str, texts: &[&str]) {
     page.until(texts);
     assert_eq!(page.run(MADE), 0, "markup on the page: {name}");
@@ -24,7 +24,7 @@ fn keeps_its_shape(page: &Page<'_>, name: &str, texts: &[&str]) {
 }
 
 #[test]
-fn what_people_write_is_text_on_each_page_and_fits_there() {
+fn user_text_is_escaped_and_fits_on_every_page() {
     let Some(centre) = Centre::shared() else { return };
     let queue = format!("Returns{ODD}");
     let vira = centre.begin("vira", &centre.gateway);
@@ -34,7 +34,7 @@ fn what_people_write_is_text_on_each_page_and_fits_there() {
     centre.write("broken", "returns", &customer);
     vira.find("heading", MARKUP);
     keeps_its_shape(&vira, "offer", &["<b>order</b>", "<i>12</i>", PAGE, &queue]);
-    // The CRM gets the name as one value, and Enter still answers.
+    // The CRM receives the name as a single value, and Enter still answers the offer.
     vira.find("link", "Customer’s card");
     assert_eq!(vira.run("document.querySelectorAll('#contacts a').length"), 1, "the only link");
     vira.until_true("document.querySelector('iframe')?.inert === true");

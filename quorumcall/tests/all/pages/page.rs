@@ -1,4 +1,4 @@
-//! A page in a tab of its own, as people see and use it.
+//! Driver for a browser tab that inspects and operates the page as a user would.
 
 use std::cell::{Cell, RefCell};
 use std::path::Path;
@@ -14,14 +14,14 @@ use super::browser::Browser;
 use super::words::{in_language, own_name};
 use crate::world::PATIENCE;
 
-/// A page is asked again after this time at the earliest.
+/// Minimum polling interval.
 const ASK_AFTER: Duration = Duration::from_millis(50);
-/// For so long, a page waits by itself for what a test waits for.
+/// How long an in-page script waits for a condition before returning.
 const WAITS_FOR: Duration = Duration::from_millis(500);
-/// For so long, a page that is in the same `STATE` is taken to look the same.
+/// How long a cached accessibility tree stays valid while `STATE` is unchanged.
 const LOOKS_SAME_FOR: Duration = Duration::from_secs(2);
-/// A function that says which document it is, how often anything in it has changed, and what changes without a trace
-/// there.
+/// JavaScript function that returns the document's identity, its mutation count, and state that
+/// changes without DOM mutations.
 const STATE: &str = "(() => {
     const name = Symbol.for('state')
     if (!document[name]) {
@@ -39,7 +39,8 @@ const STATE: &str = "(() => {
     }
     return document[name]
 })()";
-/// Waits until the page is in another state than before, and shows all these words, or has them in names.
+/// JavaScript function that waits until the page state has changed and all `words` appear in text
+/// or accessible names.
 const CHANGED: &str = "async (state, before, words, ms) => {
     const bare = text => text.replace(/\\s/g, '').toLowerCase()
     const wanted = words.map(bare)
@@ -56,12 +57,13 @@ const CHANGED: &str = "async (state, before, words, ms) => {
         last = now
     }
 }";
-/// Browsers with windows open another one only while somebody presses something. This one would do it at any time.
+/// Script that emulates a pop-up blocker. Headed browsers require user activation to open a window;
+/// the headless shell does not.
 const OPENS_IF_PRESSED: &str = "(() => {
     const {open} = window
     window.open = (...how) => (navigator.userActivation.isActive ? open.apply(window, how) : null)
 })()";
-/// Waits until something is true. What cannot be found yet is not.
+/// JavaScript function that waits for a condition. An exception counts as false.
 const BECOMES_TRUE: &str = "async (isSo, ms) => {
     const end = performance.now() + ms
     for (;;) {
@@ -72,12 +74,13 @@ const BECOMES_TRUE: &str = "async (isSo, ms) => {
         await new Promise(done => setTimeout(done, 50))
     }
 }";
-/// The letters of a Ukrainian keyboard, and those of a Latin one on the same keys.
+/// Letters of the Ukrainian keyboard layout. `LATIN` has the Latin letters on the same keys.
 const UKRAINIAN: &str = "йцукенгшщзфівапролдячсмить";
 const LATIN: &str = "qwertyuiopasdfghjklzxcvbnm";
-/// Names a folder for pictures.
+/// Environment variable that names the screenshot directory.
 const PICTURES: &str = "QUORUMCALL_SCREENSHOTS";
-/// Presses an element at its place on the screen. False: something lies over it.
+/// JavaScript function that taps an element at its screen position. Returns false if the element is
+/// obscured.
 const TOUCH: &str = "function () {
     this.scrollIntoView({block: 'center'})
     const {left, top, width, height} = this.getBoundingClientRect()
@@ -86,20 +89,21 @@ const TOUCH: &str = "function () {
     return isThere
 }";
 
-/// Whether there is a folder for pictures.
+/// Returns whether screenshots are enabled.
 pub fn are_pictures_wanted() -> bool {
     env::var_os(PICTURES).is_some()
 }
 
-/// Something on a page, as the browser tells it to a screen reader.
+/// A node of the page's accessibility tree.
 #[derive(Clone)]
 pub struct Seen {
-    /// Its [role](https://www.w3.org/TR/wai-aria-1.2/#role_definitions). That of a text is `StaticText`.
+    /// The [ARIA role](https://www.w3.org/TR/wai-aria-1.2/#role_definitions). Plain text has the
+    /// role `StaticText`.
     pub role: String,
     pub name: String,
-    /// What a field contains.
+    /// The value, if the node is a field.
     pub value: String,
-    /// Its number for commands.
+    /// Backend node ID for DevTools commands.
     node: u64,
 }
 
@@ -115,21 +119,21 @@ impl Seen {
     }
 }
 
-/// All that was on a page.
+/// A cached snapshot of the accessibility tree.
 struct Look {
     at: Instant,
     state: Value,
     seen: Rc<[Seen]>,
 }
 
-/// A tab, which is closed in the end.
+/// A browser tab, closed on drop.
 pub struct Page<'a> {
     browser: &'a Browser,
-    /// Cookies, and what pages keep: those of one person.
+    /// Browser context that holds one user's cookies and storage.
     profile: String,
     target: String,
     session: String,
-    /// That of the page, in which words are looked for.
+    /// The page's current language, into which search strings are translated.
     language: Cell<Language>,
     last: RefCell<Option<Look>>,
 }
@@ -139,25 +143,25 @@ impl Drop for Page<'_> {
         if thread::panicking() {
             eprintln!("a page showed instead:\n{}", self.shown());
         }
-        // The browser may have ended already.
+        // The browser may already have exited.
         let _ = self.browser.call("", "Target.closeTarget", json!({ "targetId": self.target }));
     }
 }
 
 impl<'a> Page<'a> {
-    /// Opens an address as somebody who was nowhere yet.
+    /// Opens `address` in a fresh browser profile.
     pub fn open(browser: &'a Browser, address: &str) -> Self {
         let profile = browser.call("", "Target.createBrowserContext", json!({}));
         Self::in_profile(browser, text(profile, "browserContextId"), address)
     }
 
-    /// Opens an address in another tab.
+    /// Opens `address` in another tab of the same profile.
     pub fn open_beside(&self, address: &str) -> Self {
         Self::in_profile(self.browser, self.profile.clone(), address)
     }
 
     fn in_profile(browser: &'a Browser, profile: String, address: &str) -> Self {
-        // Nobody looks at a tab that is behind another one.
+        // Use a new window, since background tabs count as hidden.
         let tab = json!({ "url": "about:blank", "browserContextId": profile, "newWindow": true });
         let target = text(browser.call("", "Target.createTarget", tab), "targetId");
         let attach = json!({ "targetId": target, "flatten": true });
@@ -168,7 +172,7 @@ impl<'a> Page<'a> {
         page.call("Emulation.setFocusEmulationEnabled", json!({ "enabled": true }));
         page.call("Runtime.enable", json!({}));
         page.call("Log.enable", json!({}));
-        // Without this, the browser takes scripts and never runs them.
+        // Without this, the browser accepts scripts but never runs them.
         page.call("Page.enable", json!({}));
         let script = json!({ "source": OPENS_IF_PRESSED });
         page.call("Page.addScriptToEvaluateOnNewDocument", script);
@@ -176,33 +180,34 @@ impl<'a> Page<'a> {
         page
     }
 
-    /// Has the browser do something with it.
+    /// Sends a DevTools command to this page.
     pub fn call(&self, method: &str, params: Value) -> Value {
         let answer = self.browser.call(&self.session, method, params);
         answer.unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// Goes to another address.
+    /// Navigates to `address`.
     pub fn go(&self, address: &str) {
         let answer = self.call("Page.navigate", json!({ "url": address }));
         assert!(answer["errorText"].is_null(), "{address}: {answer}");
     }
 
-    /// Takes the computer to another time zone.
+    /// Overrides the browser's time zone.
     pub fn travel(&self, time_zone: &str) {
         self.call("Emulation.setTimezoneOverride", json!({ "timezoneId": time_zone }));
     }
 
-    /// Loads it again.
+    /// Reloads the page.
     pub fn reload(&self) {
         self.run("window.isOld = true");
         self.call("Page.reload", json!({}));
         self.until_true("window.isOld === undefined");
     }
 
-    // -- Seeing ---------------------------------------------------------------------------------------
+    // -- Inspection -------------------------------------------------------------------------------
 
-    /// What is there now. The browser needs long to tell all of it, so it is asked only if something may have changed.
+    /// Returns the current accessibility tree. Fetching it is slow, so it is cached until the page
+    /// may have changed.
     fn look(&self) -> Rc<[Seen]> {
         let (at, state) = (Instant::now(), self.run(&format!("{STATE}()")));
         if let Some(last) = &*self.last.borrow()
@@ -213,7 +218,7 @@ impl<'a> Page<'a> {
             return last.seen.clone();
         }
         let tree = self.browser.call(&self.session, "Accessibility.getFullAXTree", json!({}));
-        // There is nothing to see while a page is being loaded.
+        // The tree is unavailable while the page is loading.
         let Ok(tree) = tree else { return Rc::default() };
         let nodes = tree["nodes"].as_array().map_or(&[][..], Vec::as_slice);
         let seen: Rc<[Seen]> =
@@ -222,7 +227,7 @@ impl<'a> Page<'a> {
         seen
     }
 
-    /// All that it shows, and what went wrong on it.
+    /// Returns the page's content and errors, for diagnostics.
     fn shown(&self) -> String {
         let seen = self.look();
         let seen = seen.iter().filter(|seen| !seen.name.is_empty());
@@ -230,7 +235,8 @@ impl<'a> Page<'a> {
         lines.chain(self.browser.errors(&self.session)).collect::<Vec<_>>().join("\n")
     }
 
-    /// Asks again and again. A page that waits by itself until it is worth asking spares the browser most of the work.
+    /// Polls `ask` until it returns a value. Letting `ask` wait inside the page saves the browser
+    /// most of the work.
     fn insist<T>(&self, what: &str, mut ask: impl FnMut() -> Option<T>) -> T {
         let begun = Instant::now();
         loop {
@@ -238,17 +244,17 @@ impl<'a> Page<'a> {
             if let Some(found) = ask() {
                 return found;
             }
-            // What it shows instead is told when it is dropped.
+            // The actual content is printed on drop.
             assert!(begun.elapsed() < PATIENCE, "never on this page: {what}");
-            // One that is being loaded does not wait.
+            // A page that is loading returns without waiting.
             thread::sleep(ASK_AFTER.saturating_sub(asked.elapsed()));
         }
     }
 
-    /// Looks at the page after each change, once all these words may be there to see.
+    /// Calls `look` after each page change, once all `words` may be visible.
     fn wait<T>(&self, what: &str, words: &[&str], look: impl Fn() -> Option<T>) -> T {
         let (mut before, words) = (Value::Null, json!(words));
-        // Styles may add words. If none are given, something that is not on the page may have changed.
+        // CSS can add text. Without `words`, the condition may depend on state outside the page.
         let longest = if words == json!([]) { WAITS_FOR } else { LOOKS_SAME_FOR };
         self.insist(what, || {
             let ms = longest.as_millis();
@@ -259,12 +265,12 @@ impl<'a> Page<'a> {
         })
     }
 
-    /// Waits until the page is as it should be, which `what` says in words.
+    /// Waits until the page satisfies `is_so`. `what` describes the condition.
     pub fn until_so(&self, what: &str, is_so: impl Fn(&[Seen]) -> bool) {
         self.wait(what, &[], || is_so(&self.look()).then_some(()));
     }
 
-    /// Waits until all of this is there to read.
+    /// Waits until every string in `all` is visible.
     pub fn until(&self, all: &[&str]) {
         let all: Vec<_> = all.iter().map(|words| self.say(words)).collect();
         let all: Vec<_> = all.iter().map(String::as_str).collect();
@@ -275,14 +281,14 @@ impl<'a> Page<'a> {
         });
     }
 
-    /// Waits until a field has this in it.
+    /// Waits until a field contains `value`.
     pub fn until_filled(&self, value: &str) {
         self.wait(&format!("{value:?} in a field"), &[value], || {
             self.look().iter().any(|seen| seen.value == value).then_some(())
         });
     }
 
-    /// Waits until something with this role has a name with these words.
+    /// Waits for an element with `role` whose name contains `words`.
     pub fn find(&self, role: &str, words: &str) -> Seen {
         let words = self.say(words);
         self.wait(&format!("a {role} {words:?}"), &[&words], || self.see(role, &words))
@@ -293,31 +299,33 @@ impl<'a> Page<'a> {
         seen.iter().find(|seen| seen.role == role && seen.name.contains(words)).cloned()
     }
 
-    /// Waits until the element with this id says just this. In some languages, others have the same word.
+    /// Waits until the element `id` has exactly this text. In some languages, other elements use
+    /// the same word.
     pub fn until_said(&self, id: &str, words: &str) {
         let words = json!(self.say(words));
         self.until_true(&format!("document.getElementById('{id}')?.textContent === {words}"));
     }
 
-    /// An English text of the pages, as this page says it.
+    /// Translates an English UI string into the page's language.
     pub fn say(&self, english: &str) -> String {
         in_language(self.language.get(), english)
     }
 
-    /// What a script gives, now or in a moment. Null: nothing, or the page is being loaded.
+    /// Evaluates a script, awaiting any promise. Returns null if there is no value or the page is
+    /// loading.
     pub fn run(&self, script: &str) -> Value {
         let script = json!({ "expression": script, "awaitPromise": true, "returnByValue": true });
         let answer = self.browser.call(&self.session, "Runtime.evaluate", script);
         answer.map_or(Value::Null, |mut answer| answer["result"]["value"].take())
     }
 
-    /// Waits until a script says that something is so that nobody sees.
+    /// Waits until `script` evaluates to true. Intended for conditions that users cannot see.
     pub fn until_true(&self, script: &str) {
         let question = format!("({BECOMES_TRUE})(() => ({script}), {})", WAITS_FOR.as_millis());
         self.insist(script, || (self.run(&question) == true).then_some(()));
     }
 
-    /// The addresses of all windows that this person has.
+    /// Returns the URLs of all windows in this profile.
     pub fn addresses(&self) -> Vec<String> {
         let all = self.browser.call("", "Target.getTargets", json!({}));
         let all = all.unwrap_or_else(|error| panic!("{error}"));
@@ -327,18 +335,18 @@ impl<'a> Page<'a> {
         own.map(|one| one["url"].as_str().expect("a text").to_owned()).collect()
     }
 
-    /// Waits until everything is done that its buttons have begun.
+    /// Waits for all pending actions to complete.
     pub fn until_done(&self) {
         self.until_true("!document.querySelector('[aria-busy=true]')");
     }
 
-    /// Whether it says this when everything is done that its buttons have begun.
+    /// Waits for pending actions, then returns whether the page shows `words`.
     pub fn says(&self, words: &str) -> bool {
         self.until_done();
         self.look().iter().any(|seen| seen.name.contains(words))
     }
 
-    /// Writes a picture of it, if there is a folder for pictures.
+    /// Saves a screenshot if screenshots are enabled.
     pub fn picture(&self, name: &str) {
         let Some(folder) = env::var_os(PICTURES) else { return };
         let picture = self.call("Page.captureScreenshot", json!({}));
@@ -348,9 +356,9 @@ impl<'a> Page<'a> {
         fs::write(Path::new(&folder).join(format!("{name}.png")), picture).expect("writable");
     }
 
-    // -- Doing ----------------------------------------------------------------------------------------
+    // -- Input ------------------------------------------------------------------------------------
 
-    /// Presses a key: a letter, a digit, or one that has a name. With `Alt+` before it, Alt is held.
+    /// Presses a letter, digit or named key. The prefix `Alt+` holds Alt.
     pub fn press(&self, key: &str) {
         let held = key.strip_prefix("Alt+");
         let key = held.unwrap_or(key);
@@ -377,7 +385,8 @@ impl<'a> Page<'a> {
         self.call("Input.dispatchKeyEvent", released);
     }
 
-    /// Types a text key by key, wherever the focus is. Letters of Ukrainian have the keys of that layout.
+    /// Types `text` key by key into the focused element. Ukrainian letters use the key codes of
+    /// that layout.
     pub fn write(&self, text: &str) {
         for letter in text.chars() {
             let small: String = letter.to_lowercase().collect();
@@ -403,12 +412,12 @@ impl<'a> Page<'a> {
         }
     }
 
-    /// Clicks on something.
+    /// Clicks an element.
     pub fn click(&self, role: &str, words: &str) {
         self.act_on(role, words, "this.click()");
     }
 
-    /// Touches something on the screen, as soon as nothing else lies over it.
+    /// Taps an element once it is no longer obscured.
     pub fn touch(&self, role: &str, words: &str) {
         self.find(role, words);
         let words = self.say(words);
@@ -418,13 +427,13 @@ impl<'a> Page<'a> {
         });
     }
 
-    /// Writes into a field instead of what is in it.
+    /// Replaces the content of a field.
     pub fn fill(&self, role: &str, words: &str, text: &str) {
         self.act_on(role, words, "this.focus(); this.select()");
         self.call("Input.insertText", json!({ "text": text }));
     }
 
-    /// Chooses something from a list.
+    /// Selects an option in a drop-down list.
     pub fn choose(&self, words: &str, choice: &str) {
         let choice = json!(choice);
         let choose = format!(
@@ -434,13 +443,13 @@ impl<'a> Page<'a> {
         self.act_on("combobox", words, &choose);
     }
 
-    /// Chooses the language of the page. Its words are looked for in that from then on.
+    /// Switches the page's language. Later searches use that language.
     pub fn speak(&self, language: Language) {
         self.choose("Language", own_name(language));
         self.until_speaks(language);
     }
 
-    /// The same, as if somebody had chosen it in another tab.
+    /// Like `speak`, but simulates a switch made in another tab.
     pub fn speak_as_others(&self, language: Language) {
         let code = language.code();
         self.run(&format!(
@@ -455,7 +464,7 @@ impl<'a> Page<'a> {
         self.language.set(language);
     }
 
-    /// Does something with `this`. If the page has just put another one in its place, that is taken.
+    /// Runs `act` with the element as `this`, retrying if the page has just replaced the element.
     fn act_on(&self, role: &str, words: &str, act: &str) {
         let function =
             format!("function () {{\nif (!this.isConnected) return false\n{act}\nreturn true\n}}");
@@ -464,7 +473,8 @@ impl<'a> Page<'a> {
         });
     }
 
-    /// Calls a function with something as `this`, and gives what it returns. Null: it is gone.
+    /// Calls `function` with the element as `this` and returns the result, or null if the element
+    /// is gone.
     fn apply(&self, function: &str, seen: &Seen) -> Value {
         let node = json!({ "backendNodeId": seen.node });
         let Ok(found) = self.browser.call(&self.session, "DOM.resolveNode", node) else {
@@ -477,7 +487,8 @@ impl<'a> Page<'a> {
         self.call("Runtime.callFunctionOn", call)["result"]["value"].take()
     }
 
-    /// Gives the page another size, in CSS pixels, each of which is so many pixels of the screen wide.
+    /// Resizes the viewport. `width` and `height` are in CSS pixels; `scale` is the device pixel
+    /// ratio.
     pub fn resize(&self, width: u32, height: u32, scale: u32) {
         let size = json!({ "width": width, "height": height, "deviceScaleFactor": scale, "mobile": false });
         self.call("Emulation.setDeviceMetricsOverride", size);

@@ -1,4 +1,4 @@
-//! People who sign in by an OpenID provider: `oidc-provider` for Node.js, which is certified.
+//! SSO tests against `oidc-provider`, a certified OpenID provider for Node.js.
 
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
@@ -13,10 +13,10 @@ use super::centre::{Centre, DESKS};
 use super::page::{Page, Seen};
 use crate::world::{AUTHORITIES, address};
 
-/// Whether she may stay, as far as the page was told.
+/// Script that checks whether the page has recorded a session renewal.
 const RENEWED: &str = "localStorage.getItem('quorumcall.renewed') !== null";
 
-/// A contact centre has one provider.
+/// Serialises the tests, since a centre has only one provider.
 static ONLY: Mutex<()> = Mutex::new(());
 
 pub struct Provider {
@@ -28,14 +28,15 @@ pub struct Provider {
 
 impl Drop for Provider {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may already have exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
 impl Provider {
-    /// Starts one for the pages of a gateway. Its certificate is in `AUTHORITIES` of the folder. None: it is not on this machine.
+    /// Starts a provider for a gateway's web app and writes its certificate to `AUTHORITIES` in
+    /// `folder`. Returns `None` if the provider is not installed.
     pub fn listen(folder: &Path, gateway: &str) -> Option<Self> {
         let library = test_support::cache().join("clients/node_modules/oidc-provider/lib/index.js");
         if !library.is_file() {
@@ -65,14 +66,15 @@ impl Provider {
         Some(provider)
     }
 
-    /// Starts one by which people sign in at the centre. None: it is not on this machine.
+    /// Starts a provider and configures the centre to use it. Returns `None` if the provider is not
+    /// installed.
     fn start(centre: &Centre) -> Option<Self> {
-        // A test that failed has ended its provider all the same.
+        // Ignore poisoning: a failed test still stops its provider.
         let only = ONLY.lock().unwrap_or_else(PoisonError::into_inner);
         let mut provider = Self::listen(&centre.world.data(""), &centre.gateway.address)?;
         provider._only = Some(only);
         let (address, file) = (&provider.address, |name: &str| centre.world.data(name));
-        // A file names only what it has.
+        // A centre file may refer only to objects that it defines.
         let all = fs::read_to_string(file("centre.toml")).expect("the centre's file");
         let settings = format!(
             "{all}\n[settings.sign_in]\nname = \"Example ID\"\nissuer = \"https://{address}\"\n\
@@ -86,7 +88,7 @@ impl Provider {
         Some(provider)
     }
 
-    /// Has it do something that its script knows.
+    /// Sends a command to the provider's script and waits for completion.
     fn must(&mut self, deed: &str) {
         let mut tell = self.process.stdin.as_ref().expect("a pipe");
         writeln!(tell, "{deed}").expect("it listens");
@@ -103,14 +105,14 @@ impl Provider {
     }
 }
 
-/// Has the provider asked at once whether somebody may stay.
+/// Forces an immediate session renewal with the provider.
 fn ask_again(page: &Page<'_>) {
     page.run("localStorage.removeItem('quorumcall.renewed')");
     page.reload();
 }
 
 #[test]
-fn whoever_the_provider_lets_in_has_the_roles_of_their_groups_until_it_says_no() {
+fn sso_grants_group_roles_until_provider_revokes_access() {
     let Some(centre) = Centre::shared() else { return };
     let Some(mut provider) = Provider::start(&centre) else { return };
     let pages = format!("http://{}", centre.gateway.address);
@@ -124,7 +126,7 @@ fn whoever_the_provider_lets_in_has_the_roles_of_their_groups_until_it_says_no()
     page.run("document.getElementById('sign-out').click()");
     page.click("button", "Leave Example ID");
     page.click("button", "Sign in with Example ID");
-    // Her page is that of supervisors.
+    // She lands on the supervisor page.
     page.find("heading", "Queues");
     page.until_true(RENEWED);
 
@@ -146,7 +148,7 @@ fn whoever_the_provider_lets_in_has_the_roles_of_their_groups_until_it_says_no()
     page.find("heading", "Queues");
 }
 
-/// Whether a page shows this desk, and no other one.
+/// Returns whether the page shows only this agent and queue.
 fn has_alone((agent, queue): (&str, &str), seen: &[Seen]) -> bool {
     let shows = |name: &str| seen.iter().any(|one| one.name.contains(name));
     let mut others = DESKS.into_iter().filter(|desk| desk.1 != queue);
@@ -154,14 +156,14 @@ fn has_alone((agent, queue): (&str, &str), seen: &[Seen]) -> bool {
 }
 
 #[test]
-fn whoever_leads_one_queue_by_their_group_sees_no_other_on_their_page() {
+fn queue_scoped_group_sees_only_its_queue() {
     let Some(centre) = Centre::shared() else { return };
     let Some(mut provider) = Provider::start(&centre) else { return };
     let uliana = centre.begin("uliana", &centre.gateway);
     let yarema = centre.begin("yarema", &centre.gateway);
     centre.write("contract-of-renewals", "renewals", &json!({}));
     centre.write("contract-of-upgrades", "upgrades", &json!({}));
-    // Both contacts are offered, so that there is one to be left out.
+    // Wait for both offers, so that there is a contact to filter out.
     for agent in [&uliana, &yarema] {
         agent.find("button", "Answer");
     }

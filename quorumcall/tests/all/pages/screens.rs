@@ -1,4 +1,4 @@
-//! Pages on small and large screens, in all languages.
+//! Layout checks for small and large screens in all languages.
 
 use serde_json::json;
 
@@ -7,9 +7,9 @@ use super::axe;
 use super::centre::{Centre, DESKS};
 use super::page::{Page, Seen};
 
-/// Width, height, and pixels of the screen for each of the page: a laptop, a telephone, and the laptop at 200 %.
+/// Width, height and device pixel ratio of a laptop, a phone, and the laptop at 200% zoom.
 pub const SCREENS: [(u32, u32, u32); 3] = [(1280, 720, 1), (390, 844, 2), (640, 360, 2)];
-/// What sticks out of the page or of a form over it, so that one of them has to be moved sideways.
+/// Script that lists the elements that cause horizontal scrolling in the page or an open dialog.
 const BEYOND: &str = "(() => {
     const places = [document.documentElement, ...document.querySelectorAll('dialog[open]')]
     const wide = places.find(({scrollWidth, clientWidth}) => scrollWidth > clientWidth)
@@ -18,7 +18,7 @@ const BEYOND: &str = "(() => {
     const beyond = [...wide.querySelectorAll('*')].filter(one => one.getBoundingClientRect().right > end)
     return `${wide.scrollWidth} > ${wide.clientWidth}: ${beyond.map(one => one.cloneNode().outerHTML).join(' ')}`
 })()";
-/// Roles of what pages say, and not people.
+/// Roles whose names are UI text rather than user-supplied text.
 const SAID: [&str; 11] = [
     "DisclosureTriangle",
     "button",
@@ -33,10 +33,10 @@ const SAID: [&str; 11] = [
     "textbox",
 ];
 
-/// What the browser says of fields, in its own language.
+/// Labels that the browser adds to fields in its own language.
 const OF_BROWSERS: [&str; 2] = ["Show date picker", "Show time picker"];
 
-/// Makes sure that nothing of a page and its open form has to be moved sideways, however small the screen is.
+/// Asserts that neither the page nor its open dialog scrolls horizontally at any screen size.
 pub fn fits(page: &Page<'_>, name: &str) {
     for (width, height, scale) in SCREENS {
         page.resize(width, height, scale);
@@ -45,7 +45,8 @@ pub fn fits(page: &Page<'_>, name: &str) {
     }
 }
 
-/// Whether it has letters, none of which is Cyrillic, and is no name.
+/// Returns whether the text looks untranslated: it has letters, none of them Cyrillic, and is not a
+/// name.
 fn is_english(seen: &Seen) -> bool {
     let is_cyrillic = |letter: char| ('\u{400}'..='\u{4ff}').contains(&letter);
     let is_name = |name: &str| {
@@ -83,11 +84,12 @@ fn pages_fit_each_screen_in_each_language() {
     floor.find("heading", "Queues");
     floor.find("button", "Daria");
     wall.find("heading", "Orders");
-    // It has to fit with all queues, too. Of so many, some have their turn later: nobody waits for a certain one.
+    // The wallboard must also fit with all queues. It rotates through them, so do not wait for a
+    // specific queue.
     wall.run("location.hash = ''");
     for language in ["en", "uk", "ru"] {
         if language != "en" {
-            // All pages of a browser are in one language.
+            // The language applies to all pages in the browser.
             wall.press("L");
         }
         for (name, page) in [("agent", &daria), ("floor", &floor), ("wall", &wall)] {

@@ -1,4 +1,4 @@
-//! Pages on a slow line.
+//! Web app load time on a slow link.
 
 use std::time::Instant;
 
@@ -11,7 +11,8 @@ use crate::world::PATIENCE;
 const BYTES_PER_S: u32 = 50_000;
 const LATENCY_MS: u32 = 300;
 const USABLE_WITHIN_MS: f64 = 3_000.0;
-/// Notes when the agent can begin, and what the page has loaded until then.
+/// Script that records when the workspace becomes usable, and the requests and bytes loaded by
+/// then.
 const NOTES_BEGINNING: &str = "new MutationObserver(() => {
     if (window.usable || document.getElementById('ready')?.hidden !== false) return
     const loaded = performance.getEntries().filter(({transferSize}) => transferSize)
@@ -20,7 +21,7 @@ const NOTES_BEGINNING: &str = "new MutationObserver(() => {
 }).observe(document, {attributes: true, childList: true, subtree: true})";
 
 #[test]
-fn an_agent_begins_soon_on_a_slow_line_in_a_browser_that_knows_no_page_yet() {
+fn workspace_loads_quickly_on_slow_link_with_cold_cache() {
     let Some(centre) = Centre::shared() else { return };
     let orysia = centre.welcome("orysia", &centre.gateway);
     orysia.find("heading", "Not ready");
@@ -47,7 +48,7 @@ fn an_agent_begins_soon_on_a_slow_line_in_a_browser_that_knows_no_page_yet() {
         if number("ms") < USABLE_WITHIN_MS {
             break;
         }
-        // The machine may have other work.
+        // Retry, since the machine may be busy.
         assert!(begun.elapsed() < PATIENCE, "{usable}");
     }
 }

@@ -1,4 +1,4 @@
-//! A telephone system that is played.
+//! A mock PBX.
 
 use std::collections::VecDeque;
 
@@ -16,12 +16,12 @@ use crate::world::{PATIENCE, World};
 pub struct Telephones {
     lines: Ingress,
     runtime: Runtime,
-    /// What has happened to calls while it waited for an answer.
+    /// Contact events received while waiting for a reply.
     happened: VecDeque<ContactEvent>,
 }
 
 impl Telephones {
-    /// Attaches the one that has this name at the contact centre.
+    /// Connects to the centre as the ingress `name`.
     pub fn start(world: &World, name: &str) -> Self {
         let file = world.data(&format!("{name}.identity"));
         world.must(&["identity", "issue", name, "--out", &file.display().to_string()]);
@@ -41,7 +41,7 @@ impl Telephones {
         telephones
     }
 
-    /// Has somebody call a queue.
+    /// Enqueues an inbound call.
     pub fn call(&mut self, contact: &str, queue: &str, from: &str) {
         let attributes = Attributes::default().behind("from", from).expect("a short one");
         self.tell(Command::Enqueue(stored::Enqueue {
@@ -53,7 +53,7 @@ impl Telephones {
         }));
     }
 
-    /// Connects the next call that an agent has taken or made, and gives its contact.
+    /// Bridges the next call that an agent accepts or dials, and returns its contact ID.
     pub fn connect(&mut self) -> String {
         let (contact, token) = self.find("gets a call to connect", |happened| {
             let ContactEvent { contact, event } = happened;
@@ -66,7 +66,7 @@ impl Telephones {
         contact
     }
 
-    /// Tells the contact centre something, and waits until it is done.
+    /// Sends a command and waits for it to complete.
     pub fn tell(&mut self, command: Command) {
         let asked = self.lines.ask(command).expect("it has time for this");
         loop {
@@ -81,7 +81,7 @@ impl Telephones {
         }
     }
 
-    /// Waits until something happens to a call.
+    /// Waits for a contact event that `find` matches.
     pub fn until<T>(&mut self, what: &str, find: impl Fn(Event) -> Option<T>) -> T {
         self.find(what, |happened| happened.event.and_then(&find))
     }
@@ -101,7 +101,7 @@ impl Telephones {
         }
     }
 
-    /// The next news. A test that fails shows all of them.
+    /// Receives the next message and prints it for diagnostics.
     fn hear(&mut self, what: &str) -> IngressNews {
         let Self { lines, runtime, .. } = self;
         let news = runtime.block_on(async { timeout(PATIENCE, lines.next()).await });

@@ -1,11 +1,12 @@
-//! What pages say in each language, by their translations.
+//! Translations of the web app's strings.
 
 use language::{Language, id};
 
 const IN_UKRAINIAN: &str = include_str!("../../../../language/texts/uk/pages.ftl");
 const IN_RUSSIAN: &str = include_str!("../../../../language/texts/ru/pages.ftl");
 
-/// An English text of the pages in this language. What has no translation stays as it is: names, and what people write.
+/// Translates an English UI string. Strings without a translation, such as names and user text, are
+/// returned unchanged.
 pub fn in_language(language: Language, english: &str) -> String {
     let texts = match language {
         Language::English => return english.to_owned(),
@@ -17,7 +18,7 @@ pub fn in_language(language: Language, english: &str) -> String {
     said.unwrap_or(english).to_owned()
 }
 
-/// What a language calls itself.
+/// Returns the language's native name.
 pub fn own_name(language: Language) -> &'static str {
     match language {
         Language::English => "English",

@@ -1,4 +1,4 @@
-//! Programs and browsers that ask a gateway what the lines of `tests/released/http` say.
+//! Simulated API clients and browsers that send the requests in `tests/released/http` to a gateway.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, Read};
@@ -12,19 +12,19 @@ use crate::cities::text;
 use crate::http::{Answer, send};
 use crate::world::{AUTHORITIES, PATIENCE};
 
-/// A program or a browser.
+/// An API client or a browser.
 #[derive(Default)]
 pub struct Asker {
-    /// That of a program.
+    /// The API key, if this is an API client.
     pub key: Option<String>,
-    /// The latest value of each field that it got, for `$name`.
+    /// Latest value received for each field, for `$name` substitution.
     pub known: BTreeMap<String, String>,
     cookies: BTreeMap<String, String>,
     stream: Option<Answer>,
 }
 
 impl Asker {
-    /// Does what a line says, and returns the answer. `folder` has the provider's certificate.
+    /// Executes one script line and returns the response. `folder` contains the IdP's certificate.
     pub fn ask(&mut self, line: &str, gateway: &str, folder: &Path) -> Value {
         if let Some((request, wanted)) = line.split_once(" until ") {
             let begun = Instant::now();
@@ -57,7 +57,7 @@ impl Asker {
         })
     }
 
-    /// Notes the fields of an answer. Outer ones count more than those in them.
+    /// Records the fields of a response. Outer fields take precedence over nested ones.
     fn learn(&mut self, answer: &Value) {
         match answer {
             Value::Array(all) => all.iter().for_each(|one| self.learn(one)),
@@ -102,11 +102,12 @@ impl Asker {
         told
     }
 
-    /// The next event of the stream that has this text. Events are chunks of their own, so none begins within a line.
+    /// Returns the next event that contains `wanted`. Each event is its own chunk, so none starts
+    /// mid-line.
     fn next_event(&mut self, wanted: &str) -> Value {
         let stream = &mut self.stream.as_mut().expect("a stream").body;
         let (begun, mut name) = (Instant::now(), None);
-        // Signs of life keep coming.
+        // Keep-alives arrive continuously, so check the deadline here.
         for line in stream.lines().take_while(|_| begun.elapsed() < PATIENCE) {
             let line = line.unwrap_or_else(|error| panic!("no event with {wanted}: {error}"));
             match line.split_once(": ") {
@@ -123,7 +124,7 @@ impl Asker {
         panic!("no event with {wanted}")
     }
 
-    /// Follows the last redirect through the provider's own, until that sends the browser back.
+    /// Follows the last redirect through the IdP until it redirects back to the gateway.
     fn visit_provider(&self, gateway: &str, folder: &Path) -> Value {
         let mut address = self.known["location"].clone();
         while address.starts_with("https://127.") {
@@ -138,7 +139,7 @@ impl Asker {
     }
 }
 
-/// A whole body, also one that comes in chunks (RFC 9112, section 7.1).
+/// Reads the whole body, decoding chunked transfer coding (RFC 9112, section 7.1).
 fn body_of(answer: &mut Answer) -> Vec<u8> {
     let mut body = Vec::new();
     if !answer.headers.contains_key("transfer-encoding") {

@@ -1,8 +1,9 @@
-//! Backups that releases made.
+//! Restores backups made by earlier releases.
 //!
-//! `tests/released/backup.qc` is one of a cluster of three nodes, without the authority's key, by the programs of 32a586f;
-//! `backup.json` has what the release's command line told of that cluster: revisions of queues, the queues that agents serve
-//! with their grades, numbers of live contacts, and acts of administration. The files named after later releases have the same.
+//! `tests/released/backup.qc` is a backup of a three-node cluster, made by 32a586f without the CA
+//! key. `backup.json` holds what that release's CLI reported: queue revisions, each agent's queues
+//! and grades, live contact counts and audit entries. The files named after later releases have the
+//! same structure.
 
 use std::sync::Arc;
 
@@ -17,11 +18,11 @@ use serde_json::{Map, Value, json};
 use super::{FOLDER, PROGRAM, daemon};
 use crate::cities::text;
 
-/// The names of the backups, and the number of calls that each cluster had. Those that are over have a record each.
+/// Backup names, with the number of calls in each cluster. Every closed call has a record.
 const BACKUPS: [(&str, usize); 3] =
     [("backup", 1_600), ("backup-5d74c742", 600), ("backup-092e8bd4", 605)];
 
-/// The state in the snapshot of a node's folder. It is checked against the hash that is written with it.
+/// Loads the state from a node's snapshot and verifies it against the stored hash.
 fn centre(disk: &RealDisk) -> Centre {
     let snapshots = SnapshotStore::look(Arc::new(disk.clone()));
     let snapshot = snapshots.latest().expect("it can be read").expect("a snapshot");
@@ -42,7 +43,7 @@ fn records(disk: &RealDisk) -> Vec<LoggedRecord> {
     store.records(0..=last).expect("they can be read")
 }
 
-/// The same facts as in `backup.json`.
+/// Extracts the facts that `backup.json` records.
 fn facts(centre: &Centre, records: &[LoggedRecord]) -> Value {
     let tables = centre.tables();
     let queues = tables.queues().map(|queue| {
@@ -77,7 +78,7 @@ fn is_restored_whole(name: &str, calls: usize) {
     let data = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{name}"));
     let mut restore = daemon(PROGRAM.as_ref(), "restore", &data);
     restore.arg(format!("{FOLDER}/{name}.qc")).arg("--new-authority");
-    // Nobody listens there: the node is not started.
+    // The address is unused, since the node is never started.
     restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
     let restored = restore.output().expect("the program starts");
     assert_eq!(restored.status.code(), Some(0), "{}", text(&restored.stderr));
@@ -91,7 +92,7 @@ fn is_restored_whole(name: &str, calls: usize) {
     let mut found = facts(&centre(&disk), &records);
     let told = std::fs::read_to_string(format!("{FOLDER}/{name}.json")).expect("facts");
     let told: Value = serde_json::from_str(&told).expect("JSON");
-    // More was done between the question and the backup.
+    // More actions were performed between the query and the backup.
     let acts = found["acts"].as_array_mut().expect("a list");
     acts.truncate(told["acts"].as_array().expect("a list").len());
     assert_eq!(found, told);
@@ -101,7 +102,7 @@ fn is_restored_whole(name: &str, calls: usize) {
 }
 
 #[test]
-fn backups_that_releases_made_are_restored_whole() {
+fn released_backups_restore_completely() {
     for (name, calls) in BACKUPS {
         is_restored_whole(name, calls);
     }

@@ -1,4 +1,5 @@
-//! Files that people wrote by the samples of a release: `tests/released/files` has those of commit 32a586f.
+//! Configuration files based on a release's samples. `tests/released/files` holds those of commit
+//! 32a586f.
 
 use std::path::Path;
 
@@ -17,7 +18,7 @@ fn file(name: &str) -> String {
 }
 
 #[test]
-fn a_node_understands_every_setting_that_the_release_had() {
+fn node_accepts_every_released_setting() {
     let sample = file("node.toml");
     // `#key = value` shows a default.
     let set = |line: &str| {
@@ -37,7 +38,7 @@ fn a_node_understands_every_setting_that_the_release_had() {
 }
 
 #[test]
-fn a_centre_is_made_of_the_files_that_the_release_explained() {
+fn released_centre_files_are_valid() {
     for (name, queues) in [("centre.toml", 6), ("centre-file.toml", 3)] {
         let centre =
             CentreFile::parse(&file(name)).unwrap_or_else(|error| panic!("{name}: {error}"));

@@ -1,11 +1,14 @@
-//! What the gateway of 5d74c742 answered on every route, asked again: status, headers and body.
+//! Replays requests on every route and compares status, headers and body with the responses of the
+//! 5d74c742 gateway.
 //!
-//! `tests/released/http` has the requests. After a change of them, this records the answers of the release again:
+//! The requests are in `tests/released/http`. After changing them, re-record the release's
+//! responses:
 //!
 //! ```text
 //! RECORD_RELEASED=PROGRAM cargo test -p quorumcall --test all released::http
 //! ```
-//! PROGRAM is the released `quorumcall`, with its `quorumcall-node` in the same folder.
+//!
+//! `PROGRAM` is the released `quorumcall`, with its `quorumcall-node` in the same directory.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -28,20 +31,20 @@ use crate::receiver::{Delivery, receiver};
 use crate::world::{PATIENCE, address, host};
 
 const ANSWERS: &str = "http-5d74c742";
-/// How long the release gets to come to rest before each request. No answer tells that it has.
+/// Time for the released binary to settle before each request. No response indicates that it has.
 const REST: Duration = Duration::from_millis(300);
 
-/// Texts that say more than in the release, before and now.
+/// Strings that have been extended since the release, as (old, new) pairs.
 const GROWN: [(&str, &str); 3] = [
     ("GET, DELETE", "GET, HEAD, DELETE"),
     ("gateway; anna", "gateway, wallboard; anna"),
     ("missing field `contact`", "missing field `contact` at line 1 column 14"),
 ];
 
-/// A gateway before the released cluster, and all who ask it.
+/// A gateway in front of the released cluster, and its clients.
 struct Story {
     askers: BTreeMap<String, Asker>,
-    /// What the webhook is sent.
+    /// Webhook deliveries.
     deliveries: Receiver<Delivery>,
     steady: Steady,
     gateway: Gateway,
@@ -50,8 +53,8 @@ struct Story {
 }
 
 impl Story {
-    /// Adds what the requests need, and puts servers of this test in the place of those that the centre names. None: there is
-    /// no provider on this machine.
+    /// Sets up what the requests need and replaces the configured servers with local ones. Returns
+    /// `None` if the OpenID provider is not installed.
     fn begin(program: &Path) -> Option<Self> {
         let opened = Opened::start(program, unpack("5d74c742.tar.xz"));
         let Opened { folder, operator, .. } = &opened;
@@ -63,16 +66,16 @@ impl Story {
         let must =
             |line: &str| operator.must(&line.split(' ').collect::<Vec<_>>()).trim().to_owned();
         opened.until_agents_are_lost();
-        // Log time goes on where the release stopped, until the nodes have compared their clocks.
+        // Log time resumes from where the release stopped until the nodes have compared clocks.
         operator.until(&["agent", "list", "--linearizable"], |json| {
             json["freshness"]["now_ms"].as_i64() > Some(RELEASED_MS)
         });
         fs::copy(file("cluster/operator.identity"), file("gateway.identity")).expect("writable");
         must("webhook remove crm --yes --reason test");
-        // They would go offline by themselves, at some point of the story.
+        // Otherwise these agents would go offline at an unpredictable point in the scenario.
         must("agent log-out anna oksana petro --yes --reason test");
         operator.must(&["apply", "-f", &file("more.toml"), "--yes", "--reason", "test"]);
-        // His move may have ended by itself.
+        // His move may already have expired.
         operator.run(&["agent", "end-move", "petro", "--yes", "--reason", "test"]);
 
         let mut askers = BTreeMap::<String, Asker>::new();
@@ -86,7 +89,7 @@ impl Story {
         for person in ["operator", "anna"] {
             tell(person, "soon", (Timestamp::now() + Duration::from_secs(3_600)).to_string());
         }
-        // The pages of another city. Nobody goes there.
+        // Another site's web app, which is never contacted.
         let other = format!("{}:1", host());
         tell("nobody", "other", format!("http://{other}"));
         tell("admin", "receiver", receiver.clone());
@@ -108,7 +111,7 @@ impl Story {
         Some(Self { askers, deliveries, steady, gateway, _provider: provider, opened })
     }
 
-    /// The answer to a line, as it is recorded.
+    /// Executes a line and returns the response in its recorded form.
     fn ask(&mut self, line: &str) -> Value {
         let (who, what) = line.split_once(' ').expect("who asks");
         let asker = self.askers.entry(who.to_owned()).or_default();
@@ -121,15 +124,15 @@ impl Story {
             None => asker.ask(what, &self.gateway.address, &self.opened.folder),
         };
         if what.ends_with("openapi.json") {
-            // The gateway's own test compares it with that of the release.
+            // A gateway test compares this document with the release's.
             answer["body"] = Value::Null;
         }
         if let Some(Value::Object(curves)) = answer.pointer_mut("/body/queues") {
-            // That of a new queue begins within ten seconds.
+            // A new queue's time series may take up to ten seconds to appear.
             curves.remove("help");
         }
         if let Some(Value::String(vary)) = answer.pointer_mut("/headers/vary") {
-            // Files are compressed by now, for browsers that ask for it.
+            // Unlike in the release, static files are compressed on request.
             *vary = vary.replace("accept-encoding\n", "");
         }
         self.steady.has_acted |= what.starts_with("PUT ");
@@ -138,7 +141,8 @@ impl Story {
         answer
     }
 
-    /// What a program would miss of an old answer. A read is repeated until the gateway's node has caught up.
+    /// Returns the differences that would break a client of `old`. Reads are retried until the
+    /// gateway's node has caught up.
     fn compare(&mut self, old: &Value, patience: Duration) -> Vec<String> {
         let line = old["asked"].as_str().expect("a line");
         let begun = Instant::now();
@@ -168,7 +172,7 @@ fn record(program: &Path) {
 }
 
 #[test]
-fn every_route_answers_as_in_the_release_before_and_after_the_upgrade_is_finalized() {
+fn routes_match_release_before_and_after_finalising_upgrade() {
     let _addresses = test_support::claim("released");
     let _turn = Turn::quiet();
     if let Some(program) = std::env::var_os("RECORD_RELEASED") {

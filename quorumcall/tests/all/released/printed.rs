@@ -1,5 +1,5 @@
-//! What the daemon of a release printed, by its source at commit 32a586f, as far as it is still so. Scripts cut folders
-//! and the cluster's id out of it.
+//! Daemon output that must stay as in the source of commit 32a586f. Scripts extract directories and
+//! the cluster ID from it.
 
 use std::fs;
 use std::process::Command;
@@ -9,7 +9,7 @@ use crate::cities::text;
 const PLAN: &str = "cluster = \"Test\"\nadmin = \"olena\"\nprofile = \"city\"\n\
                     [[nodes]]\nsite = \"kyiv\"\naddress = \"127.0.0.1:7400\"\n";
 
-/// Lines of commands, with the beginning of each line that they print.
+/// Command lines, with the prefix of each line that they print.
 const PRINTED: [(&str, &[&str]); 3] = [
     (
         "found --plan plan.toml --out cluster",
@@ -38,17 +38,17 @@ const PRINTED: [(&str, &[&str]); 3] = [
     ),
 ];
 
-/// A line with `ID` instead of an id of 32 digits.
+/// Replaces a 32-digit ID in `line` with `ID`.
 fn without_id(line: &str) -> String {
     let id = line.split(|c: char| !c.is_ascii_hexdigit()).find(|word| word.len() == 32);
     id.map_or_else(|| line.to_owned(), |id| line.replace(id, "ID"))
 }
 
 #[test]
-fn scripts_find_what_the_daemon_made_in_what_it_prints() {
+fn daemon_output_stays_parseable_by_scripts() {
     let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "released-printed");
     fs::write(folder.join("plan.toml"), PLAN).expect("writable");
-    // Under its own name, as packages install it.
+    // Invoke the daemon by its own name, as packages install it.
     let daemon = folder.join("quorumcall-node");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &daemon).expect("a link");
     for (line, begin) in PRINTED {

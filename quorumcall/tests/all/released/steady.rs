@@ -1,12 +1,14 @@
-//! Answers of HTTP without what is different in each run, so that two programs give the same ones.
+//! Normalises HTTP responses by removing run-specific values, so that two binaries can be compared.
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-/// 2026-12-25. All that the release stored is older, and later times are those of the run.
+/// 2026-12-25. Everything that the release stored is older; later timestamps belong to the test
+/// run.
 pub const RELEASED_MS: i64 = 1_798_156_800_000;
 
-/// Ends of places whose values are drawn anew, or depend on the version, the log or the length of a text. Their kind is kept.
+/// Suffixes of paths whose values are random or depend on the version, the log or a text's length.
+/// Only their type is kept.
 const MOMENTARY: [&str; 15] = [
     "/back",
     "/body/id",
@@ -24,26 +26,28 @@ const MOMENTARY: [&str; 15] = [
     "/webhook-timestamp",
     "_wait_ms",
 ];
-/// The same for durations of what happens in the run.
+/// Like `MOMENTARY`, for durations of activity during the run.
 const DURATIONS: [&str; 6] =
     ["/after_ms", "/breaks_ms", "/hold_ms", "/talk_ms", "/waited_ms", "/wrap_up_ms"];
-/// Figures of the present minute, quarter of an hour or day. They are null or 0 when another one has just begun.
+/// Statistics for the current minute, 15-minute interval or day. They are null or 0 at the start of
+/// a new period.
 const OF_THE_PRESENT: [&str; 5] =
     ["/average_ms", "/body/service_level", "/own/handled", "/level", "/queues/service_level"];
-/// Texts in which some words are drawn anew: secrets, and ids that nobody chose.
+/// Strings with random parts: secrets and generated IDs.
 const PARTLY_DRAWN: [&str; 5] = ["/contact", "/location", "/secret", "/set-cookie", "/subject"];
-/// Those words have at least so many letters. Of the others only addresses do.
+/// Minimum length of a random part. The only other words this long are addresses.
 const DRAWN_LETTERS_MIN: usize = 32;
 
 pub struct Steady {
-    /// Addresses that are drawn for each run, with their names in the answers.
+    /// Addresses allocated for this run, with their placeholders.
     pub addresses: [(String, &'static str); 4],
-    /// Until somebody has, all durations are those that the release stored.
+    /// Whether the scenario has changed anything yet. Until then, all durations are those that the
+    /// release stored.
     pub has_acted: bool,
 }
 
 impl Steady {
-    /// Replaces what depends on the run, at a place of an answer.
+    /// Replaces run-specific data in `value`, which is at the path `place` of a response.
     pub fn make(&self, value: &mut Value, place: &str) {
         let is_among = |ends: &[&str]| ends.iter().any(|end| place.ends_with(end));
         let time = value.as_str().and_then(|text| text.parse().ok()).map(Timestamp::as_millisecond);
@@ -57,7 +61,7 @@ impl Steady {
                     self.make(value, &format!("{place}/{name}"));
                 }
             }
-            // A curve has a point for each minute of the run.
+            // A time series has one point per minute of the run.
             Value::Array(points) if points.first().is_some_and(|it| it.get("level").is_some()) => {
                 points.truncate(1);
                 if let Some(waiting @ Value::Number(_)) = points[0].get_mut("waiting") {

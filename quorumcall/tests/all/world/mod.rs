@@ -1,4 +1,4 @@
-//! A cluster that is made with the words of the guide: real processes, one command a city.
+//! Fixture: a cluster of real processes, built as the guide describes with one command per site.
 
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::PathBuf;
@@ -11,24 +11,24 @@ use serde_json::Value;
 
 pub use crate::cities::{PATIENCE, patiently};
 
-/// The file with the authorities that nodes trust outside the cluster. It need not be there.
+/// Optional file with the external CAs that nodes trust.
 pub const AUTHORITIES: &str = "authorities.pem";
 
-/// A machine of its own, as far as addresses go, and a folder for all nodes.
+/// A test cluster with its own loopback address and one directory for all nodes.
 pub struct World {
     folder: PathBuf,
-    /// The processes that run, by the folders of their data.
+    /// Running processes, each with the name of its data directory.
     pub nodes: Vec<(String, Child)>,
-    /// The operator's identity.
+    /// The operator's identity file.
     pub identity: PathBuf,
-    /// Where the operator asks; none: where the identity says.
+    /// Endpoint for operator commands, or `None` to use those in the identity.
     pub endpoint: Option<String>,
 }
 
 impl Drop for World {
     fn drop(&mut self) {
         for (_, node) in &mut self.nodes {
-            // What has ended already is no matter.
+            // The process may already have exited.
             let _ = node.kill();
             let _ = node.wait();
         }
@@ -43,13 +43,13 @@ pub fn json(text: &str) -> Value {
     serde_json::from_str(text).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-/// What a command printed that was carried out.
+/// Asserts that a command succeeded and returns its stdout.
 pub fn ok(output: Output) -> String {
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     text(&output.stdout).to_owned()
 }
 
-/// A host of this program alone, on this machine.
+/// Returns a loopback address for this process.
 pub fn host() -> Ipv4Addr {
     match cfg!(target_os = "linux") {
         true => {
@@ -60,12 +60,12 @@ pub fn host() -> Ipv4Addr {
     }
 }
 
-/// A free port on that host, which is nobody else's.
+/// Reserves a free port on that loopback address.
 pub fn address() -> String {
     test_support::address(host()).to_string()
 }
 
-/// Waits until somebody listens at an address.
+/// Waits until `address` accepts connections.
 pub fn until_listens(address: &str) {
     let begun = Instant::now();
     while TcpStream::connect(address).is_err() {
@@ -74,7 +74,7 @@ pub fn until_listens(address: &str) {
     }
 }
 
-/// The nodes that vote, by number.
+/// Returns the IDs of the voters.
 pub fn voters(status: &Value) -> Vec<u64> {
     let nodes = status["nodes"].as_array().expect("nodes").iter();
     let voting = nodes.filter(|node| node["role"] == "voter");
@@ -82,19 +82,19 @@ pub fn voters(status: &Value) -> Vec<u64> {
 }
 
 impl World {
-    /// The first city, which leads alone. With a faster profile, a machine that is busy with other tests elects one leader
-    /// after the other.
+    /// Bootstraps a single-node cluster with the WAN profile. A faster profile causes repeated
+    /// elections on a busy machine.
     pub fn found(name: &str) -> Self {
         Self::found_with(name, "wan")
     }
 
-    /// The same with the timing of this profile, for a test that measures how long a loss takes.
+    /// Like `found`, with the given timing profile, for tests that measure failover time.
     pub fn found_with(name: &str, profile: &str) -> Self {
         let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
         let identity = folder.join("kyiv/operator.identity");
         let mut world = Self { folder, nodes: Vec::new(), identity, endpoint: None };
         let listen = address();
-        // A disk of its own, as it comes.
+        // Mimic a freshly formatted dedicated disk.
         std::fs::create_dir_all(world.data("kyiv/lost+found")).expect("a folder");
         let init = ["init", "--cluster", "Three cities", "--site", "kyiv", "--listen", &listen];
         ok(world.node(&[&init[..], &["--profile", profile]].concat(), "kyiv"));
@@ -110,7 +110,7 @@ impl World {
     fn command(&self, args: &[&str], data: &str) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
         command.arg("node").args(args).arg("--data").arg(self.data(data));
-        // As systemd makes one for a service.
+        // Provide a runtime directory, as systemd does.
         let run = self.data(&format!("{data}.run"));
         std::fs::create_dir_all(&run).expect("a folder");
         command.env("RUNTIME_DIRECTORY", run);
@@ -118,12 +118,12 @@ impl World {
         command
     }
 
-    /// Runs `quorumcall node …` to its end.
+    /// Runs `quorumcall node …` to completion.
     pub fn node(&self, args: &[&str], data: &str) -> Output {
         self.command(args, data).output().expect("it starts")
     }
 
-    /// Leaves a node running, with what it says in files.
+    /// Starts a node in the background, with its output redirected to files.
     pub fn start(&mut self, args: &[&str], data: &str) {
         let file = |kind: &str| {
             let path = self.data(&format!("{data}.{kind}"));
@@ -139,7 +139,7 @@ impl World {
         kill_process(Pid::from_child(node), signal).expect("it runs");
     }
 
-    /// SIGKILL.
+    /// Kills a node with SIGKILL.
     pub fn kill(&mut self, data: &str) {
         let at = self.nodes.iter().position(|(name, _)| name == data).expect("it runs");
         let (_, mut node) = self.nodes.remove(at);
@@ -156,19 +156,19 @@ impl World {
         command
     }
 
-    /// The operator's program, with nobody at a terminal.
+    /// Runs a CLI command non-interactively as the operator.
     pub fn operator(&self, args: &[&str]) -> Output {
         self.operators_command(args).output().expect("the program starts")
     }
 
-    /// What a command prints that is carried out, however long a busy machine takes.
+    /// Runs a command with a long timeout, asserts that it succeeds, and returns its stdout.
     pub fn must(&self, args: &[&str]) -> String {
         let output = self.operator(&patiently(args));
         assert_eq!(output.status.code(), Some(0), "{args:?}: {}", text(&output.stderr));
         text(&output.stdout).to_owned()
     }
 
-    /// Asks for the status until it is so.
+    /// Watches the cluster status until it satisfies `is_so`.
     pub fn until(&self, what: &str, is_so: impl Fn(&Value) -> bool) -> Value {
         let status = ["cluster", "status", "-o", "json", "--watch=250ms"];
         test_support::watch(what, self.operators_command(&status), PATIENCE, |line| {
@@ -183,7 +183,7 @@ impl World {
         token.trim().to_owned()
     }
 
-    /// Lviv and Dnipro join as nodes 2 and 3, and vote.
+    /// Adds Lviv and Dnipro as voters 2 and 3.
     pub fn grow_to_three(&mut self) {
         self.join("lviv", "lviv");
         self.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
@@ -191,12 +191,12 @@ impl World {
         self.until("three vote", |status| voters(status) == [1, 2, 3]);
     }
 
-    /// A node of a site joins to vote; its token.
+    /// Joins a node to `site` as a voter and returns its join token.
     pub fn join(&mut self, site: &str, data: &str) -> String {
         self.join_as("voter", site, data)
     }
 
-    /// A node of a site joins to be a voter, a witness or a learner; its token.
+    /// Joins a node to `site` as a voter, witness or learner, and returns its join token.
     pub fn join_as(&mut self, role: &str, site: &str, data: &str) -> String {
         let (token, listen) = (self.token(site, role), address());
         self.start(&["join", "--token", &token, "--listen", &listen], data);

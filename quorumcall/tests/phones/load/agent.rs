@@ -1,4 +1,5 @@
-//! Agents who work with a phone alone: most pick up after a moment, some decline, some let it ring.
+//! Simulated phone-only agents. They answer most calls after a short delay, and decline or miss a
+//! few.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,25 +11,25 @@ use super::LOOK_AGAIN;
 use super::caller::{hangs_up, number_of, talks_for, voice};
 use super::floor::Floor;
 
-/// The key by which an agent is ready, and logs in.
+/// Feature code that logs an agent in and makes them ready.
 const READY: &str = "*45";
-/// How long that call may take: the connector may be away, or the Asterisk.
+/// Timeout for a feature-code call, during which the connector or Asterisk may be down.
 const KEY_MAX: Duration = Duration::from_secs(60);
-/// How long a phone may ring that nobody answers: five offers.
+/// Maximum time for which an unanswered phone may ring: five offer timeouts.
 const RING_MAX: Duration = Duration::from_secs(15);
-/// How often an idle agent looks whether there is something else to do.
+/// Interval at which an idle agent checks for other tasks.
 const LOOK_UP: Duration = Duration::from_millis(500);
-/// Whoever hears nobody for so long hangs up.
+/// Duration of silence after which a party hangs up.
 pub const SILENCE_MAX: Duration = Duration::from_secs(10);
 
-/// What an agent does with a call.
+/// An agent's response to a ringing phone.
 enum Mood {
     PicksUp,
     Declines,
     LetsItRing,
 }
 
-/// By the number of rings before this one.
+/// Chooses a response from the number of earlier rings.
 fn mood(ring: usize) -> Mood {
     match ring % 50 {
         10 | 35 => Mood::Declines,
@@ -69,7 +70,7 @@ impl Agent {
         }
     }
 
-    /// None: there is something else to do.
+    /// Waits for the phone to ring. Returns `None` if the agent has another task.
     async fn next_ring(&self, floor: &Floor) -> Option<Call> {
         floor.idle();
         let ring = loop {
@@ -112,7 +113,7 @@ impl Agent {
             }
             Mood::Declines => ring.refuse(486),
             Mood::LetsItRing => {
-                // A dead Asterisk does not say that its caller is gone.
+                // A killed Asterisk does not cancel its ringing calls.
                 if !floor.was_trouble(came, Instant::now()) {
                     floor.fault(format!("{}'s phone rings on for caller {caller}", self.name));
                 }
@@ -120,7 +121,7 @@ impl Agent {
             }
         }
         if let Mood::LetsItRing = mood {
-            // No more calls until the agent says so.
+            // After a RONA the agent must go ready again.
             floor.wants_calls(&self.name);
         }
     }

@@ -1,4 +1,4 @@
-//! Callers: most wait until an agent has talked with them, some give up before.
+//! Simulated callers. Most wait for an agent; some abandon.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,46 +10,46 @@ use super::agent::SILENCE_MAX;
 use super::floor::{End, Floor};
 use super::{LOOK_AGAIN, is_agent};
 
-/// The number of the queue.
+/// The queue's phone number.
 const SUPPORT: &str = "600";
-/// Callers' voices: a process has some 500, agents included.
+/// Number of distinct caller voices. A process supports about 500, including the agents'.
 const VOICES: usize = 300;
-/// What a caller's number begins with, and how many digits follow.
+/// Prefix of caller numbers. `DIGITS` digits follow it.
 const AREA: &str = "044";
 const DIGITS: usize = 7;
-/// Whoever waits longer was forgotten.
+/// Wait after which a call counts as forgotten.
 const WAIT_MAX: Duration = Duration::from_secs(180);
-/// Whoever hears that a number is busy tries it again.
+/// Delay before redialling a busy number.
 const DIAL_AGAIN: Duration = Duration::from_secs(1);
 
-/// The voice of a caller.
+/// Returns a caller's voice.
 pub fn voice(number: usize) -> String {
     format!("caller{}", number % VOICES)
 }
 
-/// Which caller a phone shows.
+/// Extracts the caller's index from a caller ID.
 pub fn number_of(from: &str) -> Option<usize> {
     let numbers = from.split(|c: char| !c.is_ascii_digit());
     let mut numbers = numbers.filter_map(|digits| digits.strip_prefix(AREA));
     numbers.find(|digits| digits.len() == DIGITS)?.parse().ok()
 }
 
-/// Whether it is the caller who says goodbye, and not the agent.
+/// Returns whether the caller, rather than the agent, ends the call.
 pub fn hangs_up(number: usize) -> bool {
     (number / 2).is_multiple_of(2)
 }
 
-/// How long caller and agent talk.
+/// Returns the talk time of a call.
 pub fn talks_for(number: usize) -> Duration {
     Duration::from_millis(700 + number as u64 * 131 % 1_300)
 }
 
-/// How long a caller waits who has no time.
+/// Returns how long an impatient caller waits before abandoning, or `None` for a patient caller.
 fn patience(number: usize) -> Option<Duration> {
     (number % 19 == 7).then(|| Duration::from_millis(50 + number as u64 * 37 % 1_000))
 }
 
-/// Calls until somebody has answered.
+/// Dials until the call is accepted, and runs it to completion.
 pub async fn call(floor: Arc<Floor>, phone: Arc<Phone>, city: usize, number: usize) {
     let from = format!("{AREA}{number:0DIGITS$}");
     let end = loop {
@@ -73,7 +73,8 @@ struct Caller<'a> {
 }
 
 impl Caller<'_> {
-    /// None: the Asterisk was starting, and did not take the call.
+    /// Waits for the call's outcome. Returns `None` if Asterisk was starting up and rejected the
+    /// call.
     async fn wait(&self) -> Option<End> {
         let Self { floor, call, number, began, .. } = self;
         loop {
@@ -82,11 +83,11 @@ impl Caller<'_> {
                 return Some(End::Lost);
             }
             if call.is_over() {
-                // It was a short conversation.
+                // The conversation was too short to observe here.
                 if floor.has_talked(*number) {
                     return Some(End::Served);
                 }
-                // The agent had picked up, and was on the Asterisk that died before a word was said.
+                // The agent answered, but the agent's Asterisk died before any audio flowed.
                 if floor.has_lost_agent(*number) {
                     return Some(End::Lost);
                 }
@@ -113,7 +114,7 @@ impl Caller<'_> {
         }
     }
 
-    /// Whom the caller hears: one agent at most.
+    /// Returns the voices that the caller hears. More than one is a fault.
     async fn listen(&self) -> Vec<String> {
         let voices = self.call.hears().await;
         if voices.len() > 1 {
@@ -148,7 +149,7 @@ impl Caller<'_> {
         End::Served
     }
 
-    /// The Asterisk that had the call is dead.
+    /// Returns whether the Asterisk that carried the call has died.
     fn is_lost(&self) -> bool {
         self.floor.has_died(self.city, self.began)
     }

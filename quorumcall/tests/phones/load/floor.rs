@@ -1,7 +1,8 @@
-//! What everybody in a run knows, and what they have seen.
+//! Shared state and observations of a load run.
 //!
-//! Figures are the time from a caller's INVITE to that at the first phone that rings, both taken at the phones' sockets.
-//! Counted are calls that found a free agent, and that no failure has touched.
+//! Latency is the time from the caller's INVITE to the INVITE at the first phone that rings, both
+//! measured at the phones' sockets. Only calls that found an available agent and were unaffected by
+//! failures are measured.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,25 +11,26 @@ use std::time::{Duration, Instant};
 
 use super::CITIES;
 
-/// An agent counts as free for a caller only if so many more are: the cluster hears a moment later who is.
+/// Margin of idle agents required for a call to count as finding one. The cluster learns of idle
+/// agents with a delay.
 const SPARE: usize = 5;
-/// After a failure, so long until figures count again: those who waited are served first.
+/// Time after a failure during which calls are not measured, while the backlog is served.
 const SETTLES_IN: Duration = Duration::from_secs(10);
-/// A caller who found a free agent, and for whom no phone rings for so long, was forgotten for a while.
+/// Time within which a phone must ring for a caller who found an available agent.
 const RINGS_WITHIN: Duration = Duration::from_secs(5);
-/// A phone that still rings so long after another one began to ring for the same caller was forgotten.
+/// Time within which a phone must stop ringing after another starts ringing for the same caller.
 const RINGS_ON: Duration = Duration::from_secs(5);
 
 /// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// An agent has talked with the caller.
+    /// An agent talked with the caller.
     Served,
-    /// The caller had no time.
+    /// The caller abandoned.
     GaveUp,
-    /// The Asterisk that had the call died.
+    /// The Asterisk that carried the call died.
     Lost,
-    /// Nobody answered.
+    /// The call was never answered.
     Forgotten,
 }
 
@@ -40,18 +42,18 @@ struct Ring {
     ended: Option<Instant>,
 }
 
-/// A caller.
+/// Observations of one call.
 struct Seen {
     city: usize,
     began: Instant,
     found_free: bool,
     rings: Vec<Ring>,
-    /// Agents who were heard, or who heard the caller.
+    /// Agents with audio to or from the caller.
     talked: BTreeSet<String>,
     end: Option<End>,
 }
 
-/// An Asterisk that was killed, and when it was there again.
+/// When an Asterisk was killed and when it recovered.
 #[derive(Clone, Copy)]
 struct Death {
     at: Instant,
@@ -61,13 +63,13 @@ struct Death {
 #[derive(Default)]
 struct State {
     calls: BTreeMap<usize, Seen>,
-    /// Phones that have rung.
+    /// Total number of rings.
     rings: usize,
-    /// Agents who wait for a call.
+    /// Number of idle agents.
     idle: usize,
-    /// Callers for whom no phone has rung yet.
+    /// Number of callers for whom no phone has rung yet.
     waiting: usize,
-    /// Agents who are to press the key by which they are ready.
+    /// Agents that should dial the ready code.
     keys: BTreeSet<String>,
     deaths: [Option<Death>; 2],
     troubles: Vec<(Instant, Option<Instant>)>,
@@ -75,44 +77,44 @@ struct State {
     is_closed: bool,
 }
 
-/// What everybody in a run knows, and what they have seen.
+/// Shared state and observations of a run.
 #[derive(Default)]
 pub struct Floor(Mutex<State>);
 
 impl Floor {
     fn state(&self) -> MutexGuard<'_, State> {
-        // Somebody else's panic ends the test anyway.
+        // Ignore poisoning: the other panic fails the test anyway.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     // -- Agents -----------------------------------------------------------------------------------------
 
-    /// An agent is to press the key by which they are ready.
+    /// Asks `agent` to dial the ready code.
     pub fn wants_calls(&self, agent: &str) {
         self.state().keys.insert(agent.to_owned());
     }
 
-    /// Whether the agent is to press it.
+    /// Returns whether `agent` should dial the ready code.
     pub fn has_key(&self, agent: &str) -> bool {
         self.state().keys.contains(agent)
     }
 
-    /// The same; the agent does so now.
+    /// Like `has_key`, but clears the request.
     pub fn takes_key(&self, agent: &str) -> bool {
         self.state().keys.remove(agent)
     }
 
-    /// An agent waits for a call.
+    /// Records that an agent has become idle.
     pub fn idle(&self) {
         self.state().idle += 1;
     }
 
-    /// An agent waits no longer.
+    /// Records that an agent is no longer idle.
     pub fn busy(&self) {
         self.state().idle -= 1;
     }
 
-    /// A phone rings for a caller. How many have rung before.
+    /// Records that a phone rings for `caller`, and returns the number of earlier rings.
     pub fn rings(&self, caller: usize, agent: &str, city: usize, began: Instant) -> usize {
         let mut guard = self.state();
         let state = &mut *guard;
@@ -131,7 +133,7 @@ impl Floor {
         state.rings - 1
     }
 
-    /// It rings no longer.
+    /// Records that a phone has stopped ringing.
     pub fn stopped(&self, caller: usize, agent: &str, began: Instant) {
         let mut state = self.state();
         let rings = state.calls.get_mut(&caller).map(|call| call.rings.iter_mut());
@@ -143,12 +145,12 @@ impl Floor {
 
     // -- Callers ----------------------------------------------------------------------------------------
 
-    /// How many have called.
+    /// Returns the number of callers so far.
     pub fn calls(&self) -> usize {
         self.state().calls.len()
     }
 
-    /// Somebody calls, perhaps for the second time: in this moment.
+    /// Records a call attempt, possibly a redial, and returns its start time.
     pub fn dials(&self, caller: usize, city: usize) -> Instant {
         let mut guard = self.state();
         let state = &mut *guard;
@@ -168,19 +170,19 @@ impl Floor {
         began
     }
 
-    /// Caller and agent hear each other, or one of them the other.
+    /// Records audio between `caller` and `agent`, in either direction.
     pub fn talk(&self, caller: usize, agent: &str) {
         if let Some(call) = self.state().calls.get_mut(&caller) {
             call.talked.insert(agent.to_owned());
         }
     }
 
-    /// Whether an agent has talked with the caller.
+    /// Returns whether an agent has talked with `caller`.
     pub fn has_talked(&self, caller: usize) -> bool {
         self.state().calls.get(&caller).is_some_and(|call| !call.talked.is_empty())
     }
 
-    /// A call is over.
+    /// Records the end of a call.
     pub fn ended(&self, caller: usize, end: End) {
         let mut guard = self.state();
         let state = &mut *guard;
@@ -194,71 +196,71 @@ impl Floor {
 
     // -- Failures ---------------------------------------------------------------------------------------
 
-    /// Something is killed now.
+    /// Records the start of an injected failure.
     pub fn trouble_begins(&self) {
         self.state().troubles.push((Instant::now(), None));
     }
 
-    /// It was started again.
+    /// Records that the killed component has restarted.
     pub fn trouble_ends(&self) {
         if let Some((_, until)) = self.state().troubles.last_mut() {
             *until = Some(Instant::now());
         }
     }
 
-    /// Whether any failure, or what followed from it, fell into this time.
+    /// Returns whether a failure or its settling time overlaps the interval.
     pub fn was_trouble(&self, from: Instant, to: Instant) -> bool {
         self.state().was_trouble(from, to)
     }
 
-    /// The Asterisk of a city was killed.
+    /// Records that a site's Asterisk was killed.
     pub fn died(&self, city: usize) {
         self.state().deaths[city] = Some(Death { at: Instant::now(), back: None });
     }
 
-    /// It takes calls again.
+    /// Records that a site's Asterisk accepts calls again.
     pub fn is_back(&self, city: usize) {
         if let Some(death) = &mut self.state().deaths[city] {
             death.back = Some(Instant::now());
         }
     }
 
-    /// Whether the Asterisk of a city has died since.
+    /// Returns whether a site's Asterisk has died after `since`.
     pub fn has_died(&self, city: usize, since: Instant) -> bool {
         self.state().has_died(city, since)
     }
 
-    /// Whether a phone rang for a caller at the Asterisk that has died since.
+    /// Returns whether a phone rang for `caller` on an Asterisk that has since died.
     pub fn has_lost_agent(&self, caller: usize) -> bool {
         let state = self.state();
         let has_died = |ring: &Ring| state.has_died(ring.city, ring.began);
         state.calls.get(&caller).is_some_and(|call| call.rings.iter().any(has_died))
     }
 
-    /// Whether the Asterisk of a city was not there at this time.
+    /// Returns whether a site's Asterisk was down at the time `at`.
     pub fn was_away(&self, city: usize, at: Instant) -> bool {
         self.state().deaths[city]
             .is_some_and(|death| death.at <= at && death.back.is_none_or(|back| at < back))
     }
 
-    // -- The end ----------------------------------------------------------------------------------------
+    // -- Results ----------------------------------------------------------------------------------
 
-    /// Something that must not be.
+    /// Records a violation.
     pub fn fault(&self, what: String) {
         self.state().faults.push(what);
     }
 
-    /// Everybody goes home.
+    /// Signals all participants to stop.
     pub fn close(&self) {
         self.state().is_closed = true;
     }
 
-    /// Whether everybody goes home.
+    /// Returns whether the run is stopping.
     pub fn is_closed(&self) -> bool {
         self.state().is_closed
     }
 
-    /// All that must not be.
+    /// Returns all violations.
     pub fn faults(&self) -> Vec<String> {
         let state = self.state();
         let mut faults = state.faults.clone();
@@ -266,7 +268,7 @@ impl Floor {
             if state.was_stalled(call) {
                 faults.push(format!("caller {caller} waited although agents were free"));
             }
-            // Whose agent was on the Asterisk that died may be given another.
+            // A caller whose agent was on the killed Asterisk may get a second agent.
             let has_lost = (0..CITIES.len()).any(|city| {
                 let is_there = |agent: &String| agent.starts_with(CITIES[city]);
                 state.has_died(city, call.began) && call.talked.iter().any(is_there)
@@ -274,7 +276,7 @@ impl Floor {
             if call.talked.len() > 1 && !has_lost {
                 faults.push(format!("caller {caller} was answered by {:?}", call.talked));
             }
-            // Nobody tells a phone that the Asterisk of the caller has died.
+            // A ringing phone is not notified when the caller's Asterisk dies.
             let is_known = |ring: &&Ring| !state.has_died(call.city, ring.began);
             faults.extend(call.rang_on().filter(is_known).map(|ring| {
                 format!("{}'s phone rang on for caller {caller}, after another one", ring.agent)
@@ -283,7 +285,7 @@ impl Floor {
         faults
     }
 
-    /// How many calls, how they ended, and how soon phones rang.
+    /// Summarises call counts, outcomes and ring latency.
     pub fn summary(&self) -> String {
         let state = self.state();
         let calls = || state.calls.values();
@@ -334,9 +336,10 @@ impl State {
         self.deaths[city].is_some_and(|death| since < death.at)
     }
 
-    /// Whether a caller waited for a phone to ring although agents were free, before any failure.
+    /// Returns whether a caller waited too long for a ring, with agents available and before any
+    /// failure.
     fn was_stalled(&self, call: &Seen) -> bool {
-        // Who had no time has not waited for long.
+        // A caller who abandoned did not wait long.
         if !call.found_free
             || call.end == Some(End::GaveUp)
             || self.was_trouble(call.began, call.began)
@@ -352,7 +355,7 @@ impl State {
 }
 
 impl Seen {
-    /// Phones that went on ringing though a later one rang.
+    /// Returns the rings that continued after a later phone started ringing.
     fn rang_on(&self) -> impl Iterator<Item = &Ring> {
         self.rings.iter().filter(move |ring| {
             let is_later = |other: &&Ring| other.began > ring.began;
@@ -363,7 +366,7 @@ impl Seen {
     }
 }
 
-/// A line of the table, by the nearest rank.
+/// Appends a table row of nearest-rank percentiles.
 fn row(text: &mut String, which: &str, mut took: Vec<Duration>) {
     took.sort();
     *text += &format!("{which:<34} {:>7}", took.len());
@@ -378,7 +381,7 @@ fn row(text: &mut String, which: &str, mut took: Vec<Duration>) {
 }
 
 #[test]
-fn a_caller_who_waits_although_agents_are_free_is_a_fault_also_on_an_asterisk_that_dies() {
+fn stalled_call_is_fault_even_if_asterisk_dies_later() {
     const SECOND: Duration = Duration::from_secs(1);
     let began = Instant::now();
     for (killed_after, is_fault) in [(4, false), (6, true)] {
