@@ -1,4 +1,4 @@
-//! Errors for people when a call to a cluster fails.
+//! Converts client errors into user-facing failures.
 
 use std::io;
 use std::path::Path;
@@ -11,7 +11,7 @@ use tonic::Code;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::plain;
 
-/// The failure for an identity that cannot be used.
+/// Returns the failure for an unusable identity.
 pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
     let what = tr!("the identity {path} cannot be used", path = path.display());
     let why = received(&error.to_string()).into_owned();
@@ -42,7 +42,7 @@ pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
     Failure::new(code, what, why, remedy)
 }
 
-/// The failure for an identity whose certificate has expired.
+/// Returns the failure for an identity whose certificate has expired.
 pub fn expired_identity(path: &Path, error: &CertificateExpired) -> Failure {
     Failure::new(
         ErrorCode::CertificateDate,
@@ -62,7 +62,7 @@ impl From<ClientError> for Failure {
 }
 
 impl Failure {
-    /// The failure of a call, for people.
+    /// Converts a client error into a user-facing failure.
     pub(crate) fn from_error(error: &ClientError) -> Self {
         let why = told(error);
         let (code, what, remedy) = match error {
@@ -94,7 +94,7 @@ impl Failure {
                 tr!("check whether it was done before you repeat it"),
             ),
             ClientError::Refused { code, .. } => return refused(code, &why),
-            // Only a log-in by SSH ends before its program.
+            // Only an SSH session can end while the process is still running.
             ClientError::KeyNotGood { .. } => {
                 (ErrorCode::Ssh, tr!("you are no longer logged in"), tr!("log in again"))
             }
@@ -128,7 +128,8 @@ impl Failure {
     }
 }
 
-/// The reason of an error, for people. Text from a node is not trusted with the terminal.
+/// Returns an error's localised message. Text from a node is untrusted, so control characters are
+/// removed.
 pub(crate) fn told(error: &ClientError) -> String {
     match error.refusal() {
         Some(refused) => told_refusal(&refused),
@@ -136,12 +137,12 @@ pub(crate) fn told(error: &ClientError) -> String {
     }
 }
 
-/// The same of a refusal, which a node has told.
+/// Like `told`, for a rejection reported by a node.
 pub(crate) fn told_refusal(Refused { code, message, values, .. }: &Refused) -> String {
     plain(&refusal(code, message, values)).into_owned()
 }
 
-/// A refusal of the contact centre, with its own code.
+/// Converts a rejection into a failure that includes its code.
 fn refused(code: &str, why: &str) -> Failure {
     let why = format!("{}: {why}", plain(code));
     if code == "stale-revision" {

@@ -1,22 +1,23 @@
-//! The codes of errors that `quorumcall explain` knows. Their texts are in a crate above this one.
+//! The error codes known to `quorumcall explain`. Their texts are in a crate that depends on this
+//! one.
 
 use std::sync::OnceLock;
 
-/// The function that lists them: the same for all commands and sessions of this process.
+/// The process-wide function that lists the codes.
 static CODES: OnceLock<fn() -> Vec<&'static str>> = OnceLock::new();
 
-/// Names the function that lists the codes.
+/// Registers the function that lists the codes.
 pub fn list_by(codes: fn() -> Vec<&'static str>) {
-    // Whoever names it again names the same one.
+    // Later calls register the same function, so they can be ignored.
     _ = CODES.set(codes);
 }
 
-/// All codes. Empty: nobody has named the function.
+/// Returns all codes, or none if no function is registered.
 pub(crate) fn codes() -> Vec<&'static str> {
     CODES.get().map(|codes| codes()).unwrap_or_default()
 }
 
-/// All that `explain` knows: these codes, and the kinds of alarms.
+/// Returns everything that `explain` knows: error codes and alarm kinds.
 pub(crate) fn explained() -> impl Iterator<Item = &'static str> {
     codes().into_iter().chain(language::Advice::kinds())
 }

@@ -1,7 +1,6 @@
-//! The file of contexts, `contexts.toml`.
+//! The contexts file, `contexts.toml`.
 //!
-//! A program replaces the whole file, and only one program at a time. A file that cannot be read is
-//! never replaced.
+//! Updates replace the whole file under an exclusive lock. An unreadable file is never overwritten.
 
 use std::collections::BTreeMap;
 use std::fs::{DirBuilder, File};
@@ -15,16 +14,17 @@ use serde::{Deserialize, Serialize};
 use crate::failure::{ErrorCode, Failure};
 
 pub(crate) const CONTEXTS_MAX: usize = 100;
-/// Most endpoints of a context. No cluster has more voters, and they lead to the other nodes.
+/// The maximum number of endpoints in a context. No cluster has more voters, and other nodes are
+/// discovered through them.
 pub(crate) const ENDPOINTS_MAX: usize = 20;
-/// Largest file in bytes: as many contexts as allowed, each with a path of 4 KiB and endpoints of
-/// 260 bytes.
+/// The maximum file size in bytes: enough for the maximum number of contexts, each with a 4 KiB
+/// path and 260-byte endpoints.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Contexts {
-    /// The name of the context in use.
+    /// The name of the current context.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub in_use: Option<String>,
     /// Contexts by name.
@@ -36,9 +36,9 @@ pub(crate) struct Contexts {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Context {
-    /// The full path of the identity file.
+    /// The absolute path of the identity file.
     pub identity: PathBuf,
-    /// Empty: the identity names the nodes.
+    /// Node addresses. If empty, those in the identity file are used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub endpoints: Vec<String>,
 }
@@ -55,7 +55,7 @@ impl Contexts {
     }
 }
 
-/// The place of the contexts on the disk.
+/// The on-disk location of the contexts.
 #[derive(Clone, Debug)]
 pub(crate) struct Store {
     folder: PathBuf,
@@ -67,7 +67,7 @@ impl Store {
         Self { file: folder.join("contexts.toml"), folder }
     }
 
-    /// All contexts. Empty if there is no file.
+    /// Reads all contexts. A missing file counts as empty.
     pub(crate) fn read(&self) -> Result<Contexts, Failure> {
         let unusable = |why: String| {
             Failure::new(
@@ -90,7 +90,7 @@ impl Store {
         toml::from_str(&text).map_err(|error| unusable(language::parser_message(error.message())))
     }
 
-    /// Changes the contexts. If that fails, the file stays as it is.
+    /// Applies `change` and saves the result. On failure the file is unchanged.
     pub(crate) fn change<T>(
         &self,
         change: impl FnOnce(&mut Contexts) -> Result<T, Failure>,
@@ -104,7 +104,7 @@ impl Store {
             )
         };
         DirBuilder::new().recursive(true).mode(0o700).create(&self.folder).map_err(unwritten)?;
-        // Locked until the end of this function.
+        // The lock is held until this function returns.
         let folder = File::open(&self.folder).map_err(unwritten)?;
         folder.lock().map_err(unwritten)?;
         let mut contexts = self.read()?;

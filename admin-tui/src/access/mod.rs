@@ -1,5 +1,5 @@
-//! The operator's identity and the nodes to ask, from the command line, the environment or a
-//! context.
+//! Resolves the operator's identity and the node addresses from the command line, the environment
+//! or a context.
 
 mod contexts;
 
@@ -16,17 +16,17 @@ use crate::options::Options;
 use crate::values::parse_context;
 pub(crate) use contexts::{CONTEXTS_MAX, Context, Contexts, ENDPOINTS_MAX, Store};
 
-/// The variable that names the identity file.
+/// The environment variable that names the identity file.
 const IDENTITY: &str = "QUORUMCALL_IDENTITY";
-/// The variable that names a context.
+/// The environment variable that names a context.
 const CONTEXT: &str = "QUORUMCALL_CONTEXT";
 
-/// An identity, and the nodes to ask.
+/// An identity and the nodes to connect to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Access {
     /// The file with the certificate and its key.
     pub identity: PathBuf,
-    /// Addresses of nodes. Empty: the identity names them.
+    /// Node addresses. If empty, those in the identity file are used.
     pub endpoints: Vec<String>,
 }
 
@@ -34,27 +34,27 @@ pub(crate) struct Access {
 pub(crate) struct Environment {
     pub identity: Option<PathBuf>,
     pub context: Option<String>,
-    /// The folder for the user's configuration. None: there is no home folder.
+    /// The user's configuration directory. `None` if there is no home directory.
     pub folder: Option<PathBuf>,
 }
 
-/// The default identity, in the current folder.
+/// Returns the path of the default identity, in the current directory.
 pub(crate) fn identity_here() -> PathBuf {
     "operator.identity".into()
 }
 
-/// The nodes of a cluster that stay in it, each with its site.
+/// Returns the site and address of each node that is not leaving the cluster.
 pub(crate) fn addresses(cluster: &api::ClusterStatus) -> Vec<(String, String)> {
     let nodes = cluster.nodes.iter().filter(|node| !node.leaving);
     nodes.map(|node| (node.site.clone(), node.address.clone())).collect()
 }
 
 impl Options {
-    /// The loaded identity, and the nodes that were named.
+    /// Loads the identity and returns it with the selected nodes.
     ///
     /// # Errors
     ///
-    /// Those of [`access`](Self::access); the identity cannot be used.
+    /// Fails if [`access`](Self::access) fails or the identity is unusable.
     pub(crate) fn who(&self) -> Result<(Identity, Access), Failure> {
         if let Some(visit) = &self.visit {
             let access = Access { identity: PathBuf::new(), endpoints: Vec::new() };
@@ -67,13 +67,14 @@ impl Options {
         Ok((identity, access))
     }
 
-    /// The identity and the nodes. The first that is set counts: `--identity`, `--context`,
-    /// `QUORUMCALL_IDENTITY`, `QUORUMCALL_CONTEXT`, the context in use, and `operator.identity` in
-    /// the current folder.
+    /// Resolves the identity and the nodes.
+    ///
+    /// The order of precedence is `--identity`, `--context`, `QUORUMCALL_IDENTITY`,
+    /// `QUORUMCALL_CONTEXT`, the current context, and `operator.identity` in the current directory.
     ///
     /// # Errors
     ///
-    /// The context does not exist, or the file of contexts cannot be read.
+    /// Fails if the context does not exist or the contexts file cannot be read.
     pub(crate) fn access(&self) -> Result<Access, Failure> {
         self.access_in(&Environment::of_process())
     }
@@ -84,7 +85,7 @@ impl Options {
             identity: identity.clone(),
             endpoints: endpoints.clone(),
         };
-        // The command line goes before the environment.
+        // The command line takes precedence over the environment.
         let exported = environment.identity.as_ref().filter(|_| context.is_none());
         if let Some(identity) = identity.as_ref().or(exported) {
             return Ok(by_identity(identity));
@@ -102,7 +103,7 @@ impl Options {
             (None, None) => None,
         };
         let contexts = match (&environment.folder, &named) {
-            // Without a home folder there are no contexts.
+            // Without a home directory there are no contexts.
             (None, None) => return Ok(by_identity(&identity_here())),
             _ => environment.store()?.read()?,
         };
@@ -129,7 +130,7 @@ impl Environment {
         }
     }
 
-    /// The file of contexts.
+    /// Returns the context store.
     pub(crate) fn store(&self) -> Result<Store, Failure> {
         let folder = self.folder.as_ref().ok_or_else(|| {
             Failure::new(
@@ -142,7 +143,7 @@ impl Environment {
         Ok(Store::in_folder(folder.join("quorumcall")))
     }
 
-    /// The variable that goes before the context in use, if one is set.
+    /// Returns the environment variable that overrides the current context, if one is set.
     pub(crate) fn goes_before(&self) -> Option<&'static str> {
         match (&self.identity, &self.context) {
             (Some(_), _) => Some(IDENTITY),

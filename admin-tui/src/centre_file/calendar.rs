@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use super::compile::compile;
 use super::text::{Instant, Text};
 
-/// Opening hours with a name.
+/// A named set of opening hours.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "Fields", into = "Fields")]
 pub struct CalendarEntry {
@@ -41,13 +41,14 @@ pub struct CalendarEntry {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum OpeningHours {
-    /// In local time, as people write them.
+    /// Hours in local time.
     Local(LocalHours),
-    /// As instants, like the state machine. A running centre can only report these.
+    /// Hours as instants, as the state machine stores them. A running centre reports only this
+    /// form.
     Instants(InstantHours),
 }
 
-/// Reads holidays, each of which can appear only once.
+/// Deserialises holidays, rejecting duplicates.
 fn holidays<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Day>, D::Error> {
     let mut found = BTreeSet::new();
     for day in Vec::<Day>::deserialize(deserializer)? {
@@ -58,26 +59,26 @@ fn holidays<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Day>,
     Ok(found)
 }
 
-/// Opening hours as instants, complete up to one of them.
+/// Opening hours as instants, complete up to `covers_until`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InstantHours {
-    /// The end of the list. After that the queue counts as open.
+    /// The end of the covered period. After it, the queue is treated as open.
     pub covers_until: Instant,
-    /// Intervals in order, without overlaps.
+    /// Sorted, non-overlapping open intervals.
     pub open: Vec<OpenEntry>,
 }
 
-/// `{ from = "2027-02-01T07:00:00Z", to = "2027-02-01T22:00:00Z" }`
+/// An open interval, such as `{ from = "2027-02-01T07:00:00Z", to = "2027-02-01T22:00:00Z" }`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenEntry {
-    /// First instant.
+    /// The start, inclusive.
     pub from: Instant,
-    /// First instant after the interval.
+    /// The end, exclusive.
     pub to: Instant,
 }
 
-/// Reads intervals, which must be in order, without overlaps, and must not end before they start.
+/// Deserialises intervals, which must be sorted, non-overlapping and non-empty.
 fn in_order<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<OpenEntry>, D::Error> {
     let open = Vec::<OpenEntry>::deserialize(deserializer)?;
     if let Some(at) = open.iter().position(|entry| entry.to.0 <= entry.from.0) {
@@ -95,7 +96,7 @@ fn in_order<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<OpenEntry>
 }
 
 impl InstantHours {
-    /// The calendar with these hours.
+    /// Builds the calendar for `entry` with these hours.
     pub(super) fn to_config(&self, entry: &CalendarEntry) -> Result<Calendar, Rejection> {
         let interval = |open: &OpenEntry| Interval { start: open.from.0, end: open.to.0 };
         Calendar {
@@ -109,10 +110,10 @@ impl InstantHours {
 }
 
 impl CalendarEntry {
-    /// The file entry of a configured calendar. Its hours are instants: the rules that they were compiled from are
-    /// compared by themselves.
+    /// Converts a configured calendar to its file entry. The hours are instants; the rules they
+    /// were compiled from are compared separately.
     pub(super) fn from_whole(calendar: &WholeCalendar) -> Self {
-        // No `..`, so that new fields must be written, too.
+        // Destructure exhaustively so that a new field cannot be missed.
         let WholeCalendar { config, rules: _, options: CalendarOptions {} } = calendar;
         let Calendar { id, name, open, covers_until } = config;
         let entry = |interval: &Interval| OpenEntry {
@@ -129,7 +130,7 @@ impl CalendarEntry {
         }
     }
 
-    /// The calendar with all fields, its local hours compiled at `now`.
+    /// Builds the complete calendar, compiling local hours at `now`.
     pub(super) fn to_whole(&self, now: LogTime) -> Result<WholeCalendar, Rejection> {
         let rules = match &self.hours {
             OpeningHours::Local(hours) => Some(hours.to_rules()?),
@@ -142,7 +143,7 @@ impl CalendarEntry {
         })
     }
 
-    /// Checks everything that does not depend on the time.
+    /// Validates everything that is independent of the current time.
     pub(super) fn check(&self) -> Result<(), Rejection> {
         match &self.hours {
             OpeningHours::Instants(hours) => hours.to_config(self).map(drop),
@@ -176,7 +177,7 @@ struct Fields {
     special: BTreeMap<Day, DayHours>,
 }
 
-/// Fields of a `[[calendar]]` that contradict each other.
+/// An inconsistent combination of `[[calendar]]` fields.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 enum Contradiction {
     #[error(
@@ -221,7 +222,7 @@ impl TryFrom<Fields> for CalendarEntry {
             (None, true) => {
                 let missing = |field| Contradiction::Missing { id: entry(), field };
                 let time_zone = time_zone.ok_or_else(|| missing("time_zone"))?;
-                // Without a week, the queue would never open.
+                // Without weekly hours the queue would never open.
                 let weekly = weekly.ok_or_else(|| missing("[calendar.weekly]"))?;
                 let hours = LocalHours { time_zone, weekly, holidays, special };
                 if let Some(day) = hours.contradiction() {

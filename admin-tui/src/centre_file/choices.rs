@@ -1,7 +1,7 @@
-//! `[[break]]` and `[[disposition]]`: the lists from which agents choose.
+//! `[[break]]` and `[[disposition]]`: reason codes and disposition codes.
 //!
-//! Both repeat their common fields: serde cannot refuse unknown fields of a struct that has another
-//! one flattened into it.
+//! The common fields are duplicated because serde's `deny_unknown_fields` does not work with
+//! `flatten`.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use super::text::Text;
 
 type Names = BTreeMap<Text<Language>, Text<Label>>;
 
-/// A reason for not being ready.
+/// A not-ready reason code.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BreakEntry {
@@ -27,7 +27,7 @@ pub struct BreakEntry {
     /// Names in other languages, where they differ.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub names: Names,
-    /// Digits that select it on a phone.
+    /// The DTMF digits that select this code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<Text<ChoiceKey>>,
     /// Whether the time counts as work.
@@ -35,7 +35,7 @@ pub struct BreakEntry {
     pub work: bool,
 }
 
-/// The result of a contact.
+/// A disposition code, which records the outcome of a contact.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DispositionEntry {
@@ -45,10 +45,10 @@ pub struct DispositionEntry {
     /// Names in other languages, where they differ.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub names: Names,
-    /// Digits that select it on a phone.
+    /// The DTMF digits that select this code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<Text<ChoiceKey>>,
-    /// Queues whose contacts can have it. Empty: all.
+    /// The queues that use this code, or empty for all queues.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub queues: Vec<Text<QueueId>>,
 }
@@ -67,7 +67,7 @@ fn translations(names: &Names) -> Vec<Translation> {
 }
 
 impl BreakEntry {
-    /// The file entry of a configured break, with all fields.
+    /// Converts a configured reason code to its file entry, with all fields set.
     pub(super) fn from_whole(choice: &WholeChoice) -> Self {
         let WholeChoice { config, options: ChoiceOptions {} } = choice;
         Self {
@@ -94,7 +94,7 @@ impl BreakEntry {
 }
 
 impl DispositionEntry {
-    /// The file entry of a configured disposition, with all fields.
+    /// Converts a configured disposition to its file entry, with all fields set.
     pub(super) fn from_whole(choice: &WholeChoice) -> Self {
         let WholeChoice { config, options: ChoiceOptions {} } = choice;
         Self {

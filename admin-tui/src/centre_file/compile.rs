@@ -7,9 +7,9 @@ use hours::Compiled;
 
 use super::calendar::{CalendarEntry, OpeningHours};
 
-/// The calendar of an entry; local hours are compiled at `from` ([`hours::compile`]).
+/// Builds the calendar for `entry`, compiling local hours at `from` with [`hours::compile`].
 ///
-/// Too many intervals for a calendar, and years beyond log time, are refused.
+/// Fails if there are too many intervals, or if the dates exceed the range of log time.
 pub fn compile(entry: &CalendarEntry, from: LogTime) -> Result<Calendar, Rejection> {
     entry.check()?;
     let hours = match &entry.hours {

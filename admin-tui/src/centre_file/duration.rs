@@ -1,4 +1,4 @@
-//! Durations as people write them: `20s`, `90s`, `10m`, `1h30m`, `250ms`.
+//! Human-readable durations: `20s`, `90s`, `10m`, `1h30m`, `250ms`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,15 +8,15 @@ use language::{durations, tr};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Serialize, Serializer};
 
-/// A duration that is written with its unit.
+/// A duration written with units.
 ///
-/// Read: whole numbers with a unit each (`d`, `h`, `m`, `s`, `ms`), longest unit first, each unit
-/// once, without spaces. Written: in the longest unit that needs no fraction, so 90 s are `90s`
-/// and 120 s are `2m`.
+/// The syntax is a sequence of integers, each with a unit (`d`, `h`, `m`, `s`, `ms`), in descending
+/// order and without repeats or spaces. Formatting uses the largest unit that needs no fraction: 90
+/// s is `90s` and 120 s is `2m`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Duration(pub Millis);
 
-/// The text is no duration.
+/// The error returned when a duration cannot be parsed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InvalidDuration {
     text: String,
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_duration_is_numbers_with_units_longest_first() {
+    fn duration_parses_units_in_descending_order() {
         for (text, ms) in [
             ("0s", 0),
             ("250ms", 250),
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_duration_is_written_in_the_longest_unit_without_a_fraction() {
+    fn duration_formats_in_largest_whole_unit() {
         for (ms, text) in [
             (0, "0s"),
             (1, "1ms"),

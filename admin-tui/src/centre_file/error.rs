@@ -3,38 +3,38 @@
 use acd::rejection::Rejection;
 use language::{parser_message, quoted, rejection, tr};
 
-/// An error in a centre file, with its place.
+/// An error in a centre file, with its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CentreFileError {
-    /// The text is no TOML, or does not describe a centre.
+    /// The text is not valid TOML or does not match the schema.
     #[error("{}", tr!(
         "line {line}, column {column}: {message}", line, column, message = quoted(.message)
     ))]
     Toml {
-        /// Line, from 1.
+        /// The 1-based line.
         line: usize,
-        /// Column in characters, from 1.
+        /// The 1-based column, in characters.
         column: usize,
-        /// The message for that place.
+        /// The parser's message.
         message: String,
     },
     /// The text has more values than any valid centre.
     #[error("{}", tr!("line {line}: the file has more values than any contact centre", line))]
     TooLarge {
-        /// The line at which the limit is exceeded, from 1.
+        /// The 1-based line at which the limit is exceeded.
         line: usize,
     },
-    /// The content of an entry is refused.
+    /// An entry failed validation.
     #[error("{entry}: {}", rejection(.why))]
     Refused {
-        /// The entry: `queue ps`.
+        /// The entry's kind and id, such as `queue ps`.
         entry: String,
         why: Rejection,
     },
     /// Two entries have the same id.
     #[error("{}", tr!("{entry} is there twice", entry))]
     Twice { entry: String },
-    /// An entry refers to something that is not in the file.
+    /// An entry refers to an object that is not in the file.
     #[error("{}", tr!("{entry} names the {kind} {id}, which is not in the file", entry, kind, id))]
     UnknownReference {
         entry: String,
@@ -42,15 +42,15 @@ pub enum CentreFileError {
         kind: &'static str,
         id: String,
     },
-    /// A centre made by a program contains something that cannot be written.
+    /// A programmatically built centre cannot be serialised.
     #[error("{}", tr!("the centre cannot be written: {what}", what))]
     NotWritable { what: String },
 }
 
 impl CentreFileError {
-    /// Finds the place of the error in `text`.
+    /// Converts a TOML error, locating it in `text`.
     pub(super) fn from_toml(error: &toml::de::Error, text: &str) -> Self {
-        // An error without a place concerns the whole file, so it gets the beginning.
+        // An error without a span concerns the whole file; report it at the start.
         let offset = error.span().map_or(0, |span| span.start);
         let before = text.get(..offset).unwrap_or(text);
         let line_start = before.rfind('\n').map_or(0, |at| at + 1);
@@ -61,7 +61,7 @@ impl CentreFileError {
         }
     }
 
-    /// The advice for people.
+    /// Returns human-readable advice on fixing the error.
     pub fn remedy(&self) -> String {
         match self {
             Self::Toml { line, .. } => tr!("correct line {line}", line),

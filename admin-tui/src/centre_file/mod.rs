@@ -1,17 +1,17 @@
-//! `centre.toml`: a whole contact centre as people write it.
+//! `centre.toml`: the declarative configuration of a contact centre.
 //!
 //! ```text
-//! text ⇄ CentreFile (as written, with units) → objects (checked, in order) → commands
-//! object of a running centre → Written (as in a file, with all fields)
+//! text ⇄ CentreFile (as written, with units) → objects (validated, ordered) → commands
+//! object of a running centre → Written (file form, with all fields)
 //! ```
 //!
-//! A [`CentreFile`] keeps exactly what was written. Omitted values stay omitted, and take the
-//! defaults of the state machine when it becomes commands. A file is complete: it contains
-//! everything that it refers to.
+//! A [`CentreFile`] preserves exactly what was written. Omitted values stay omitted, and take the
+//! state machine's defaults on conversion to commands. A file is self-contained: it defines every
+//! object that it refers to.
 //!
-//! Local time becomes instants before it reaches the cluster ([`compile`]), so that all nodes have
-//! the same hours, whatever time zone data they have. The instants reach [`COMPILED_DAYS`] ahead.
-//! The leader continues them by the rules that the cluster keeps.
+//! Local times are converted to instants before they reach the cluster ([`compile`]), so all nodes
+//! have the same hours regardless of their time zone data. The instants cover the next
+//! [`COMPILED_DAYS`] days; the leader extends them using the rules stored in the cluster.
 
 mod calendar;
 mod choices;
@@ -62,7 +62,7 @@ pub(crate) use written::{Written, written_agent, written_queue};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CentreFile {
-    /// Settings of the whole centre.
+    /// Centre-wide settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub settings: Option<SettingsEntry>,
     #[serde(default, rename = "site", skip_serializing_if = "Vec::is_empty")]
@@ -76,20 +76,21 @@ pub struct CentreFile {
     pub queues: Vec<QueueEntry>,
     #[serde(default, rename = "agent", skip_serializing_if = "Vec::is_empty")]
     pub agents: Vec<AgentEntry>,
-    /// Reasons for not being ready.
+    /// Not-ready reason codes.
     #[serde(default, rename = "break", skip_serializing_if = "Vec::is_empty")]
     pub breaks: Vec<BreakEntry>,
-    /// Results of contacts.
+    /// Disposition codes.
     #[serde(default, rename = "disposition", skip_serializing_if = "Vec::is_empty")]
     pub dispositions: Vec<DispositionEntry>,
-    /// People and machines with roles.
+    /// Users and services, with their roles.
     #[serde(default, rename = "principal", skip_serializing_if = "Vec::is_empty")]
     pub principals: Vec<PrincipalEntry>,
 }
 
 impl CentreFile {
-    /// Reads a file, and checks its form, limits and references, so that it can become commands.
-    /// Only the number of intervals in local hours is unknown until they are compiled.
+    /// Parses a file and validates its syntax, limits and references.
+    ///
+    /// The number of intervals in local hours can be checked only when they are compiled.
     pub fn parse(text: &str) -> Result<Self, CentreFileError> {
         size::check(text)?;
         let file: Self =
@@ -102,7 +103,7 @@ impl CentreFile {
         Ok(file)
     }
 
-    /// Whether the file has no objects, but at most settings.
+    /// Returns whether the file defines no objects other than settings.
     pub fn names_nothing(&self) -> bool {
         let Self {
             settings: _,
@@ -125,28 +126,33 @@ impl CentreFile {
             && principals.is_empty()
     }
 
-    /// Writes the file. [`CentreFile::parse`] reads the same from it.
+    /// Serialises the file. The result round-trips through [`CentreFile::parse`].
     pub fn to_toml(&self) -> Result<String, CentreFileError> {
         toml::to_string_pretty(self)
             .map_err(|error| CentreFileError::NotWritable { what: error.to_string() })
     }
 
-    /// The objects of this centre, in an order in which each refers only to earlier ones. Queues may refer to
-    /// each other in circles: one that refers to a later one comes twice, first without its references.
+    /// Returns the centre's objects in dependency order.
     ///
-    /// Local hours are compiled from the day of `now`, the time of the operator who applies the
-    /// file. On the same day the same file makes the same objects.
+    /// Queues may refer to each other cyclically, so a queue with a forward reference appears
+    /// twice, first without its references.
+    ///
+    /// Local hours are compiled from the day of `now`, the operator's current time. A file yields
+    /// the same objects throughout a day.
     pub(crate) fn to_objects(&self, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
         plan::objects(self, now)
     }
 
-    /// The commands that create this centre, in that order. They replace existing objects, and delete nothing.
+    /// Returns the commands that create this centre, in dependency order. They replace existing
+    /// objects and delete nothing.
     pub fn to_commands(&self, now: LogTime) -> Result<Vec<Command>, CentreFileError> {
         self.to_commands_for(now, limits::CLUSTER_VERSION_MAX)
     }
 
-    /// The same for a cluster that goes by a version of the rules. Before version 4 it must have none of these objects yet:
-    /// it takes them in parts, without those that are as by default.
+    /// Like `to_commands`, for a cluster at feature level `rules`.
+    ///
+    /// Below level 4 the objects must not exist yet: they are sent in parts, and parts with default
+    /// values are omitted.
     pub fn to_commands_for(
         &self,
         now: LogTime,

@@ -1,4 +1,5 @@
-//! The commands that put an object. Clusters that go by rules older than version 4 take it in parts, by a command for each.
+//! The commands that create or update an object. Below feature level 4, each part of an object
+//! needs its own command.
 
 use acd::command::{Command, ConfigCommand as C, Put, SiteCommand};
 use acd::config::{
@@ -7,7 +8,8 @@ use acd::config::{
 use acd::ids::Revision;
 use acd::roles::Roles;
 
-/// What a cluster can have of an object: before version 3 of the rules, it extends no hours and no days.
+/// Strips what feature level `rules` does not support: below level 3, the rules that extend opening
+/// hours and reporting days.
 pub(crate) fn limited(rules: u32, mut object: Object) -> Object {
     match &mut object {
         Object::Calendar(calendar) if rules < 3 => calendar.rules = None,
@@ -17,7 +19,7 @@ pub(crate) fn limited(rules: u32, mut object: Object) -> Object {
     object
 }
 
-/// The object that is there, if it is of a kind.
+/// Downcasts the existing object to the given kind.
 macro_rules! there {
     ($there:ident as $kind:ident) => {
         match $there {
@@ -27,7 +29,8 @@ macro_rules! there {
     };
 }
 
-/// The next command that makes an object as it is wanted, and the object after it. None: it is as wanted.
+/// Returns the next command that moves `there` towards `wanted`, and the resulting object. Returns
+/// `None` if they are equal.
 pub(crate) fn next_command(
     rules: u32,
     there: Option<&Object>,
@@ -37,7 +40,8 @@ pub(crate) fn next_command(
     if there == Some(wanted) {
         return None;
     }
-    // What only later rules have is put as a whole, too: the cluster refuses it, and says why.
+    // An object that needs a higher feature level is also sent whole, so that the cluster rejects
+    // it with a reason.
     if rules >= Put::SINCE || wanted.since() > 0 {
         let put = Put { expected, ..Put::new(wanted.clone()).for_rules(rules) };
         return Some((put.into(), wanted.clone()));
@@ -45,7 +49,7 @@ pub(crate) fn next_command(
     Some(next_part(there, wanted, expected))
 }
 
-/// The command for the next part of an object that differs from what is wanted, and the object after it.
+/// Returns the command for the next part that differs from `wanted`, and the resulting object.
 fn next_part(
     there: Option<&Object>,
     wanted: &Object,
@@ -74,7 +78,8 @@ fn next_part(
 
 type Next = (C, Object);
 
-/// Hours that are put without their rules may end these, so the rules come last.
+/// Returns the next step for a calendar. Putting hours may clear their rules, so the rules come
+/// last.
 fn calendar(
     there: Option<&WholeCalendar>,
     wanted: &WholeCalendar,
@@ -134,7 +139,8 @@ fn agent(there: Option<&WholeAgent>, wanted: &WholeAgent, expected: Option<Revis
     }
 }
 
-/// Nobody holds a role without its limit, also if the next command fails: new roles come after a new limit.
+/// Returns the next step for a principal. The new scope is set before new roles, so that a failed
+/// command never leaves a role unscoped.
 fn principal(
     there: Option<&WholePrincipal>,
     wanted: &WholePrincipal,
@@ -152,7 +158,8 @@ fn principal(
     (command, WholePrincipal { id, roles, site, scope: limit, options }.into())
 }
 
-/// The rules of reporting days come after these, as with opening hours. A new centre has the default settings.
+/// Returns the next step for the settings, starting from the defaults in a new centre. As with
+/// calendars, the rules for reporting days follow the days themselves.
 fn settings(
     there: Option<&WholeSettings>,
     wanted: &WholeSettings,

@@ -19,43 +19,44 @@ use super::duration::Duration;
 use super::sign_in::SignInEntry;
 use super::text::{Instant, Text};
 
-/// A city. Omitted values are as in [`SiteConfig::new`].
+/// A site. Omitted values default to those of [`SiteConfig::new`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SiteEntry {
     pub id: Text<SiteId>,
     /// The display name.
     pub name: Text<Label>,
-    /// Time after which it returns to service after a loss, or by hand.
+    /// When the site returns to service after being lost: after a delay, or manually.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub return_after: Option<ReturnAfter>,
-    /// Priority for having the leader: 0 (never if it can be helped) to 100 (first).
+    /// The priority for hosting the leader, from 0 (last resort) to 100 (first choice).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub leader_priority: Option<u8>,
-    /// Time without a majority after which it serves its own callers, or never.
+    /// How long the site goes without quorum before entering island mode, or never.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub island: Option<IslandAfter>,
-    /// How telephone numbers are dialled there, if not as in the settings.
+    /// The site's numbering plan, if it differs from the centre's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub numbers: Option<NumbersEntry>,
 }
 
-/// `numbers = { country = "380" }`. Omitted values are as in [`NumberPlan::new`].
+/// A numbering plan, such as `numbers = { country = "380" }`. Omitted values default to those of
+/// [`NumberPlan::new`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NumbersEntry {
     /// The country code, without `+`.
     pub country: String,
-    /// The area code, for numbers that are dialled without one.
+    /// The area code to add to local numbers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub area: Option<String>,
-    /// Digits of a number without its area code.
+    /// The length of a local number without its area code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub local_digits: Option<u8>,
-    /// The prefix of a number in another country.
+    /// The international dialling prefix.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub international: Option<String>,
-    /// The prefix of a number in another area.
+    /// The national (trunk) prefix.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub national: Option<String>,
 }
@@ -86,18 +87,18 @@ impl NumbersEntry {
     }
 }
 
-/// `"30s"` or `"by-hand"`
+/// A site's return mode: a duration such as `"30s"`, or `"by-hand"`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ReturnAfter(pub ReturnMode);
 
-/// `"10s"` or `"never"`
+/// The delay before island mode: a duration such as `"10s"`, or `"never"`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct IslandAfter(pub Option<Millis>);
 
 const BY_HAND: &str = "by-hand";
 const NEVER: &str = "never";
 
-/// Reads a duration, or this word. None: it is the word.
+/// Deserialises a duration, or `word` as `None`.
 fn duration_or<'de, D: Deserializer<'de>>(
     word: &str,
     deserializer: D,
@@ -144,7 +145,7 @@ impl<'de> Deserialize<'de> for IslandAfter {
 }
 
 impl SiteEntry {
-    /// The file entry of a configured site, with all fields.
+    /// Converts a configured site to its file entry, with all fields set.
     pub(super) fn from_whole(site: &WholeSite) -> Self {
         let WholeSite { config, options: SiteOptions { island, numbers } } = site;
         let SiteConfig { id, name, return_mode, leader_priority } = config;
@@ -182,7 +183,7 @@ pub struct SkillEntry {
 }
 
 impl SkillEntry {
-    /// The file entry of a skill, with all fields.
+    /// Converts a configured skill to its file entry.
     pub(super) fn from_whole(skill: &WholeSkill) -> Self {
         let WholeSkill { id, name, options: SkillOptions {} } = skill.clone();
         Self { id: Text(id), name: Text(name) }
@@ -194,57 +195,57 @@ impl SkillEntry {
     }
 }
 
-/// Settings of the whole centre. Omitted values are as in [`Settings::default`].
+/// Centre-wide settings. Omitted values default to those of [`Settings::default`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SettingsEntry {
-    /// Time that an agent with a lost session stays unreachable before going offline.
+    /// How long an agent whose session is lost stays unreachable before going offline.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreachable_for: Option<Duration>,
-    /// Time that a conversation continues without its agent or ingress.
+    /// How long a conversation continues without its agent or ingress.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub orphan_after: Option<Duration>,
-    /// Time that a stranded call or chat keeps its place.
+    /// How long a stranded call or chat keeps its queue position.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stranded_for: Option<Duration>,
-    /// Time that a stranded callback keeps its place.
+    /// How long a stranded callback keeps its queue position.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stranded_callback_for: Option<Duration>,
-    /// Time between the alarm and the end of a calendar.
+    /// How long before a calendar runs out to raise an alarm.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calendar_alarm_before: Option<Duration>,
-    /// The time zone whose midnights start the reporting days.
+    /// The time zone in which reporting days start at midnight.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Zone>,
     /// The retention of records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep: Option<KeepEntry>,
-    /// Starts of reporting days, in order. They replace `time_zone`.
+    /// The sorted start times of reporting days, as an alternative to `time_zone`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub day_starts: Vec<Instant>,
-    /// Attributes by which front ends name customers, besides `customer` and `from`.
+    /// Contact attributes that identify a customer, in addition to `customer` and `from`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub customer_attributes: Vec<Text<Label>>,
-    /// How telephone numbers are dialled.
+    /// The default numbering plan.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub numbers: Option<NumbersEntry>,
-    /// The OpenID provider by which people sign in.
+    /// The OpenID provider for single sign-on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sign_in: Option<SignInEntry>,
 }
 
-/// `keep = { contacts = "400d", audit = "1830d", counters = "3660d" }`. Omitted kinds are kept for
-/// good.
+/// Retention periods, such as `keep = { contacts = "400d", audit = "1830d", counters = "3660d" }`.
+/// Omitted kinds are kept indefinitely.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KeepEntry {
-    /// Records of contacts.
+    /// Contact records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contacts: Option<Duration>,
-    /// The audit trail.
+    /// The audit log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub audit: Option<Duration>,
-    /// The numbers of reports, and agents' states.
+    /// Report statistics and agent state history.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counters: Option<Duration>,
 }
@@ -266,9 +267,10 @@ impl KeepEntry {
 }
 
 impl SettingsEntry {
-    /// The file entry of these settings, with all fields. Reporting days are instants here.
+    /// Converts the settings to their file entry, with all fields set and reporting days as
+    /// instants.
     pub(super) fn from_whole(settings: &WholeSettings) -> Self {
-        // No `..`, so that new fields must be written, too.
+        // Destructure exhaustively so that a new field cannot be missed.
         let WholeSettings {
             config,
             days: _,
@@ -300,8 +302,8 @@ impl SettingsEntry {
         }
     }
 
-    /// The settings of this entry, with the reporting days of a time zone compiled at `now`. Without a time, only the
-    /// rest can be checked.
+    /// Builds the settings, compiling the time zone's reporting days at `now`. If `now` is `None`,
+    /// only the other fields are validated.
     pub(super) fn to_whole(&self, now: Option<LogTime>) -> Result<WholeSettings, Rejection> {
         let attributes = self.customer_attributes.iter().map(|name| name.0.clone());
         Ok(WholeSettings {

@@ -1,5 +1,5 @@
-//! Turns a file into objects: checks every entry and every reference, then sorts them, so that each
-//! refers only to earlier ones.
+//! Converts a file to objects: validates entries and references, then sorts the objects in
+//! dependency order.
 
 use std::collections::BTreeSet;
 
@@ -15,13 +15,13 @@ use language::tr;
 
 use super::{CentreFile, CentreFileError, Parsed, Text};
 
-/// Checks everything that does not depend on the time.
+/// Validates everything that is independent of the current time.
 pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {
     Checked::of(file).map(drop)
 }
 
-/// The objects of a file at `now`: sites, skills, calendars, queues, agents, breaks and dispositions, principals,
-/// settings.
+/// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, agents,
+/// reason and disposition codes, principals, settings.
 pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
     let Checked { sites, queues, agents, choices, principals } = Checked::of(file)?;
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
@@ -39,7 +39,7 @@ pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, Ce
     Ok(out)
 }
 
-/// The objects of a file that do not depend on the time, with all entries and references checked.
+/// The time-independent objects of a validated file.
 struct Checked {
     sites: Vec<WholeSite>,
     queues: Vec<WholeQueue>,
@@ -98,7 +98,7 @@ impl Checked {
     }
 }
 
-/// Breaks and dispositions. Each key selects only one of them.
+/// Builds the reason and disposition codes, and checks that their DTMF keys do not conflict.
 fn choices(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
     let mut all: Vec<WholeChoice> = Vec::with_capacity(file.breaks.len() + file.dispositions.len());
     for entry in &file.breaks {
@@ -117,8 +117,8 @@ fn choices(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
     Ok(all)
 }
 
-/// Queues may refer to each other in circles. A queue that refers to a later one is first created
-/// without its references, and completed when all queues exist.
+/// Sorts queues in dependency order. References may be cyclic, so a queue with a forward reference
+/// is first created without references and completed once all queues exist.
 fn queues_in_order(queues: Vec<WholeQueue>) -> Vec<WholeQueue> {
     let mut made = BTreeSet::new();
     let mut out = Vec::with_capacity(queues.len());
@@ -137,7 +137,7 @@ fn queues_in_order(queues: Vec<WholeQueue>) -> Vec<WholeQueue> {
     out
 }
 
-/// The queues that a queue refers to.
+/// Returns the queues that `config` refers to.
 pub(crate) fn queues_named(config: &QueueConfig) -> impl Iterator<Item = &QueueId> {
     let overflows = [&config.overflow, &config.closed].into_iter().filter_map(|to| match to {
         Overflow::Queue(queue) => Some(queue),
@@ -146,7 +146,7 @@ pub(crate) fn queues_named(config: &QueueConfig) -> impl Iterator<Item = &QueueI
     config.steps.iter().flat_map(|step| &step.extra_queues).chain(overflows)
 }
 
-/// The queue without its references to others.
+/// Removes a queue's references to other queues.
 pub(crate) fn without_queues(mut queue: WholeQueue) -> WholeQueue {
     let config = &mut queue.config;
     for step in &mut config.steps {
@@ -160,7 +160,7 @@ pub(crate) fn without_queues(mut queue: WholeQueue) -> WholeQueue {
     queue
 }
 
-/// The ids that a file contains.
+/// The ids defined in a file.
 struct Known<'a> {
     sites: BTreeSet<&'a str>,
     skills: BTreeSet<&'a str>,
@@ -237,7 +237,7 @@ impl<'a> Known<'a> {
     }
 }
 
-/// Collects ids, each of which can appear only once.
+/// Collects ids, rejecting duplicates.
 fn ids<'a, T: Parsed + 'a>(
     kind: &str,
     all: impl Iterator<Item = &'a Text<T>>,

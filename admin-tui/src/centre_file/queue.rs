@@ -22,10 +22,10 @@ use serde::{Deserialize, Serialize};
 use super::duration::Duration;
 use super::text::{Named, Text};
 
-/// The longest wait for the answer of a CRM, unless the file says otherwise.
+/// The default timeout of a CRM lookup.
 const LOOKUP_WITHIN: Millis = Millis(300);
 
-/// A queue. Omitted values are as in [`QueueConfig::new`].
+/// A queue. Omitted values default to those of [`QueueConfig::new`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QueueEntry {
@@ -34,113 +34,113 @@ pub struct QueueEntry {
     pub name: Text<Label>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub channels: Option<Vec<Named<Channel>>>,
-    /// The strategy among equal agents.
+    /// How to choose among equally suitable agents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub strategy: Option<Named<Strategy>>,
-    /// Time that an offer waits for an answer.
+    /// How long an offer rings before it is missed (RONA).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub offer_timeout: Option<Duration>,
-    /// Time that the front end has to connect the contact after the agent accepted.
+    /// How long the ingress has to connect the contact after the agent accepts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub connect_timeout: Option<Duration>,
-    /// Time before an agent who declined a contact, or let it ring, is offered it again.
+    /// How long before a contact is offered again to an agent who declined or missed it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cool_down: Option<Duration>,
-    /// Longest wrap-up. `0s`: none in this queue.
+    /// The maximum wrap-up time. `0s` disables wrap-up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wrap_up: Option<Duration>,
-    /// The longest conversation.
+    /// The maximum duration of a conversation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub handle_max: Option<Duration>,
-    /// Time that a contact waits for a preferred agent who is busy.
+    /// How long a contact waits for a busy preferred agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preferred_wait: Option<Duration>,
-    /// Most contacts that can wait at one time.
+    /// The maximum number of waiting contacts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub length_max: Option<u32>,
-    /// The longest wait. `0s`: no limit.
+    /// The maximum waiting time. `0s` means no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait_max: Option<Duration>,
     /// Opening hours.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calendar: Option<Text<CalendarId>>,
-    /// Whether desktops answer offers at once.
+    /// Whether desktops answer offers automatically.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub auto_answer: Option<bool>,
-    /// Whether a phone that was not picked up rings for the next caller again.
+    /// Whether a phone that missed a call still rings for the next caller.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ring_again: Option<bool>,
-    /// The agents who see its earlier contacts on the card of a customer.
+    /// Which agents see this queue's past contacts in a customer's screen pop.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub past_for: Option<Named<PastFor>>,
-    /// The page of a CRM about a customer, with names of attributes in braces.
+    /// The URL of the customer's CRM page, with attribute names in braces as placeholders.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub card_url: Option<String>,
-    /// The place where agents see that page.
+    /// How the CRM page is shown to agents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub card: Option<CardEntry>,
-    /// The server that is asked about a customer before the contact waits.
+    /// The URL at which to look up the customer before the contact is enqueued.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lookup_url: Option<String>,
-    /// The longest wait for the answer.
+    /// The lookup timeout.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lookup_within: Option<Duration>,
-    /// Addresses in private networks that may be asked.
+    /// The allowlist of private addresses for lookups.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lookup_addresses: Vec<IpAddr>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target: Option<TargetEntry>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub head_starts: BTreeMap<PriorityKey, HeadStartEntry>,
-    /// The choice among sites.
+    /// How contacts are distributed among sites.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub site_policy: Option<SitePolicyEntry>,
-    /// Treatment of contacts over `length_max` or `wait_max`.
+    /// The treatment of contacts that exceed `length_max` or `wait_max`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub overflow: Option<OverflowEntry>,
-    /// Treatment of contacts that arrive while it is closed.
+    /// The treatment of contacts that arrive while the queue is closed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub closed: Option<OverflowEntry>,
-    /// Callbacks to customers who cannot be reached.
+    /// The retry policy for unanswered callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callbacks: Option<CallbacksEntry>,
-    /// The conversations that are recorded.
+    /// The recording policy.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording: Option<RecordingEntry>,
-    /// Rings of agents.
+    /// Routing steps, which change the set of eligible agents as a contact waits.
     #[serde(default, rename = "step", skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<StepEntry>,
 }
 
-/// `"window"`, `"frame"` or `"link"`
+/// How a screen pop is shown: `"window"`, `"frame"` or `"link"`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CardEntry {
-    /// In a window that the agent has for it.
+    /// In a dedicated window.
     Window,
-    /// In a frame on the agent's page.
+    /// In a frame in the agent workspace.
     Frame,
-    /// Behind a link alone.
+    /// As a link only.
     Link,
 }
 
-/// `callbacks = { attempts = 3, pause = "30m" }`
+/// A callback retry policy, such as `callbacks = { attempts = 3, pause = "30m" }`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CallbacksEntry {
-    /// Calls before a callback is given up.
+    /// The maximum number of attempts.
     pub attempts: u8,
-    /// Time between these calls.
+    /// The delay between attempts.
     pub pause: Duration,
 }
 
-/// `recording = { share = 100, keep = "90d" }`
+/// A recording policy, such as `recording = { share = 100, keep = "90d" }`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RecordingEntry {
-    /// Recorded share, in percent. 0: only those that agents record themselves.
+    /// The percentage of conversations to record. With 0, only agents start recordings.
     pub share: u8,
-    /// The retention of recordings.
+    /// The retention period of recordings.
     pub keep: Duration,
 }
 
@@ -185,65 +185,66 @@ impl QueueEntry {
     }
 }
 
-/// `target = { percent = 80, within = "20s", short_abandon = "5s" }`
+/// A service level target, such as
+/// `target = { percent = 80, within = "20s", short_abandon = "5s" }`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TargetEntry {
-    /// The share of contacts to answer in time, in percent.
+    /// The percentage of contacts to answer within the threshold.
     pub percent: u8,
-    /// The time in which to answer them.
+    /// The service level threshold.
     pub within: Duration,
-    /// Contacts that were abandoned earlier than this are counted apart.
+    /// Contacts abandoned sooner than this are counted separately, as short abandons.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub short_abandon: Option<Duration>,
 }
 
-/// A ring of agents who may take a contact from this time on.
+/// A routing step: the agents eligible for a contact after it has waited a given time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct StepEntry {
-    /// Time since the contact entered the queue.
+    /// The time in the queue at which this step starts.
     pub after: Duration,
-    /// Head start that the contact gains on reaching this step.
+    /// The head start that a contact gains on reaching this step.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub head_start: Option<Duration>,
-    /// Sites whose agents may take it. Empty: all.
+    /// The sites whose agents are eligible, or empty for all sites.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sites: Vec<Text<SiteId>>,
-    /// Further queues whose agents may take it.
+    /// Additional queues whose agents are eligible.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub extra_queues: Vec<Text<QueueId>>,
-    /// Required skills, each with its lowest level.
+    /// Required skills, each with its minimum level.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub skills: BTreeMap<Text<SkillId>, u32>,
 }
 
-/// `"any"`, `{ local-first = { spill_after = "30s" } }`, `{ shares = { kyiv = 3, lviv = 1 } }` or
-/// `{ free-capacity = { hysteresis = 2 } }`
+/// A site policy: `"any"`, `{ local-first = { spill_after = "30s" } }`,
+/// `{ shares = { kyiv = 3, lviv = 1 } }` or `{ free-capacity = { hysteresis = 2 } }`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum SitePolicyEntry {
-    /// One pure global queue.
+    /// A single global queue, with no site preference.
     Any,
-    /// Agents at the contact's own site first.
+    /// Prefers agents at the contact's own site.
     LocalFirst {
-        /// Time after which agents of other sites may take it.
+        /// The wait after which agents at other sites become eligible.
         spill_after: Duration,
     },
-    /// Each site gets its share.
+    /// Distributes contacts among sites in the given proportions.
     Shares(BTreeMap<Text<SiteId>, u32>),
-    /// The site with the most free agents.
+    /// Prefers the site with the most available agents.
     FreeCapacity {
-        /// Free agents that another site must have in addition.
+        /// How many more available agents another site needs in order to be preferred.
         hysteresis: u32,
     },
 }
 
-/// `"reject"`, `"callback"` or `{ queue = "general" }`
+/// An overflow treatment: `"reject"`, `"callback"` or `{ queue = "general" }`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OverflowEntry {
-    /// The contact is turned away.
+    /// The contact is rejected.
     Reject,
     /// The contact waits in another queue.
     Queue(Text<QueueId>),
@@ -251,7 +252,7 @@ pub enum OverflowEntry {
     Callback,
 }
 
-/// A priority as a key, because keys in TOML are text.
+/// A priority used as a table key, which in TOML must be a string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PriorityKey(pub Priority);
 
@@ -272,7 +273,7 @@ impl<'de> Deserialize<'de> for PriorityKey {
     }
 }
 
-/// `"90s"` or `"strict"`
+/// A head start: a duration such as `"90s"`, or `"strict"`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct HeadStartEntry(pub HeadStart);
 
@@ -304,7 +305,7 @@ impl<'de> Deserialize<'de> for HeadStartEntry {
 }
 
 impl QueueEntry {
-    /// A queue with nothing but defaults.
+    /// Creates an entry with all optional fields omitted.
     pub fn new(id: QueueId, name: Label) -> Self {
         Self {
             id: Text(id),
@@ -339,9 +340,9 @@ impl QueueEntry {
         }
     }
 
-    /// The file entry of a configured queue, with all fields.
+    /// Converts a configured queue to its file entry, with all fields set.
     pub(super) fn from_whole(queue: &WholeQueue) -> Self {
-        // No `..`, so that new fields must be written, too.
+        // Destructure exhaustively so that a new field cannot be missed.
         let WholeQueue { config, callbacks, recording, card, options } = queue;
         let CallbackRules { attempts, pause } = *callbacks;
         let CardRules { page, look_up } = card;
@@ -419,7 +420,7 @@ impl QueueEntry {
         }
     }
 
-    /// The queue with all its fields.
+    /// Validates the entry and builds the complete queue.
     pub(super) fn to_whole(&self) -> Result<WholeQueue, Rejection> {
         Ok(WholeQueue {
             config: self.to_config()?,

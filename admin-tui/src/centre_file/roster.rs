@@ -1,4 +1,4 @@
-//! `[[agent]]` and `[[principal]]`: agents, and the roles of people and machines.
+//! `[[agent]]` and `[[principal]]`: agents, and the roles of users and services.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -24,29 +24,30 @@ use super::text::{Named, Text};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AgentEntry {
-    /// The id. It is also the principal with which the agent logs in.
+    /// The agent's id, which is also the principal that the agent logs in as.
     pub id: Text<AgentId>,
     /// The display name.
     pub name: Text<Label>,
-    /// The site that the agent belongs to in reports.
+    /// The site under which the agent is reported.
     pub home_site: Text<SiteId>,
-    /// Queues that the agent serves, with the grade of each: 1 to 10, 1 first.
+    /// The queues that the agent serves, each with a grade from 1 (first choice) to 10.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub queues: BTreeMap<Text<QueueId>, u32>,
-    /// Skills, with the level of each: 1 to 10, 10 best.
+    /// The agent's skills, each with a level from 1 to 10 (best).
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub skills: BTreeMap<Text<SkillId>, u32>,
-    /// Most contacts of each medium at once. Omitted values are as in [`Capacity::default`].
+    /// The maximum number of concurrent contacts per medium. Omitted values default to those of
+    /// [`Capacity::default`].
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub capacity: BTreeMap<Named<Medium>, u8>,
-    /// For each medium, the others that may be offered during a contact of it. Omitted values are
-    /// as in [`Capacity::default`].
+    /// For each medium, the other media that may interrupt it. Omitted values default to those of
+    /// [`Capacity::default`].
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub interruptible_by: BTreeMap<Named<Medium>, Vec<Named<Medium>>>,
-    /// Longest wrap-up, instead of that of the queue. `0s`: none.
+    /// The maximum wrap-up time, overriding the queue's. `0s` disables wrap-up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wrap_up: Option<Duration>,
-    /// The phone that front ends ring.
+    /// The phone that the ingress rings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phone: Option<PhoneEntry>,
     /// Teams that the agent belongs to.
@@ -54,12 +55,13 @@ pub struct AgentEntry {
     pub teams: Vec<Text<TeamId>>,
 }
 
-/// `"201"`, which is at the home site, or `{ name = "201", site = "lviv" }`
+/// An agent's phone: `"201"` at the home site, or `{ name = "201", site = "lviv" }`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PhoneEntry {
-    /// Its name at the PBX of the site, or a number with `+` that is dialled from there.
+    /// The phone's name at the site's PBX, or an external number starting with `+` that is dialled
+    /// from that PBX.
     pub name: Text<PhoneName>,
-    /// The site. None: the agent's home site.
+    /// The phone's site. `None` means the agent's home site.
     pub site: Option<Text<SiteId>>,
 }
 
@@ -107,7 +109,7 @@ impl<'de> Deserialize<'de> for PhoneEntry {
 }
 
 impl AgentEntry {
-    /// An agent with nothing but defaults.
+    /// Creates an entry with all optional fields omitted.
     pub fn new(id: Text<AgentId>, name: Text<Label>, home_site: Text<SiteId>) -> Self {
         Self {
             id,
@@ -123,9 +125,9 @@ impl AgentEntry {
         }
     }
 
-    /// The file entry of a configured agent, with all fields.
+    /// Converts a configured agent to its file entry, with all fields set.
     pub(super) fn from_whole(agent: &WholeAgent) -> Self {
-        // No `..`, so that new fields must be written, too.
+        // Destructure exhaustively so that a new field cannot be missed.
         let WholeAgent { config, phone, teams, options: AgentOptions { wrap_up } } = agent;
         let AgentConfig { id, name, home_site, skills, queues, capacity } = config;
         let media = |media: Media| media.iter().map(Named).collect();
@@ -158,7 +160,7 @@ impl AgentEntry {
         }
     }
 
-    /// The agent with all fields.
+    /// Validates the entry and builds the complete agent.
     pub(super) fn to_whole(&self) -> Result<WholeAgent, Rejection> {
         let teams = normalise_teams(self.teams.iter().map(|team| team.0.clone()).collect())?;
         let options = AgentOptions { wrap_up: self.wrap_up.map(|time| time.0) };
@@ -166,7 +168,6 @@ impl AgentEntry {
         Ok(WholeAgent { config, phone, teams, options: options.normalise()? })
     }
 
-    /// The agent's phone.
     fn phone(&self) -> Option<Phone> {
         let PhoneEntry { name, site } = self.phone.as_ref()?;
         let site = site.as_ref().unwrap_or(&self.home_site);
@@ -199,21 +200,22 @@ impl AgentEntry {
     }
 }
 
-/// A person or a machine with roles.
+/// A user or service, with its roles.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PrincipalEntry {
     pub id: Text<PrincipalId>,
     pub roles: Vec<Named<Role>>,
-    /// The site of an ingress's media.
+    /// For an ingress, the site where its media is handled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub site: Option<Text<SiteId>>,
-    /// The part of the centre that they see and steer. None: everything.
+    /// The scope that the principal may view and manage. `None` means the whole centre.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub only: Option<OnlyEntry>,
 }
 
-/// `{ teams = ["evening"], queues = ["billing"], sites = ["lviv"] }`: what somebody is limited to. Names add up.
+/// A scope, such as `{ teams = ["evening"], queues = ["billing"], sites = ["lviv"] }`. It covers
+/// the union of its entries.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OnlyEntry {
@@ -242,7 +244,7 @@ impl OnlyEntry {
             queues: queues.iter().map(|queue| queue.0.clone()).collect(),
             sites: sites.iter().map(|site| site.0.clone()).collect(),
         };
-        // Whoever deletes the last name does not mean everything.
+        // Removing the last entry must not silently grant access to everything.
         match scope.is_everything() {
             true => Err(Rejection::InvalidConfig { what: tr!("the limit names nothing") }),
             false => scope.normalise(),
@@ -251,9 +253,9 @@ impl OnlyEntry {
 }
 
 impl PrincipalEntry {
-    /// The file entry of a configured principal, with all fields.
+    /// Converts a configured principal to its file entry, with all fields set.
     pub(super) fn from_whole(principal: &WholePrincipal) -> Self {
-        // No `..`, as above.
+        // Destructure exhaustively so that a new field cannot be missed.
         let WholePrincipal { id, roles, site, scope, options: PrincipalOptions {} } = principal;
         Self {
             id: Text(id.clone()),
@@ -263,7 +265,7 @@ impl PrincipalEntry {
         }
     }
 
-    /// The principal with all fields.
+    /// Validates the entry and builds the complete principal.
     pub(super) fn to_whole(&self) -> Result<WholePrincipal, Rejection> {
         Ok(WholePrincipal {
             id: self.id.0.clone(),

@@ -1,4 +1,4 @@
-//! `[settings.sign_in]`: the OpenID provider by which people sign in.
+//! `[settings.sign_in]`: the OpenID provider for single sign-on.
 
 use std::collections::BTreeMap;
 
@@ -12,45 +12,45 @@ use serde::{Deserialize, Serialize};
 use super::OnlyEntry;
 use super::text::{Named, Text};
 
-/// The claim that names people, if the file does not say.
+/// The default username claim.
 const PERSON: &str = "preferred_username";
-/// The claim with their groups.
+/// The default groups claim.
 const GROUPS: &str = "groups";
-/// The scope that most providers need for both.
+/// The default scope, which most providers require for both claims.
 const SCOPE: &str = "profile";
 
 /// An OpenID provider.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SignInEntry {
-    /// Its name for people.
+    /// The display name.
     pub name: Text<Label>,
-    /// The issuer, as the provider writes it.
+    /// The issuer, exactly as the provider reports it.
     pub issuer: Text<Label>,
-    /// The name by which the provider knows the contact centre.
+    /// The contact centre's client id at the provider.
     pub client: Text<Label>,
-    /// Scopes that are requested beside `openid`.
+    /// Scopes to request in addition to `openid`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scopes: Option<Vec<Text<Label>>>,
-    /// The claim that names people.
+    /// The username claim.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub person: Option<Text<Label>>,
-    /// The domain that is removed from these names.
+    /// The domain to strip from usernames.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<Text<Label>>,
-    /// The claim with people's groups.
+    /// The groups claim.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub groups: Option<Text<Label>>,
-    /// The roles of groups.
+    /// The roles granted to each group.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub roles: BTreeMap<Text<Label>, Vec<Named<Role>>>,
-    /// The limits of the roles of groups.
+    /// The scope that limits each group's roles.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub only: BTreeMap<Text<Label>, OnlyEntry>,
 }
 
 impl SignInEntry {
-    /// The file entry of a configured provider, with all fields.
+    /// Converts a configured provider to its file entry, with all fields set.
     pub(super) fn from_config(config: &Provider) -> Self {
         let Provider { name, issuer, client, scopes, person, domain, groups, roles } = config;
         let of = |of: &GroupRoles| (Text(of.group.clone()), of.roles.iter().map(Named).collect());
@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_lines_are_enough_and_what_is_configured_is_written_in_full() {
+    fn minimal_entry_gets_defaults_and_is_written_in_full() {
         let text = "name = \"Example ID\"\nissuer = \"https://id.example\"\nclient = \"desk\"\n";
         let short: SignInEntry = toml::from_str(text).expect("an entry");
         let config = short.to_config().expect("good");
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_group_with_roles_can_have_a_limit_which_names_something() {
+    fn group_scope_needs_roles_and_must_not_be_empty() {
         let with = |only: &str| {
             let text = "name = \"ID\"\nissuer = \"https://id.example\"\nclient = \"desk\"\n";
             let roles = "roles = { leads = [\"supervisor\"], noc = [\"operator\"] }";

@@ -13,7 +13,7 @@ use super::*;
 /// 2027-02-01T10:00:00Z.
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
-/// A file with values of every form.
+/// A file that uses every kind of value.
 const EVERYTHING: &str = r#"
 [settings]
 unreachable_for = "3m"
@@ -186,7 +186,7 @@ fn agent(file: &CentreFile) -> AgentConfig {
 }
 
 #[test]
-fn a_file_that_says_everything_survives_being_written_and_read() {
+fn full_file_round_trips() {
     let file = parse(EVERYTHING);
     let written = file.to_toml().expect("writable");
     assert_eq!(parse(&written), file, "{written}");
@@ -234,7 +234,7 @@ fn every_field_reaches_the_configuration() {
 }
 
 #[test]
-fn what_is_left_out_is_as_the_state_machine_has_it() {
+fn omitted_values_use_state_machine_defaults() {
     let file = parse(MINIMAL_QUEUE);
     let entry = &file.queues[0];
     let expected = QueueConfig::new(entry.id.0.clone(), entry.name.0.clone());
@@ -243,7 +243,7 @@ fn what_is_left_out_is_as_the_state_machine_has_it() {
 }
 
 #[test]
-fn commands_refer_only_to_what_is_there() {
+fn commands_are_in_dependency_order() {
     let file = parse(EVERYTHING);
     let made: Vec<_> = queues(&file)
         .into_iter()
@@ -256,7 +256,7 @@ fn commands_refer_only_to_what_is_there() {
             format!("{} {to} {extra}", queue.id)
         })
         .collect();
-    // Billing and general refer to each other, so the first of them is created in two steps.
+    // Billing and general refer to each other, so billing is created in two steps.
     let expected = [
         "billing Reject 0",
         "general billing 0",
@@ -285,7 +285,7 @@ fn commands_refer_only_to_what_is_there() {
 }
 
 #[test]
-fn an_error_says_the_line_and_what_may_stand_there() {
+fn errors_report_line_and_expected_value() {
     let cases = [
         ("[[queue]]\nid = \"ps\"\nname = \"x\"\nwarp_up = \"5s\"\n", 4, "unknown field `warp_up`"),
         ("[[queue]]\nid = \"PS\"\nname = \"x\"\n", 2, "\"PS\" is not a queue id: write at most 63"),
@@ -317,7 +317,7 @@ fn an_error_says_the_line_and_what_may_stand_there() {
 }
 
 #[test]
-fn errors_are_in_the_language_of_the_reader() {
+fn errors_are_localised() {
     let text = format!("{MINIMAL_QUEUE}wrap_up = \"5\"\n");
     let (told, typed) = language::Language::Ukrainian.within(|| {
         let typed = "5".parse::<Duration>().expect_err("no unit");
@@ -331,7 +331,7 @@ fn errors_are_in_the_language_of_the_reader() {
 }
 
 #[test]
-fn an_entry_that_is_refused_is_named() {
+fn validation_errors_name_the_entry() {
     let text = format!("{MINIMAL_QUEUE}length_max = 0\n");
     assert_eq!(error(&text).to_string(), "queue ps: length_max is 0, must be 1 to 100000");
     let text = format!("{MINIMAL_QUEUE}{MINIMAL_QUEUE}");
@@ -343,7 +343,7 @@ fn an_entry_that_is_refused_is_named() {
 }
 
 #[test]
-fn few_attributes_name_customers() {
+fn customer_attributes_are_limited_and_unique() {
     let error = |names: &str| error(&format!("[settings]\ncustomer_attributes = {names}\n"));
     let many = format!("[{}]", (0..9).map(|n| format!("\"id-{n}\",")).collect::<String>());
     for (names, words) in [
@@ -355,7 +355,7 @@ fn few_attributes_name_customers() {
 }
 
 #[test]
-fn a_country_has_a_code_that_can_be_dialled() {
+fn numbering_plan_is_validated() {
     for (numbers, words) in [
         ("{ country = \"+380\" }", "a country code has 1 to 3 digits, the first of them not 0"),
         ("{ country = \"380\", national = \"*\" }", "have at most 5 digits"),
@@ -368,7 +368,7 @@ fn a_country_has_a_code_that_can_be_dialled() {
 }
 
 #[test]
-fn a_crm_has_a_safe_address() {
+fn unsafe_crm_urls_are_rejected() {
     let error = |fields: &str| error(&format!("{MINIMAL_QUEUE}{fields}\n")).to_string();
     for (fields, words) in [
         ("card_url = \"http://crm.example/{from}\"", "https://"),
@@ -385,7 +385,7 @@ fn a_crm_has_a_safe_address() {
 }
 
 #[test]
-fn a_reference_to_what_is_not_in_the_file_is_refused() {
+fn dangling_references_are_rejected() {
     for (line, kind, id) in [
         ("calendar = \"office\"", "calendar", "office"),
         ("overflow = { queue = \"general\" }", "queue", "general"),
@@ -439,7 +439,7 @@ fn a_reference_to_what_is_not_in_the_file_is_refused() {
 }
 
 #[test]
-fn the_example_of_the_reference_makes_a_centre() {
+fn reference_example_creates_a_centre() {
     let example = REFERENCE.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next());
     let file = parse(example.expect("an example"));
     let admin = PrincipalId::new("setup").expect("a slug");
@@ -460,7 +460,7 @@ fn the_example_of_the_reference_makes_a_centre() {
     assert_eq!(centre.counts(), (0, 1, 3, 3), "contacts, agents, queues, sites");
 }
 
-/// The fields of a table: whoever writes another one is told them.
+/// Returns the fields of a table, taken from the unknown-field error.
 fn fields_of(table: &str) -> Vec<String> {
     let CentreFileError::Toml { message, .. } = error(&format!("{table}\nnone = 1\n")) else {
         panic!("another kind of error: {table}")
@@ -470,7 +470,7 @@ fn fields_of(table: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_reference_has_every_field() {
+fn reference_documents_every_field() {
     let tables = [
         "[settings]",
         "[settings.sign_in]",
@@ -492,7 +492,7 @@ fn the_reference_has_every_field() {
 }
 
 #[test]
-fn programs_are_told_every_duration_as_one() {
+fn all_duration_fields_are_listed_for_json() {
     for table in ["[[queue]]", "[[agent]]"] {
         for field in fields_of(table) {
             let refused = error(&format!("{table}\n{field} = \"none\"\n")).to_string();

@@ -1,4 +1,4 @@
-//! The notation of single values in a centre file: ids and labels, words, instants.
+//! Scalar values in a centre file: ids, labels, keywords and instants.
 
 use acd::channel::{Channel, Medium};
 use acd::config::{ChoiceKey, Language, PastFor, PhoneName, Strategy};
@@ -11,9 +11,9 @@ use language::{fixed, rejection, tr};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Error as _, Serialize, Serializer};
 
-/// A value that is parsed from text by the state machine's own rules.
+/// A value parsed with the state machine's own validation rules.
 pub trait Parsed: Sized {
-    /// The required form of the text.
+    /// A description of the valid syntax, for error messages.
     const FORM: &'static str;
 
     fn parse(text: &str) -> Result<Self, Rejection>;
@@ -65,11 +65,11 @@ impl<'de, T: Parsed> Deserialize<'de> for Text<T> {
     }
 }
 
-/// One of a few values that have a word each.
+/// An enum whose values are written as keywords.
 pub trait Word: Copy + PartialEq + 'static {
-    /// The name for all of them.
+    /// The name of this kind of value, for error messages.
     const KIND: &'static str;
-    /// All words, with their values.
+    /// All keywords and their values.
     const WORDS: &'static [(&'static str, Self)];
 }
 
@@ -112,7 +112,7 @@ impl Word for PastFor {
 
 impl Word for Role {
     const KIND: &'static str = "role that is given by hand";
-    /// `node` comes with membership and `agent` with the roster, so neither is written here.
+    /// Excludes `node` and `agent`, which are implied by membership and by the roster.
     const WORDS: &'static [(&'static str, Self)] = &[
         ("viewer", Self::Viewer),
         ("supervisor", Self::Supervisor),
@@ -125,7 +125,7 @@ impl Word for Role {
     ];
 }
 
-/// A value written as its word.
+/// A value serialised as its keyword.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Named<T>(pub T);
 

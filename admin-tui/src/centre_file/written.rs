@@ -1,5 +1,5 @@
-//! The file entry of an object in a running centre, with all fields. Configurations are compared by
-//! it, and people see it.
+//! The complete file entry of an object in a running centre, used to compare and display
+//! configurations.
 
 use acd::codec::put_from_stored;
 use acd::config::{ChoiceList, Object};
@@ -16,8 +16,8 @@ use super::{
     SettingsEntry, SiteEntry, SkillEntry,
 };
 
-/// Tables whose entries are separate fields, because each has a meaning of its own. Other tables
-/// are one value.
+/// Tables whose entries are independent and so treated as separate fields. Any other table is a
+/// single value.
 const TABLES_OF_FIELDS: [&str; 7] =
     ["capacity", "head_starts", "interruptible_by", "names", "queues", "skills", "target"];
 
@@ -39,21 +39,21 @@ pub(super) const DURATIONS: [&str; 14] = [
     "wrap_up",
 ];
 
-/// An object as a file writes it. For programs, durations become milliseconds (`wrap_up = "30s"`:
-/// `"wrap_up_ms": 30000`).
+/// An object in its file form. In JSON, durations become milliseconds: `wrap_up = "30s"` becomes
+/// `"wrap_up_ms": 30000`.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Written(Table);
 
 impl Written {
-    /// The entry of an object. None: it cannot be written.
+    /// Converts an object. Returns `None` if it cannot be serialised.
     pub(crate) fn of(object: &Object) -> Option<Self> {
-        // Everything that was checked can be written: it has an id, and words for all its values.
-        // The roles `node` and `agent` have no words in a file, but nobody gets them by hand.
+        // Every validated object can be serialised. Only the roles `node` and `agent` lack
+        // keywords, and those are never assigned manually.
         Table::try_from(Entry::of(object)).ok().map(Self)
     }
 
-    /// Each field with its value as TOML. The id is left out, and so are the lists of instants,
-    /// which can have thousands of entries.
+    /// Returns each field with its value as TOML, except the id and the lists of instants, which
+    /// can have thousands of entries.
     pub(crate) fn fields(&self) -> Vec<(String, String)> {
         let mut fields = Vec::new();
         for (name, value) in &self.0 {
@@ -76,7 +76,7 @@ impl Written {
     }
 }
 
-/// Adds the entries of a table, and those of the tables in it.
+/// Appends the entries of `table` under dotted names, recursing into `skills`.
 fn flatten(fields: &mut Vec<(String, String)>, name: &str, table: &Table) {
     for (key, value) in table {
         let name = format!("{name}.{key}");
@@ -87,7 +87,7 @@ fn flatten(fields: &mut Vec<(String, String)>, name: &str, table: &Table) {
     }
 }
 
-/// An entry of a file.
+/// A file entry of any kind.
 #[derive(serde::Serialize)]
 #[serde(untagged)]
 enum Entry {
@@ -122,7 +122,7 @@ impl Entry {
     }
 }
 
-/// A queue as a file writes it, without the settings that its status lacks.
+/// Returns a queue in file form, without the settings that its status does not include.
 pub(crate) fn written_queue(
     config: stored::QueueConfig,
     options: Option<stored::QueueOptions>,
@@ -134,7 +134,7 @@ pub(crate) fn written_queue(
     Ok(written)
 }
 
-/// An agent as a file writes it, without phone and teams.
+/// Returns an agent in file form, without phone and teams.
 pub(crate) fn written_agent(
     config: stored::AgentConfig,
     options: Option<stored::AgentOptions>,
@@ -156,7 +156,7 @@ impl Serialize for Written {
     }
 }
 
-/// The value with its durations in milliseconds.
+/// Converts a value to JSON, with durations in milliseconds.
 fn in_milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
     Ok(match value {
         Value::Table(table) => {
@@ -177,7 +177,8 @@ fn in_milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error
     })
 }
 
-/// A duration in milliseconds, or a table of durations. Other values (`strict`) stay words.
+/// Converts a duration, or a table of durations, to milliseconds. Keywords such as `strict` are
+/// kept.
 fn milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
     Ok(match value {
         Value::String(text) => match text.parse::<Duration>() {
@@ -217,13 +218,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_of_a_configuration_reads_as_the_same() {
+    fn objects_round_trip_through_entries() {
         for object in objects() {
             let again: Object = match Entry::of(&object) {
                 Entry::Site(entry) => entry.to_whole().expect("checked").into(),
                 Entry::Skill(entry) => entry.to_whole().into(),
                 Entry::Calendar(entry) => {
-                    // Later hours go on by rules that are told apart.
+                    // The rules that extend the hours are reported separately.
                     let Object::Calendar(calendar) = &object else { panic!("{object:?}") };
                     let config = super::super::compile(&entry, LogTime(0)).expect("checked");
                     WholeCalendar { config, ..(**calendar).clone() }.into()
@@ -266,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_get_durations_in_milliseconds() {
+    fn json_has_durations_in_milliseconds() {
         let json = serde_json::to_value(queue("billing")).expect("JSON");
         assert_eq!(json["wrap_up_ms"], 30_000);
         assert_eq!(json["target"]["within_ms"], 15_000);

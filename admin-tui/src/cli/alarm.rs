@@ -113,7 +113,8 @@ impl AlarmVerb {
     }
 }
 
-/// The note for the next shift. Whoever has typed the command is asked for it; they may leave none, or the earlier one.
+/// Returns the handover note, prompting an interactive user if none was given. An empty answer
+/// keeps any existing note.
 fn note_of(given: Option<&Label>, terminal: &mut dyn Terminal) -> Result<Option<Label>, Failure> {
     if given.is_some() {
         return Ok(given.cloned());
@@ -131,7 +132,7 @@ fn note_of(given: Option<&Label>, terminal: &mut dyn Terminal) -> Result<Option<
     }
 }
 
-/// The time on the clock of the cluster.
+/// Returns the cluster's current log time.
 fn now(options: &Options) -> Result<LogTime, Failure> {
     let status = Status::read(options, ReadArgs { linearizable: false })?;
     Ok(LogTime(status.freshness().now_ms))
@@ -151,7 +152,7 @@ fn steer(
     print(&Steered { id: alarm.to_string(), done }, options.output)
 }
 
-/// Who has an alarm, and for how long, if the cluster knows that.
+/// Formats who acknowledged an alarm and, if known, how long ago.
 pub(crate) fn holder(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
     match since_ms {
         Some(since) => {
@@ -164,7 +165,7 @@ pub(crate) fn holder(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
 #[derive(Debug, Serialize)]
 struct Steered {
     id: String,
-    /// acknowledged, shelved, unshelved.
+    /// `acknowledged`, `shelved` or `unshelved`.
     done: &'static str,
 }
 
@@ -183,7 +184,7 @@ mod tests {
 
     const REFERENCE: &str = include_str!("../../../docs/cli/alarm-list.md");
 
-    /// The alarms of the reference, each about something.
+    /// Returns a sample id for each kind of alarm in the reference.
     fn alarms() -> Vec<String> {
         let rows = REFERENCE.lines().filter_map(|line| line.strip_prefix("| `")?.split_once(" | "));
         let kinds = rows.flat_map(|(kinds, _)| kinds.split(['`', ',', ' ']).collect::<Vec<_>>());
@@ -192,13 +193,13 @@ mod tests {
     }
 
     #[test]
-    fn each_alarm_comes_with_commands_that_exist() {
+    fn alarm_advice_uses_valid_commands() {
         let alarms = alarms();
         assert!(alarms.len() > 15 && alarms.contains(&"days-outdated:7".into()), "{alarms:?}");
         for alarm in alarms {
             let advice = Advice::on(&alarm).unwrap_or_else(|| panic!("{alarm}"));
             for line in [Some(&advice.line), advice.otherwise.as_ref()].into_iter().flatten() {
-                // What the operator completes: an address, an agent or a file.
+                // Fill in the placeholder for an address, agent or file.
                 let rest = if line.contains("address") { " kyiv-1:7400" } else { " anna" };
                 let whole = format!("quorumcall {}", line.replace(" _", rest));
                 let parsed = Cli::try_parse_from(whole.split(' '));

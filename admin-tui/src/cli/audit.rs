@@ -95,7 +95,7 @@ impl AuditVerb {
         }
     }
 
-    /// Whether it writes a file.
+    /// Returns whether the command reads or writes local files.
     pub(super) fn touches_files(&self) -> bool {
         match self {
             Self::List(_) | Self::Undo(_) => false,
@@ -127,7 +127,8 @@ impl AuditVerb {
     }
 }
 
-/// The last acts since a log time, or else of the last day, the latest first.
+/// Returns the `last` most recent audit entries since `from_ms` (default: one day ago), newest
+/// first.
 pub(crate) fn trail(
     conversation: &Conversation,
     from_ms: Option<u64>,
@@ -143,8 +144,10 @@ pub(crate) fn trail(
     Ok(acts)
 }
 
-/// Names in the failure of an outdated plan who has changed its object since that time, if the trail has it. Another city
-/// counts if it was not this one: its drain changes what the others can do.
+/// Adds to a stale-plan failure who changed the object since `since_ms`, if the audit log shows it.
+///
+/// For sites, a change to another site is the fallback, because draining one site affects the
+/// others.
 pub(super) fn name_who(
     failure: &mut Failure,
     conversation: &Conversation,
@@ -161,7 +164,7 @@ pub(super) fn name_who(
         act.refused.is_none() && act.command.split(' ').next() == noun && is_about
     };
     let read = ReadArgs { linearizable: true };
-    // The plan is outdated, whether the trail can be read or not.
+    // Best effort: the plan is stale even if the audit log cannot be read.
     let trail = Trail::read(conversation, (since_ms, None), is_like, PAGE_SIZE as usize, read);
     let acts = trail.map(|trail| trail.acts).unwrap_or_default();
     let own = acts.iter().rfind(|act| act.subject == subject);
@@ -172,7 +175,8 @@ pub(super) fn name_who(
     }
 }
 
-/// The acts of one log entry, and whether some may be missing. Empty: they are deleted.
+/// Returns the audit entries of one log entry, and whether some may be missing. The list is empty
+/// if they have been deleted.
 pub(super) fn acts_of(
     conversation: &Conversation,
     index: u64,
@@ -195,9 +199,10 @@ pub(super) fn acts_of(
     Ok((acts, incomplete.get()))
 }
 
-/// Finds the time of an entry by binary search: acts are in the order of the log, and some forty
-/// requests cost less than a trail of years. `first_since` returns the entry of the first act since
-/// a time.
+/// Finds the time of log entry `index` by binary search. About forty requests are cheaper than
+/// reading years of audit log.
+///
+/// `first_since` returns the log index of the first audit entry at or after a given time.
 fn time_of(
     index: u64,
     now_ms: u64,
@@ -214,7 +219,7 @@ fn time_of(
     Ok(from_ms)
 }
 
-/// The cluster's time, less `since_ms`.
+/// Returns the cluster's time minus `since_ms`.
 fn ago(conversation: &Conversation, since_ms: u64, read: ReadArgs) -> Result<u64, Failure> {
     let cluster = conversation.read(api::GetClusterRequest { linearizable: read.linearizable })?;
     let now_ms = cluster.freshness.map_or(0, |freshness| freshness.now_ms);
@@ -222,7 +227,8 @@ fn ago(conversation: &Conversation, since_ms: u64, read: ReadArgs) -> Result<u64
 }
 
 impl Trail {
-    /// The last `last` matching acts since a log time, of one principal or all, the oldest first.
+    /// Reads the `last` most recent matching entries since `from_ms`, optionally for one principal,
+    /// oldest first.
     fn read(
         conversation: &Conversation,
         (from_ms, principal): (u64, Option<String>),
@@ -242,12 +248,12 @@ impl Trail {
         let (freshness, trail, deleted_before_ms) = loop {
             let page = conversation.read(request.clone())?;
             incomplete |= page.incomplete;
-            // It names the time zone in which the acts are told.
+            // This also sets the time zone in which the entries are displayed.
             let freshness = Freshness::of(page.freshness)?;
             for entry in page.entries {
                 acts.extend(Some(Act::of(entry)?).filter(&is_wanted));
             }
-            // Only the last ones are needed, so earlier ones are dropped on the way.
+            // Keep only the most recent entries while paging.
             let surplus = acts.len().saturating_sub(last);
             acts.drain(..surplus);
             match page.next {
@@ -262,46 +268,47 @@ impl Trail {
     }
 }
 
-/// An act of administration.
+/// An audit entry.
 #[derive(Debug, Serialize)]
 pub(crate) struct Act {
     pub at_ms: u64,
-    /// Index of its log entry.
+    /// The index of the log entry.
     pub index: u64,
-    /// Its position in that entry, from 0.
+    /// The zero-based position within the log entry.
     pub ordinal: u32,
     pub principal: String,
-    /// How they had come in, and from where. Null: the act is older than version 4 of the rules.
+    /// The authentication method and source address. `None` if the entry predates feature level 4.
     pub way: Option<String>,
     pub reason: Option<String>,
-    /// The name of the command, as on the command line if it is there: `site drain`.
+    /// The command's name, matching the CLI where possible, such as `site drain`.
     pub command: &'static str,
-    /// The object of the command.
+    /// The target of the command.
     pub subject: String,
-    /// The refusal. Null: the command was carried out.
+    /// The rejection. `None` if the command succeeded.
     pub refused: Option<Refused>,
-    /// The id of its request, in hex.
+    /// The request id, in hex.
     pub request: Option<String>,
-    /// The command that undoes it, and its object. Null: there is none.
+    /// The inverse command and its target, if there is one.
     pub inverse: Option<Inverse>,
-    /// The same as a command line. Null: there is none.
+    /// The inverse as a command line, if there is one.
     pub undo: Option<String>,
-    /// What it changed of the configuration, with the old and the new values.
+    /// The configuration fields that changed, with old and new values.
     pub changes: Vec<Field>,
-    /// Its place in the trail, from 1 on. Null: it is older than version 4 of the rules.
+    /// The sequence number in the audit log, from 1. `None` if the entry predates feature level 4.
     pub number: Option<u64>,
-    /// The hash of this entry and all before it, in hex. Null: the entry predates feature level 4.
+    /// The hash of this entry and all before it, in hex. `None` if the entry predates feature
+    /// level 4.
     pub hash: Option<String>,
     /// Present for a search, an opened record or an export of customer data.
     #[serde(flatten)]
     pub access: Option<Access>,
-    /// The id of its object.
+    /// The id of the target.
     #[serde(skip)]
     pub about: String,
-    /// The command of `undo`.
+    /// The command that `undo` represents.
     #[serde(skip)]
     pub back: Option<Command>,
-    /// Earlier commands of the same act. Only the console joins them.
+    /// Earlier commands of the same action. Only the console groups them.
     #[serde(skip)]
     pub others: Vec<Self>,
 }
@@ -354,7 +361,7 @@ impl Act {
             link,
             before,
         } = record;
-        // None: the command is of a later release.
+        // `None` if the command is from a later release.
         let known = |command: stored::AnyCommand| command_from_stored(command).ok();
         let words = |command: Option<&Command>| match command {
             Some(command) => name_of(command),
@@ -399,17 +406,18 @@ impl Act {
         })
     }
 
-    /// The beginning of the ids of all requests of its act.
+    /// Returns the request id prefix shared by all commands of the action.
     pub(crate) fn act(&self) -> Option<&str> {
         self.request.as_deref()?.get(..ACT_BYTES * 2)
     }
 
-    /// All commands of the act, the latest first.
+    /// Returns all commands of the action, newest first.
     pub(crate) fn all(&self) -> impl Iterator<Item = &Self> {
         std::iter::once(self).chain(&self.others)
     }
 
-    /// Joins the commands of each act, where the latest of them is. The latest come first.
+    /// Groups the commands of each action under its newest command. Input and output are newest
+    /// first.
     pub(crate) fn joined(acts: Vec<Self>) -> Vec<Self> {
         let mut joined: Vec<Self> = Vec::with_capacity(acts.len());
         for mut act in acts {
@@ -432,20 +440,20 @@ struct Trail {
     acts: Vec<Act>,
     /// Whether entries may be missing, such as those of an island that is not merged yet.
     incomplete: bool,
-    /// Acts from before are deleted. Null: none are.
+    /// Entries before this time have been deleted. `None` if none have.
     deleted_before_ms: Option<u64>,
-    /// Who had acts kept for less long, the latest last.
+    /// Reductions of the audit log's retention period, oldest first.
     shortened: Vec<Shortened>,
 }
 
-/// Acts are kept for less long than before.
+/// A reduction of the audit log's retention period.
 #[derive(Debug, Serialize)]
 struct Shortened {
     at_ms: u64,
     principal: String,
-    /// For how long they are kept since then.
+    /// The new retention period.
     kept_ms: u64,
-    /// For how long they were kept before. Null: for good.
+    /// The previous retention period. `None` if it was unlimited.
     before_ms: Option<u64>,
 }
 
@@ -517,8 +525,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_time_of_an_entry_is_found_among_many_acts() {
-        // Some of them were written in the same millisecond.
+    fn binary_search_finds_time_of_entry() {
+        // Some entries share a millisecond.
         let acts: Vec<(u64, u64)> = (0..1_000).map(|n| (5_000 + n / 3 * 70, 10 + 2 * n)).collect();
         for (at, index) in &acts {
             let found = time_of(*index, 100_000, |from| {

@@ -1,4 +1,4 @@
-//! The effect of each command on the cluster, and on the machine that it runs on.
+//! Classifies each command by its effects on the cluster and on the local machine.
 
 use std::path::Path;
 
@@ -7,17 +7,17 @@ use super::effect::Effect;
 use super::{AlarmVerb, Command};
 
 impl Command {
-    /// Whether it changes anything in the cluster. Reads do not, nor do plans (`--dry-run`).
+    /// Returns whether the command modifies the cluster. Reads and dry runs do not.
     pub(crate) fn changes(&self) -> bool {
         self.effect() == Effect::Changes
     }
 
-    /// Whether it asks a cluster and changes nothing there.
+    /// Returns whether the command queries a cluster without modifying it.
     pub(crate) fn reads(&self) -> bool {
         self.effect() == Effect::Reads
     }
 
-    /// Whether it reads or writes files on the machine that it runs on.
+    /// Returns whether the command reads or writes local files.
     pub(crate) fn touches_files(&self) -> bool {
         match self {
             Self::Context(_) | Self::Snapshot(_) => true,
@@ -61,7 +61,7 @@ impl Command {
             Self::Identity(verb) => verb.effect(),
             Self::Webhook(verb) => verb.effect(),
             Self::Drill(verb) => verb.effect(),
-            // Contexts are kept on this machine.
+            // Contexts are stored locally.
             Self::Context(_) => Effect::None,
             Self::Apply(args) => Effect::unless(args.dry_run),
             Self::Diff(_) | Self::Find(_) => Effect::Reads,
@@ -170,8 +170,8 @@ mod tests {
         ("diff -f f", Effect::Reads),
     ];
 
-    /// Commands that change something but have no plan of their own. Listening, backups and test events change
-    /// only the audit trail, and `snapshot inspect` shows the content of a backup.
+    /// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
+    /// audit log, and `snapshot inspect` previews a backup.
     const WITHOUT_PLAN: [&str; 8] = [
         "agent listen",
         "recording play",
@@ -189,7 +189,7 @@ mod tests {
         Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{line}: {error}")).command.effect()
     }
 
-    /// Visits each command without subcommands, with its path.
+    /// Visits each leaf command with its path.
     fn visit(command: &clap::Command, path: &str, see: &mut impl FnMut(&str, &clap::Command)) {
         let mut further = command.get_subcommands().filter(|c| c.get_name() != "help").peekable();
         if further.peek().is_none() {
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_may_touch_no_files_of_the_machine_still_gets_them_on_standard_output() {
+    fn standard_output_does_not_count_as_file_access() {
         let touches = |line: &str, file: &str| {
             let words = format!("quorumcall {line}{file}");
             Cli::try_parse_from(words.split(' ')).expect("a command").command.touches_files()
@@ -215,10 +215,10 @@ mod tests {
     }
 
     #[test]
-    fn every_report_can_be_a_file() {
+    fn every_report_supports_file_output() {
         let mut seen = 0;
         visit(&Cli::command(), "", &mut |path, command| {
-            // It sends such files.
+            // `report mail` sends report files rather than creating them.
             if path.starts_with("report ") && path != "report mail" {
                 let mut options = command.get_arguments().filter_map(|arg| arg.get_long());
                 assert!(options.any(|name| name == "file"), "{path}");
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn of_each_command_it_is_known_whether_it_changes_anything() {
+    fn every_command_has_known_effect() {
         let mut seen = 0;
         visit(&Cli::command(), "", &mut |path, command| {
             let is_of = |line: &str| line == path || line.starts_with(&format!("{path} "));

@@ -1,4 +1,4 @@
-//! Names of commands in the audit trail, and their command lines.
+//! Audit log names and equivalent command lines for cluster commands.
 
 use acd::command::{
     AgentCommand as A, ClusterCommand as L, Command, ConfigCommand as C, ContactCommand as K,
@@ -16,29 +16,30 @@ use crate::centre_file::Duration;
 use crate::labels::UNKNOWN;
 use crate::output::{duration, time};
 
-/// The name of a command in the audit trail, and its object.
+/// Returns a command's name in the audit log, and its target.
 pub(super) fn name_of(command: &Command) -> (&'static str, String) {
-    // Only a later release has others there.
+    // Only a later release could audit a command that has no name here.
     (command.terms().name.unwrap_or(UNKNOWN), object(command))
 }
 
-/// The command line for a command, without the program's name. None: there is none. The expected
-/// revision and the reason are left out, because the operator who runs it sees a new plan.
+/// Returns the equivalent command line without the binary name, if there is one.
+///
+/// The expected revision and the reason are omitted, because running the line produces a new plan.
 pub(super) fn line_of(command: &Command) -> Option<Vec<String>> {
     line(command).map(CommandLine::arguments)
 }
 
-/// The command line with the program's name, for a shell.
+/// Formats `arguments` as a shell command, including the binary name.
 pub(crate) fn shell_line(arguments: &[String]) -> String {
     format!("quorumcall {}", typed(arguments))
 }
 
-/// Arguments, quoted for typing.
+/// Joins `arguments` with shell quoting.
 pub(crate) fn typed(arguments: &[String]) -> String {
     arguments.iter().map(|argument| quoted(argument)).collect::<Vec<_>>().join(" ")
 }
 
-/// An argument, quoted if a shell would split it.
+/// Quotes an argument for the shell if necessary.
 pub(crate) fn quoted(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
     match !argument.is_empty() && argument.chars().all(is_plain) {
@@ -47,16 +48,17 @@ pub(crate) fn quoted(argument: &str) -> String {
     }
 }
 
-/// A command line in parts.
+/// A command line under construction.
 struct CommandLine {
     verb: &'static str,
-    /// The object. None: the verb is enough.
+    /// The target, if the verb takes one.
     subject: Option<String>,
     options: Vec<String>,
 }
 
 impl CommandLine {
-    /// The name of a command, and its object. None: it is no administration.
+    /// Starts a line with the command's name and target. Returns `None` for non-administrative
+    /// commands.
     fn of(command: &Command) -> Option<Self> {
         let terms = command.terms();
         let subject = (terms.subject != Subject::Centre).then(|| terms.subject.to_string());
@@ -72,12 +74,12 @@ impl CommandLine {
     }
 
     fn option(mut self, name: &str, value: impl ToString) -> Self {
-        // As one word, because a value can begin with a hyphen.
+        // Use `--name=value`, because the value may begin with a hyphen.
         self.options.push(format!("--{name}={}", value.to_string()));
         self
     }
 
-    /// An option, if it has a value.
+    /// Adds an option if `value` is set.
     fn maybe(self, name: &str, value: Option<impl ToString>) -> Self {
         match value {
             Some(value) => self.option(name, value),
@@ -85,7 +87,7 @@ impl CommandLine {
         }
     }
 
-    /// A further object.
+    /// Adds a positional argument.
     fn word(mut self, word: impl ToString) -> Self {
         self.options.push(word.to_string());
         self
@@ -100,7 +102,7 @@ impl CommandLine {
         let Self { verb, subject, options } = self;
         let verb = verb.split(' ').map(str::to_owned);
         match subject {
-            // The id of a contact can begin with a hyphen.
+            // A contact id may begin with a hyphen.
             Some(subject) if subject.starts_with('-') => {
                 verb.chain(options).chain(["--".to_owned(), subject]).collect()
             }
@@ -109,17 +111,17 @@ impl CommandLine {
     }
 }
 
-/// A duration for the command line: at least a second.
+/// Converts a duration for the command line, rounding up to at least one second.
 fn span(duration: Millis) -> Duration {
     Duration(duration.max(Millis::seconds(1)))
 }
 
-/// An instant. None: it is beyond the range of the calendar.
+/// Converts a log time to a timestamp. Returns `None` if it is out of range.
 fn instant(at: LogTime) -> Option<jiff::Timestamp> {
     jiff::Timestamp::from_millisecond(i64::try_from(at.0).ok()?).ok()
 }
 
-/// The object of a command in the audit trail: its id, and what else tells it from others.
+/// Describes a command's target for the audit log: its id plus distinguishing details.
 fn object(command: &Command) -> String {
     match command {
         Command::Cluster(command) => object_of_cluster(command),
@@ -206,7 +208,7 @@ fn object_of_cluster(command: &L) -> String {
             LeaderChoice::NotSite(site) => tr!("anywhere but {site}", site),
         },
         L::Recovered { node, site, .. } => tr!("node {node} at {site}", node = node.0, site),
-        // The cluster does not know where the file went.
+        // The cluster does not know where the backup was stored.
         L::BackUp { node, with_authority: true } => {
             tr!("from node {node}, with the authority's key", node = node.0)
         }
@@ -230,8 +232,10 @@ fn object_of_cluster(command: &L) -> String {
     }
 }
 
-/// The command line for a command. None: what is configured is in a file, each token, key and certificate has a new secret,
-/// and some commands have no equivalent.
+/// Builds the command line for a command.
+///
+/// Returns `None` for configuration (which belongs in a file), for tokens, keys and certificates
+/// (each has a new secret), and for commands without a CLI equivalent.
 fn line(command: &Command) -> Option<CommandLine> {
     let plain = CommandLine::of(command)?;
     Some(match command {
@@ -246,7 +250,8 @@ fn line(command: &Command) -> Option<CommandLine> {
         Command::Cluster(L::TransferLeader { to, .. }) => match to {
             LeaderChoice::Node(node) => plain.option("to", node.0),
             LeaderChoice::Site(site) => plain.option("to-site", site),
-            // Without --to, the command line would move the lead away from the leader of that moment.
+            // Without `--to`, the line would move leadership away from whichever node leads when it
+            // is run.
             LeaderChoice::NotNode(_) | LeaderChoice::NotSite(_) => return None,
         },
         Command::Contact(K::Move { to, .. }) => plain.option("to", to),

@@ -1,4 +1,4 @@
-//! Confirmation of a planned change, and its reason.
+//! Prompts for confirmation of a planned change and for its audit reason.
 
 use std::io::{ErrorKind, Write};
 
@@ -27,29 +27,30 @@ pub struct Consent {
 
 /// The confirmation that a change needs.
 pub(crate) enum Ask {
-    /// The operator must type a name, so that a single key press cannot cut calls.
+    /// The operator must type a name, so that a single key press cannot drop calls.
     Name {
         name: String,
-        /// The change to the named object: `drain it`.
+        /// The action on the named object, such as `drain it`.
         deed: &'static str,
     },
-    /// The operator must type these words, because a yes is not enough.
+    /// The operator must type these words; "yes" is not enough.
     Words {
         words: String,
         question: String,
     },
     YesOrNo(String),
-    /// No confirmation: the change is small, or easily taken back.
+    /// No confirmation: the change is small or easily undone.
     Nothing,
 }
 
 impl Consent {
-    /// Asks the operator to confirm the plan in `text`, unless `--yes` was given. Returns the
+    /// Asks the operator to confirm the plan in `text`, unless `--yes` was given, and returns the
     /// reason.
     ///
     /// # Errors
     ///
-    /// Nobody is at the terminal, or the plan was not confirmed.
+    /// Fails if there is no interactive terminal, the plan is not confirmed, or a required reason
+    /// is missing.
     pub(super) fn obtain(
         &self,
         text: &str,
@@ -92,7 +93,7 @@ impl Consent {
         reason("", self.reason.as_ref(), needs_reason, terminal)
     }
 
-    /// Prints a plan that `--yes` confirmed, for people who read the output.
+    /// Prints a plan that `--yes` confirmed, if the output is human-readable.
     pub(super) fn print_unasked(
         &self,
         text: &str,
@@ -106,8 +107,11 @@ impl Consent {
     }
 }
 
-/// The reason of a change: the given one, or else what the operator says, if the audit trail needs it or they are at a
-/// console. There a single key may have begun it, so they see the `plan` if they have not confirmed it.
+/// Returns the given reason, or prompts for one if the audit log requires it or the terminal is the
+/// console.
+///
+/// In the console a single key can start a change, so the prompt shows `plan` unless it was already
+/// confirmed.
 pub(super) fn reason(
     plan: &str,
     given: Option<&Label>,
@@ -129,13 +133,13 @@ pub(super) fn reason(
             Ok(reason) => return Ok(Some(reason)),
             Err(_) if reason.is_empty() && (usual.is_some() || !needs_reason) => return Ok(usual),
             Err(why) if reason.is_empty() => return Err(not_confirmed(&rejection(&why))),
-            // What was confirmed before is not asked again.
+            // Ask again for the reason only, not for the confirmation.
             Err(why) => question = tr!("Why, in other words ({why})?", why = rejection(&why)),
         }
     }
 }
 
-/// The failure of a change without a reason.
+/// The error for a missing reason.
 pub(super) fn no_reason() -> Failure {
     Failure::new(
         ErrorCode::NeedsReason,
@@ -145,7 +149,7 @@ pub(super) fn no_reason() -> Failure {
     )
 }
 
-/// The failure of a question that nobody answered.
+/// The error for a prompt that was interrupted or could not be shown.
 pub(super) fn unasked(error: &std::io::Error) -> Failure {
     match error.kind() {
         ErrorKind::Interrupted => not_confirmed(tr!("you left the question")),
@@ -166,7 +170,7 @@ fn not_confirmed(why: &str) -> Failure {
 mod tests {
     use super::*;
 
-    /// A console in which Enter is all that is pressed, with the plans that it has shown.
+    /// A console that answers every prompt with Enter and records the plans shown.
     #[derive(Default)]
     struct Console(Vec<String>);
 
@@ -194,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn in_the_console_even_a_small_change_waits_until_its_plan_is_seen() {
+    fn console_shows_plan_even_for_small_changes() {
         let consent = Consent { reason: None, yes: false, dry_run: false };
         let mut console = Console::default();
         let reason = consent.obtain("token 2", &Ask::Nothing, false, &mut console);

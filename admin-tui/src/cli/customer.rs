@@ -27,11 +27,12 @@ use crate::output::{Facts, Printed, json, print};
 use crate::terminal::Terminal;
 use crate::values::parse_customer;
 
-/// How many digits a number has without its country code. Fewer are the end of many numbers.
+/// The valid lengths of a number without its country code. A shorter suffix would match too many
+/// numbers.
 const DIGITS: RangeInclusive<usize> = 7..=15;
-/// The most contacts that are looked at for numbers that may be meant.
+/// The maximum number of contacts searched for similar numbers.
 const ALIKE_MAX: usize = 1_000;
-/// How long ago they may have been closed.
+/// How far back to search for similar numbers.
 const ALIKE_WITHIN: Millis = Millis::days(30);
 
 /// What to do with what is known of a customer.
@@ -80,7 +81,7 @@ impl CustomerVerb {
         }
     }
 
-    /// Whether it writes a file.
+    /// Returns whether the command writes a file.
     pub(super) fn touches_files(&self) -> bool {
         matches!(self, Self::Erase(CustomerEraseArgs { erased: Some(_), .. }))
     }
@@ -99,7 +100,7 @@ impl CustomerVerb {
                     customer: Some(customer.clone()),
                     ..api::ListRecordsRequest::default()
                 };
-                // Programs know whom they ask for.
+                // Machine-readable output uses exact matches only.
                 let is_for_people = options.output == Output::Table;
                 let list = if is_for_people { Records::read_by_end } else { Records::read };
                 let clock = Clock::of(&conversation, *read)?;
@@ -117,7 +118,7 @@ impl CustomerVerb {
                 };
                 let clock = Clock::of(&conversation, *read)?;
                 let mut records = Records::export(&conversation, request, usize::MAX, clock)?;
-                // Whoever exports into a file may not read the field.
+                // Warn on the terminal too, since a field in an exported file is easily missed.
                 if let Some(warning) = records.warning() {
                     terminal.say(&warning);
                 }
@@ -133,16 +134,16 @@ impl CustomerVerb {
     }
 }
 
-/// All that is known of a customer.
+/// All data held on a customer.
 #[derive(Serialize)]
 struct Exported {
     #[serde(flatten)]
     records: Records,
-    /// Contacts that are not over yet.
+    /// The customer's live contacts.
     live: Vec<Live>,
 }
 
-/// The last contacts of a customer, and below them what agents wrote on each.
+/// A customer's most recent contacts, followed by the agents' notes.
 #[derive(Serialize)]
 struct Shown {
     #[serde(flatten)]
@@ -163,7 +164,8 @@ impl Printed for Shown {
 }
 
 impl Shown {
-    /// By contact, from the fields that programs get. What came later is added, as on the pages of agents.
+    /// Returns the notes per contact, read from the JSON form. Amendments are appended, as in the
+    /// agent workspace.
     fn notes(&self) -> Facts {
         let mut facts = Facts::default();
         let contacts = serde_json::to_value(&self.records.contacts).unwrap_or_default();
@@ -180,7 +182,7 @@ impl Shown {
     }
 }
 
-/// How to find a customer of whom nothing is recorded. `alike`: the numbers that may be meant.
+/// Returns advice for a customer with no records, suggesting the `alike` numbers if there are any.
 fn nothing_recorded(alike: &[String]) -> String {
     if !alike.is_empty() {
         let numbers = alike.join(", ");
@@ -191,7 +193,8 @@ fn nothing_recorded(alike: &[String]) -> String {
     .to_owned()
 }
 
-/// The recorded numbers that end like one without `+`: the centre may not know its country code.
+/// Returns recorded numbers that end with the digits of `customer`, if it has no `+`. The centre
+/// may not know the country code.
 fn numbers_like(
     conversation: &Conversation,
     customer: &str,
@@ -205,7 +208,7 @@ fn numbers_like(
     let clock = Clock::of(conversation, read)?;
     let request = api::ListRecordsRequest {
         linearizable: read.linearizable,
-        // A node reads each contact of that time.
+        // Limit the range, because the node scans every contact in it.
         from_ms: clock.before(ALIKE_WITHIN),
         text: Some(digits.to_owned()),
         ..api::ListRecordsRequest::default()
@@ -240,7 +243,7 @@ mod tests {
     use crate::cli::tests::is_documented;
     use crate::testing::Node;
 
-    /// The contact of somebody who called from this number.
+    /// Returns a recorded contact from `number`.
     pub(super) fn caller(number: &str) -> api::RecordedContact {
         let from = stored::Attribute { name: "from".into(), value: number.into() };
         let attributes = stored::Attributes { items: vec![from] }.encode_to_vec().into();
@@ -249,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_known_of_a_customer_is_shown_with_notes_and_exported_with_what_goes_on() {
+    fn customer_show_has_notes_and_export_has_live_contacts() {
         use stored::amendment::What;
         let node = Node::start();
         let nobody = node.run(&["customer", "show", "0441234567"]).ok().out;

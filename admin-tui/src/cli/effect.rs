@@ -1,17 +1,17 @@
-//! The effect of a command on the cluster that it is sent to.
+//! The effect of a command on its target cluster.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Effect {
-    /// A read, or only a plan (`--dry-run`).
+    /// A read or a dry run.
     Reads,
-    /// A change, even if only in the audit trail.
+    /// A change, even if only to the audit log.
     Changes,
-    /// The command is sent to no cluster, or to one that it creates itself.
+    /// The command uses no cluster, or creates its own.
     None,
 }
 
 impl Effect {
-    /// The effect of a change, unless only its plan is wanted.
+    /// Returns `Changes`, or `Reads` for a dry run.
     pub(super) fn unless(dry_run: bool) -> Self {
         if dry_run { Self::Reads } else { Self::Changes }
     }

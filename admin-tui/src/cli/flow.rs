@@ -1,14 +1,14 @@
-//! The flow of every planned change: plan, confirm, send, explain, look up.
+//! The common flow of planned changes: plan, confirm, send and report.
 //!
 //! ```text
-//! Proposal ─► consent ─► send (a request with an id) ─► outcome ─► report
-//!    │           │                                        │
-//!    │           │                                        └─► Failure: refused, overtaken, or
-//!    │           │                                            unknown, with its request
-//!    └───────────┴─► the plan alone: --dry-run, an obstacle, nobody to ask
+//! Proposal ─► confirmation ─► send (with a request id) ─► outcome ─► report
+//!    │           │                                          │
+//!    │           │                                          └─► Failure: rejected, stale, or
+//!    │           │                                              unknown, with its request id
+//!    └───────────┴─► plan only: --dry-run, a failed precondition, or no terminal
 //! ```
 //!
-//! A command provides its plan, its question and the way to send it. The order is the same for all.
+//! Each command supplies its plan, its confirmation prompt and the code that sends it.
 
 use std::future::Future;
 use std::io::Write;
@@ -30,36 +30,37 @@ use crate::options::Options;
 use crate::output::{Printed, print, print_plan};
 use crate::terminal::Terminal;
 
-/// A planned change that nobody has confirmed yet.
+/// A planned change awaiting confirmation.
 pub(crate) struct Proposal<R> {
-    /// The plan, for people.
+    /// The human-readable plan.
     pub text: String,
-    /// The answer after the change. Programs also get it before, with the plan and no outcome.
+    /// The result to print after the change. If only the plan is shown, machine-readable output
+    /// prints this without an outcome.
     pub report: R,
-    /// The obstacle, if there is one.
+    /// The failed precondition, if any.
     pub obstacle: Option<Failure>,
     pub ask: Ask,
-    /// Whether the audit trail needs a reason.
+    /// Whether the audit log requires a reason.
     pub needs_reason: bool,
 }
 
-/// A planned change that is a single command.
+/// A planned change that consists of one command.
 pub(super) struct Act {
-    /// The obstacle, if there is one.
+    /// The failed precondition, if any.
     pub obstacle: Option<Failure>,
     pub ask: Ask,
-    /// Whether the audit trail needs a reason.
+    /// Whether the audit log requires a reason.
     pub needs_reason: bool,
     pub command: Command,
 }
 
-/// Takes a change from its plan to its outcome, with the operator at `terminal`.
+/// Drives a change from plan to outcome, interacting with the operator at `terminal`.
 pub(crate) struct Flow<'a> {
     pub options: &'a Options,
     pub consent: &'a Consent,
     pub terminal: &'a mut dyn Terminal,
-    /// The output for plans that need no confirmation. With [`sink`](std::io::sink), only the
-    /// outcome is printed.
+    /// Where a plan confirmed by `--yes` is printed. With [`sink`](std::io::sink), only the outcome
+    /// is shown.
     pub out: &'a mut dyn Write,
 }
 
@@ -85,8 +86,10 @@ impl Flow<'_> {
         })
     }
 
-    /// Confirms a change, makes it, and reports the outcome. `make` notes the outcome in the
-    /// report. It returns the failure if the change was not made as planned.
+    /// Confirms a change, applies it with `make`, and reports the outcome.
+    ///
+    /// `make` records the outcome in the report, and returns a failure if the change was not
+    /// applied as planned.
     pub(crate) fn carry_out<R: Printed>(
         self,
         proposal: Proposal<R>,
@@ -99,7 +102,7 @@ impl Flow<'_> {
         }
         let reason = match consent.obtain(&text, &ask, needs_reason, terminal) {
             Ok(reason) => reason,
-            // The operator has seen the plan.
+            // The operator has already seen the plan.
             Err(failure) if failure.code == ErrorCode::NotConfirmed => return Err(failure),
             Err(failure) => return print_plan(text, &report, options.output, Some(failure)),
         };
@@ -109,7 +112,7 @@ impl Flow<'_> {
     }
 }
 
-/// A sent command, with the cluster's answer.
+/// A sent command's request id and the cluster's reply.
 pub(crate) struct Sent {
     pub request: RequestId,
     pub answer: Result<Committed, ClientError>,
@@ -136,7 +139,7 @@ impl Sent {
         Self { request: request_id(&id), answer }
     }
 
-    /// Sends a request in another way.
+    /// Sends a new request using a custom `send` function.
     pub(super) fn by<F>(
         conversation: &Conversation,
         send: impl FnOnce(Client, stored::Request) -> F,
@@ -150,7 +153,7 @@ impl Sent {
         })
     }
 
-    /// Sends something as a new request, dated by the cluster's time as `client` knows it.
+    /// Calls `send` with a new request, timestamped with `client`'s view of the cluster time.
     pub(super) async fn under_request<F>(
         client: &Client,
         send: impl FnOnce(stored::Request) -> F,
@@ -166,7 +169,7 @@ impl Sent {
         Outcome::of(self.request, &self.answer)
     }
 
-    /// The failure of a plan, or its unknown outcome. None: it was carried out.
+    /// Returns the failure or unknown outcome of `plan`, or `None` if it was committed.
     pub(super) fn failure(&self, plan: &impl Plan) -> Option<Failure> {
         let failure = Failure::from_error(self.answer.as_ref().err()?);
         Some(match (failure.code, plan.overtaken()) {
@@ -183,8 +186,10 @@ impl Sent {
         })
     }
 
-    /// The cluster's answer for a change without a [`Plan`]. `whether`: the open question if no
-    /// answer came. `look`: the command that answers it.
+    /// Returns the result of a change that has no [`Plan`].
+    ///
+    /// If the outcome is unknown, the failure describes the open question `whether` and suggests
+    /// the command `look` to resolve it.
     pub(super) fn committed(self, whether: &str, look: &str) -> Result<Committed, Failure> {
         self.answer.map_err(|error| match Failure::from_error(&error) {
             failure if failure.code == ErrorCode::OutcomeUnknown => {
@@ -204,7 +209,7 @@ mod tests {
     use crate::testing::{Fault, Node};
 
     #[test]
-    fn what_has_no_plan_is_looked_up_by_its_request_too() {
+    fn unknown_outcome_without_plan_names_its_request() {
         let node = Node::start();
         let token = proto::stored::v1::JoinToken { id: 1, ..Default::default() };
         let cluster = proto::api::v1::ClusterStatus { tokens: vec![token], ..Default::default() };

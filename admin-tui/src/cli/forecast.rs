@@ -1,5 +1,5 @@
-//! Forecasts for plans: a node carries commands out on a copy of the state, and tells what would become of customers and
-//! queues.
+//! Previews for plans: a node applies commands to a copy of the state and reports the effects on
+//! contacts and queues.
 
 use acd::codec::command_to_stored;
 use acd::command::Command;
@@ -17,9 +17,9 @@ use crate::conversation::Conversation;
 use crate::labels;
 use crate::output::AgentCounts;
 
-/// What commands would do now, one after the other.
+/// The predicted effects of applying a sequence of commands now.
 pub(crate) struct Forecast {
-    /// The refusal of each command, if it would be refused.
+    /// The rejection of each command, if any.
     refusals: Vec<Option<Refused>>,
     fates: Vec<Fate>,
     staffing: Vec<Staffing>,
@@ -28,8 +28,10 @@ pub(crate) struct Forecast {
 }
 
 impl Forecast {
-    /// Asks the nodes. None: none of them can tell, as while a cluster is upgraded. Whatever else is wrong, the commands
-    /// themselves meet it, too.
+    /// Requests a preview.
+    ///
+    /// Returns `None` if no node can provide one, for example during an upgrade. Other errors are
+    /// ignored too, since the real commands will encounter them.
     pub(crate) fn of<'a>(
         conversation: &Conversation,
         commands: impl IntoIterator<Item = &'a Command>,
@@ -37,7 +39,7 @@ impl Forecast {
         Self::after(conversation, commands, Millis::ZERO)
     }
 
-    /// The same with what becomes due within a time.
+    /// Like `of`, but also includes the effects of deadlines that fall due within `span`.
     pub(super) fn after<'a>(
         conversation: &Conversation,
         commands: impl IntoIterator<Item = &'a Command>,
@@ -58,22 +60,22 @@ impl Forecast {
         Some(Self { refusals: refusals.collect(), fates, staffing, agents, newcomers })
     }
 
-    /// The code with which a command would be refused. None: all would be carried out.
+    /// Returns the code of the first rejection, if any.
     pub(crate) fn refusal(&self) -> Option<&str> {
         self.refusals.iter().flatten().next().map(|refused| &*refused.code)
     }
 
-    /// The number of the first command that would be refused. None: all would be carried out.
+    /// Returns the index of the first rejected command, if any.
     pub(crate) fn refused(&self) -> Option<usize> {
         self.refusals.iter().position(Option::is_some)
     }
 
-    /// The refusal of the command with a number. None: it would be carried out.
+    /// Returns the rejection of the command at the given index, if any.
     pub(super) fn refusal_of(&self, command: usize) -> Option<&Refused> {
         self.refusals.get(command)?.as_ref()
     }
 
-    /// The consequences of changes of the configuration for customers and queues.
+    /// Describes the effects of configuration changes on contacts and queues.
     pub(crate) fn words(&self) -> Vec<String> {
         let staffing = self.staffing.iter().map(|Staffing { queue, before, after }| {
             let [before, after] =
@@ -85,34 +87,35 @@ impl Forecast {
         offered.chain(staffing).chain(newcomers).collect()
     }
 
-    /// What would become of those who come to a queue. Empty: nothing else than now.
+    /// Describes the treatment of new contacts in `queue`. Empty if it does not change.
     pub(super) fn newcomers(&self, queue: &str) -> Vec<String> {
         let there = self.newcomers.iter().filter(|it| it.queue == queue);
         there.map(|it| about(None, it, newcomers_words(fate_of(it)))).collect()
     }
 
-    /// The same of a queue that is reopened, if it is full or outside its hours.
+    /// Describes the treatment of new contacts if the reopened `queue` is full or outside its
+    /// opening hours.
     pub(super) fn newcomers_kept_out(&self, queue: &str) -> impl Iterator<Item = String> {
         let there = self.newcomers.iter().filter(move |it| it.queue == queue && !are_taken(it));
         there.map(|it| about(None, it, tr!("{what}, for now", what = newcomers_words(fate_of(it)))))
     }
 
-    /// The same of all other queues, which are named.
+    /// Describes the treatment of new contacts in queues other than `queue`, naming each.
     pub(super) fn newcomers_beside(&self, queue: &str) -> impl Iterator<Item = String> {
         self.newcomers.iter().filter(move |it| it.queue != queue).map(named_newcomers)
     }
 
-    /// The number of customers who would be offered to agents at once.
+    /// Returns the number of contacts that would be offered immediately.
     pub(super) fn offered(&self) -> u64 {
         self.count(&State::Stage("offered".to_owned()))
     }
 
-    /// The number of customers who would be turned away because their queue closes.
+    /// Returns the number of contacts that would be flushed because their queue closes.
     pub(super) fn flushed(&self) -> u64 {
         self.count(&State::Outcome(Outcome::Flushed.into()))
     }
 
-    /// The number of customers who would stay in a queue that closes: those who wait, and those who are with agents.
+    /// Returns how many contacts would remain in a closing queue: waiting, and with agents.
     pub(super) fn staying(&self, queue: &str) -> (u64, u64) {
         let (mut waiting, mut with_agents) = (0, 0);
         for fate in self.fates.iter().filter(|fate| fate.queue == queue) {
@@ -125,18 +128,19 @@ impl Forecast {
         (waiting, with_agents)
     }
 
-    /// The number of customers who would be called back.
+    /// Returns the number of contacts that would be called back.
     pub(super) fn called_back(&self) -> u64 {
         let stays = |fate: &&Fate| fate.callback && matches!(fate.state, Some(State::Stage(_)));
         self.fates.iter().filter(stays).map(|fate| fate.contacts).sum()
     }
 
-    /// Queues that more or fewer agents would serve, by id.
+    /// Returns the queues whose staffing would change, sorted by id.
     pub(super) fn staffing(&self) -> &[Staffing] {
         &self.staffing
     }
 
-    /// The consequence for customers who are not connected to anybody and lose their front end. None: there are none.
+    /// Describes the unconnected contacts that would lose their ingress. Returns `None` if there
+    /// are none.
     pub(super) fn stranded_words(&self) -> Option<String> {
         let stranded = State::Stage("stranded".to_owned());
         let contacts = self.count(&stranded);
@@ -156,18 +160,20 @@ impl Forecast {
         alike.map(|fate| fate.contacts).sum()
     }
 
-    /// What would become of an agent. None: nothing.
+    /// Returns the effect on an agent, if any.
     pub(super) fn agent(&self, id: &str) -> Option<&AgentFate> {
         self.agents.iter().find(|fate| fate.agent == id)
     }
 
-    /// What would become of a contact. None: nothing, or it would be one of many.
+    /// Returns the effect on a contact. Returns `None` if it is unaffected, or is not named
+    /// individually in the preview.
     pub(super) fn fate(&self, contact: &str) -> Option<&Fate> {
         self.fates.iter().find(|fate| fate.first.iter().any(|id| id == contact))
     }
 }
 
-/// What becomes of those who come to a queue, in the words of the page of supervisors (`gateway/pages/closing.js`).
+/// Describes the treatment of new contacts. The supervisor web app uses the same wording
+/// (`gateway/pages/closing.js`).
 pub(super) fn newcomers_words(fate: Option<&Overflow>) -> String {
     match fate {
         Some(Overflow::Queue(queue)) => {
@@ -182,12 +188,13 @@ fn fate_of(newcomers: &Newcomers) -> Option<&Overflow> {
     newcomers.fate.as_ref()?.outcome.as_ref()
 }
 
-/// Whether they would wait in the queue that they come to.
+/// Returns whether new contacts would wait in the queue they arrive at.
 fn are_taken(newcomers: &Newcomers) -> bool {
     matches!(fate_of(newcomers), Some(Overflow::Queue(queue)) if *queue == newcomers.queue)
 }
 
-/// `sales, chat: new contacts are TURNED AWAY`
+/// Formats the treatment with the queue's name, such as
+/// `sales, chat: new contacts are TURNED AWAY`.
 fn named_newcomers(newcomers: &Newcomers) -> String {
     let words = match are_taken(newcomers) {
         true => tr!("takes contacts again").into(),
@@ -196,7 +203,7 @@ fn named_newcomers(newcomers: &Newcomers) -> String {
     about(Some(&newcomers.queue), newcomers, words)
 }
 
-/// Puts the queue and the channels that words are about before them.
+/// Prefixes `words` with the queue and channels they apply to.
 fn about(queue: Option<&str>, newcomers: &Newcomers, words: String) -> String {
     let channels = newcomers.channels().map(|channel| fixed(labels::channel(channel)));
     let about: Vec<&str> = channels.collect();
@@ -204,7 +211,7 @@ fn about(queue: Option<&str>, newcomers: &Newcomers, words: String) -> String {
     if about.is_empty() { words } else { format!("{}: {words}", about.join(", ")) }
 }
 
-/// The consequence for customers who would be offered to agents at once. None: there are none.
+/// Describes the contacts that would be offered immediately. Returns `None` if there are none.
 pub(super) fn offered_words(count: u64) -> Option<String> {
     (count > 0).then(|| {
         tr!(
@@ -215,7 +222,7 @@ pub(super) fn offered_words(count: u64) -> Option<String> {
     })
 }
 
-/// The consequence that a plan has no own words for: a refusal, or that nobody can tell.
+/// Returns a generic caveat for a plan: a predicted rejection, or that no preview is available.
 pub(crate) fn uncertain(forecast: Option<&Forecast>) -> Option<String> {
     match forecast {
         Some(forecast) => forecast.refusals.iter().flatten().next().map(|why| doubt(Some(why))),
@@ -223,7 +230,7 @@ pub(crate) fn uncertain(forecast: Option<&Forecast>) -> Option<String> {
     }
 }
 
-/// The same of a command that would be refused, or of which nobody can tell.
+/// Describes a predicted rejection or, for `None`, that no preview is available.
 pub(super) fn doubt(refusal: Option<&Refused>) -> String {
     match refusal {
         Some(refused) => tr!("it would be REFUSED now: {why}", why = told_refusal(refused)),

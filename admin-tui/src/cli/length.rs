@@ -1,5 +1,5 @@
-//! `--for` and `--until`: how long something lasts. They are two names of one option, so the last one counts, and each
-//! takes a length or an end.
+//! The `--for` and `--until` option. The two names are aliases: each takes a duration or an end
+//! time, and the last one given wins.
 
 use std::str::FromStr;
 use std::time::Instant;
@@ -16,7 +16,7 @@ use crate::conversation::Conversation;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{duration, time, zone_of_people};
 
-/// How long something lasts, as it was written, and how long it may.
+/// A duration or end time from the command line, with its permitted range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Length {
     end: End,
@@ -28,14 +28,14 @@ pub struct Length {
 enum End {
     After(Millis),
     At(LogTime),
-    /// A date and a time on the clock of whoever writes it.
+    /// A date and time in the user's time zone.
     On(DateTime),
-    /// The next time that this clock shows it.
+    /// The next occurrence of a time of day in the user's time zone.
     Next(Time),
     Tomorrow(Time),
 }
 
-/// A parser of lengths from `least` to `most`.
+/// Returns a parser for lengths from `least` to `most`.
 pub(crate) fn length(
     least: Millis,
     most: Millis,
@@ -47,7 +47,7 @@ pub(crate) fn length(
     }
 }
 
-/// Of whatever has no limits of its own.
+/// Parses with the default limits.
 impl FromStr for Length {
     type Err = String;
 
@@ -70,7 +70,7 @@ impl End {
         if let Ok(Duration(after)) = text.parse() {
             return Some(Self::After(after));
         }
-        // Read as a time without an offset, it would lose the one that it has.
+        // Try this first: parsing as a local time would silently drop the offset.
         if let Ok(at) = text.parse::<Timestamp>() {
             return Some(Self::At(LogTime(u64::try_from(at.as_millisecond()).ok()?)));
         }
@@ -82,7 +82,7 @@ impl End {
     }
 }
 
-/// A time of the day, as people write it: `8:00`, `18:30`.
+/// Parses a time of day such as `8:00` or `18:30`.
 fn clock(text: &str) -> Option<Time> {
     let (hour, minute) = text.split_once(':')?;
     let number = |text: &str| -> Option<i8> {
@@ -94,7 +94,7 @@ fn clock(text: &str) -> Option<Time> {
 }
 
 impl Length {
-    /// The length, if that was written and not the end.
+    /// Returns the duration, or `None` if an end time was given.
     pub(crate) fn plain(self) -> Option<Millis> {
         match self.end {
             End::After(length) => Some(length),
@@ -102,8 +102,8 @@ impl Length {
         }
     }
 
-    /// Learns the clock of the centre, if the end is written by it. While a cluster is upgraded, older nodes name its time zone
-    /// with the state of the cluster only.
+    /// Fetches the centre's time zone if the end is a local time. During an upgrade, older nodes
+    /// report it only in the cluster status.
     pub(crate) fn learn_clock(self, conversation: &Conversation) -> Result<(), Failure> {
         if matches!(self.end, End::After(_) | End::At(_)) {
             return Ok(());
@@ -111,7 +111,8 @@ impl Length {
         Status::ask(conversation, false).map(drop)
     }
 
-    /// The end of what begins at `now` by the cluster's clock. It may have passed. None: log time cannot say it.
+    /// Returns the end, starting from cluster time `now`. The result may be in the past. Returns
+    /// `None` if it is outside the range of log time.
     pub(crate) fn end(self, now: LogTime) -> Option<LogTime> {
         let zone = zone_of_people();
         match self.end {
@@ -126,11 +127,11 @@ impl Length {
         }
     }
 
-    /// Begins it at `now` by the cluster's clock.
+    /// Starts the period at cluster time `now`.
     ///
     /// # Errors
     ///
-    /// The end has passed, is too soon, or too far away.
+    /// Fails if the end is in the past or outside the permitted range.
     pub(crate) fn begin(self, now: LogTime) -> Result<Begun, Failure> {
         let end = self.end(now).unwrap_or(LogTime(u64::MAX));
         let length = end.since(now);
@@ -159,17 +160,18 @@ impl Length {
     }
 }
 
-/// A length that runs. An end that somebody has named does not wait for them while they read the plan.
+/// A period that has started. If an end time was given, the period shrinks while the operator reads
+/// the plan.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Begun {
     pub length: Millis,
-    /// None: only the length was named.
+    /// `None` if a duration was given.
     end: Option<LogTime>,
     since: Instant,
 }
 
 impl Begun {
-    /// What is left of it: at least a moment.
+    /// Returns the remaining time, at least 1 ms.
     pub(crate) fn left(&self) -> Millis {
         let gone = match self.end {
             Some(_) => u64::try_from(self.since.elapsed().as_millis()).unwrap_or(u64::MAX),
@@ -178,7 +180,7 @@ impl Begun {
         Millis(self.length.0.saturating_sub(gone).max(1))
     }
 
-    /// `for 2h`, or `until 2027-02-01 12:00:00Z`.
+    /// Formats the period as `for 2h` or `until 2027-02-01 12:00:00Z`.
     pub(crate) fn words(&self) -> String {
         match self.end {
             Some(end) => tr!("until {time}", time = time(end.0)),
@@ -191,7 +193,7 @@ impl Begun {
 mod tests {
     use super::*;
 
-    /// 2027-02-01 10:00:00 in UTC, which is the time of a centre without a time zone.
+    /// 2027-02-01 10:00:00 UTC. A centre without a time zone uses UTC.
     const NOW: LogTime = LogTime(1_801_476_000_000);
 
     fn parse(text: &str) -> Result<Length, String> {
@@ -199,12 +201,12 @@ mod tests {
     }
 
     #[test]
-    fn a_length_or_an_end_is_written_as_people_say_it() {
+    fn durations_and_informal_end_times_are_parsed() {
         for (text, minutes) in [
             ("2h", 120),
             ("10:05", 5),
             ("18:00", 480),
-            // The next one is that of tomorrow.
+            // The next occurrence is tomorrow.
             ("9:30", 1_410),
             ("10:00", 1_440),
             ("24:00", 840),
@@ -224,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn an_end_that_has_passed_or_is_too_far_away_is_refused() {
+    fn past_or_distant_end_is_rejected() {
         for (text, why) in [
             ("2027-02-01T09:59", "2027-02-01 09:59:00Z has passed: it is 2027-02-01 10:00:00Z now"),
             ("2027-02-09T10:00", "2027-02-09 10:00:00Z is in 8d, and it can be in 1m to 7d"),

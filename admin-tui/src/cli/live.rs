@@ -1,6 +1,6 @@
-//! Rows that have what HTTP tells, too, in their field `now` ([`client::live`]).
+//! Support for rows that embed the HTTP API's view ([`client::live`]) in their `now` field.
 
-/// Lets the fields of `now` be read as those of the row, as they stand in JSON.
+/// Implements `Deref` to `now`, so that its fields appear flattened as they do in JSON.
 macro_rules! flattened {
     ($row:ty, $now:ident) => {
         impl std::ops::Deref for $row {

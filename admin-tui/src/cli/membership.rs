@@ -61,7 +61,7 @@ pub(super) enum Deed {
 }
 
 impl Deed {
-    /// The question before it is done.
+    /// Returns the confirmation prompt.
     fn ask(self, node: u64, site: &str) -> Ask {
         let question = match self {
             Self::Role(NodeRole::Voter) => tr!("let it vote (node {node})?", node),
@@ -75,7 +75,7 @@ impl Deed {
         Ask::YesOrNo(question)
     }
 
-    /// Whether the node may lose a vote by it.
+    /// Returns whether the change can remove the node's vote.
     fn takes_a_vote(self) -> bool {
         matches!(self, Self::Remove | Self::Role(NodeRole::Learner))
     }
@@ -90,33 +90,35 @@ impl Deed {
     }
 }
 
-/// The plan for a node, with the state after all intended changes.
+/// The plan for a membership change, showing the state once all intended changes are complete.
 #[derive(Clone, Debug, Serialize)]
 struct NodePlan {
     node: u64,
     site: String,
-    /// The intended role now: voter, learner, witness. None: it is being retired.
+    /// The current intended role: `voter`, `learner`, `witness`, or `none` if the node is being
+    /// retired.
     role: &'static str,
-    /// The intended role afterwards: voter, learner, witness, none.
+    /// The intended role afterwards: `voter`, `learner`, `witness` or `none`.
     then: &'static str,
-    /// The revision of the members.
+    /// The membership revision.
     revision: u64,
     /// Intended voters now.
     voters: Vec<u64>,
     /// Intended voters afterwards.
     voters_then: Vec<u64>,
-    /// Losses that the cluster would not survive now. Empty: it survives the loss of any one city.
+    /// The site losses that the cluster would not survive now. Empty if it survives the loss of any
+    /// one site.
     losses: String,
-    /// Losses that it would not survive afterwards.
+    /// The site losses that the cluster would not survive afterwards.
     losses_then: String,
-    /// Whether agents and front ends that are connected to the node are cut off.
+    /// Whether agents and ingresses connected to the node will be disconnected.
     ends_sessions: bool,
-    /// Whether the node has the authority's key, which others should not be able to read
-    /// afterwards.
+    /// Whether the node holds the CA key and will lose its vote, so that its disk must stay
+    /// protected.
     keeps_key: bool,
 }
 
-/// The data of a node that a plan needs.
+/// The facts about a node that a plan needs.
 struct Known {
     node: u64,
     site: SiteId,
@@ -137,7 +139,8 @@ fn known_of(node: &api::NodeStatus) -> Option<Known> {
     })
 }
 
-/// The intended voters, and the losses that they do not survive. Voters of `cluster` that are not among `nodes` are leaving.
+/// Returns the intended voters and the site losses they would not survive. Voters of `cluster` that
+/// are not in `nodes` are treated as leaving.
 fn outlook(cluster: &api::ClusterStatus, nodes: &[Known]) -> (Vec<u64>, String) {
     let stays = |row: &api::NodeStatus| nodes.iter().any(|known| known.node == row.node);
     let leaving = cluster.nodes.iter().filter(|row| row.voter && !stays(row));
@@ -189,7 +192,8 @@ impl NodePlan {
             },
             revision: cluster.members_revision,
             ends_sessions: matches!(deed, Deed::Remove | Deed::Role(NodeRole::Witness)),
-            // A node gets the key only once it votes. One that never came back from joining has none.
+            // A node receives the key only on becoming a voter, so one that never finished joining
+            // has none.
             keeps_key: row.voter && !voters_then.contains(&node),
             voters,
             voters_then,
@@ -211,8 +215,8 @@ impl NodePlan {
         is_down && has_heir && self.losses_then.is_empty()
     }
 
-    /// The obstacle that `--fewer` overrides: as many nodes vote afterwards, but too many of them
-    /// in one city. The state machine itself refuses fewer voters.
+    /// Returns the failure that `--fewer` overrides: the number of voters is kept, but too many are
+    /// at one site. A reduction in voters is rejected by the state machine itself.
     fn too_few(&self, deed: Deed) -> Option<Failure> {
         let is_worse = self.losses.is_empty() && !self.losses_then.is_empty();
         let are_as_many = self.voters_then.len() >= self.voters.len();
@@ -306,7 +310,8 @@ pub(super) fn change(
     let rows = NodeRow::all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
     let plan = NodePlan::of(&cluster, node, deed)?;
     let is_leaving = cluster.nodes.iter().any(|row| row.node == node && row.leaving);
-    // The state knows who is meant to vote. A node that does not vote now takes no vote with it.
+    // The state machine counts intended voters, but a node that is not yet a voter removes no
+    // actual vote.
     let votes = cluster.nodes.iter().any(|row| row.node == node && row.voter);
     let may_be_fewer =
         fewer || (deed.takes_a_vote() && (!votes || plan.completes_replacement(&rows)));
@@ -315,7 +320,7 @@ pub(super) fn change(
         return print(&report, options.output).map(Answer::from);
     }
     let act = Act {
-        // With --dry-run, the plan itself shows this.
+        // With `--dry-run`, the plan itself shows this.
         obstacle: plan.too_few(deed).filter(|_| !fewer && !consent.dry_run),
         ask: deed.ask(node, &plan.site),
         needs_reason: true,
@@ -328,7 +333,7 @@ pub(super) fn change(
 mod tests {
     use super::*;
 
-    /// Nodes that are meant to vote, of which the first three do.
+    /// Returns a cluster of intended voters, of which the first three actually vote.
     fn cluster(sites: &[&str]) -> api::ClusterStatus {
         let nodes = sites.iter().zip(1..).map(|(site, node)| {
             let role = stored::NodeRole::Voter.into();
@@ -339,7 +344,7 @@ mod tests {
     }
 
     #[test]
-    fn who_never_voted_never_had_the_key() {
+    fn node_that_never_voted_has_no_ca_key() {
         let cluster = cluster(&["kyiv", "lviv", "dnipro", "odesa", "kharkiv"]);
         let plan = |node| NodePlan::of(&cluster, node, Deed::Remove).unwrap();
         assert!(plan(5).voters.contains(&5), "it is meant to vote");
@@ -347,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn removing_a_replaced_voter_needs_no_fewer_flag_only_while_it_is_down() {
+    fn replaced_voter_needs_no_fewer_flag_while_down() {
         let mut cluster = cluster(&["kyiv", "lviv", "dnipro", "odesa", "dnipro"]);
         for row in &mut cluster.nodes {
             (row.voter, row.member, row.heard_ms) = (true, true, Some(0));
@@ -367,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn a_city_does_not_get_the_majority_unless_somebody_says_so() {
+    fn quorum_in_one_site_requires_fewer_flag() {
         let cluster = cluster(&["kyiv", "lviv", "dnipro", "kyiv"]);
         let obstacle =
             |node| NodePlan::of(&cluster, node, Deed::Remove).unwrap().too_few(Deed::Remove);

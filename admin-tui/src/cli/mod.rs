@@ -1,7 +1,7 @@
-//! The command line: `quorumcall NOUN VERB`, with a file for each noun.
+//! The command line, `quorumcall NOUN VERB`.
 //!
-//! The file of a noun has its arguments, its requests to the cluster, and its answers in both
-//! forms.
+//! Each noun has a module with its arguments, its requests to the cluster, and its human-readable
+//! and JSON output.
 
 mod agent;
 mod alarm;
@@ -157,7 +157,7 @@ pub enum Command {
 }
 
 impl Cli {
-    /// Whether the command lacks the requested output format.
+    /// Returns whether the command does not support the requested output format.
     pub(crate) fn has_no_such_output(&self) -> bool {
         let has_markdown =
             matches!(self.command, Command::Drill(DrillVerb::Show(_) | DrillVerb::Run(_)));

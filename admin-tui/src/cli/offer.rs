@@ -1,4 +1,4 @@
-//! Offers: the agent who has a contact, and the reason for that choice.
+//! Offers, and the reasons why an agent was selected.
 
 use language::tr;
 use proto::stored::v1 as stored;
@@ -8,31 +8,31 @@ use stored::Strategy;
 use crate::labels;
 use crate::output::decimal_mark;
 
-/// The reason for the choice of an agent: the keys that decided, in the order of comparison.
+/// Why an agent was selected: the routing keys, in order of comparison.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Reason {
     /// Whether the contact waited for this agent.
     pub preferred: bool,
-    /// The earliest step that the agent fits, from 0.
+    /// The earliest routing step (zero-based) at which the agent is eligible.
     pub step: u32,
-    /// The agent's grade for the queue, 1-10. 11: the agent was named, and does not serve the
-    /// queue.
+    /// The agent's grade for the queue, from 1 to 10, or 11 for a named agent who does not serve
+    /// the queue.
     pub grade: u32,
-    /// The rule that chose the site: any, local, spilled, share, free-capacity.
+    /// The rule that chose the site: `any`, `local`, `spilled`, `share` or `free-capacity`.
     pub site: &'static str,
-    /// The strategy for agents who were equal so far.
+    /// The strategy that broke any remaining tie.
     pub strategy: &'static str,
     /// The agent's value under the strategy.
     pub key: u64,
-    /// The text for people.
+    /// A human-readable description.
     pub text: String,
 }
 
-/// The grade of an agent who was named and does not serve the queue.
+/// The grade of a named agent who does not serve the queue.
 const GRADE_NAMED: u32 = 11;
 
 impl Reason {
-    /// None: the node sent no reason.
+    /// Returns `None` if the node sent no reason.
     pub(super) fn of(stored: Option<&stored::OfferReason>) -> Option<Self> {
         let stored = stored?;
         let stored::OfferReason { preferred, step, grade, key, .. } = *stored;
@@ -41,8 +41,8 @@ impl Reason {
             GRADE_NAMED => tr!("named, without serving the queue").to_owned(),
             grade => tr!("grade {grade} for the queue", grade),
         };
-        // Log positions and sums have a meaning only in comparison. They are shown for people who
-        // compare.
+        // Log positions and sums mean nothing on their own, but are shown so that offers can be
+        // compared.
         let strategy = match stored.strategy() {
             Strategy::LongestIdle => tr!("of equals the longest idle (since number {key})", key),
             Strategy::LeastOccupied => {
@@ -74,17 +74,17 @@ impl Reason {
     }
 }
 
-/// The offer by which an agent has a contact.
+/// A contact's current offer or assignment to an agent.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct With {
     /// The fencing token.
     pub token: u64,
     pub agent: String,
-    /// The site where the agent worked then.
+    /// The site where the agent was working at the time.
     pub site: String,
-    /// Time of the offer.
+    /// When the offer was made.
     pub offered_ms: u64,
-    /// The reason for this agent.
+    /// Why this agent was selected.
     pub reason: Option<Reason>,
 }
 
@@ -101,17 +101,17 @@ pub(super) struct PastOffer {
     /// The fencing token.
     pub token: u64,
     pub agent: String,
-    /// Time of the offer.
+    /// When the offer was made.
     pub offered_ms: u64,
     pub ended_ms: u64,
-    /// The cause of its end: declined, rona, agent-lost, bridge-failed, bridge-timeout, abandoned,
-    /// ingress-lost, withdrawn, transferred.
+    /// Why the offer ended: `declined`, `rona`, `agent-lost`, `bridge-failed`, `bridge-timeout`,
+    /// `abandoned`, `ingress-lost`, `withdrawn` or `transferred`.
     pub end: &'static str,
-    /// Time until which this agent is not offered the contact again. Null: no such rule.
+    /// The end of the cool-down during which this agent is not offered the contact again, if any.
     pub excluded_until_ms: Option<u64>,
-    /// The reason for this agent.
+    /// Why this agent was selected.
     pub reason: Option<Reason>,
-    /// The cause of its end, for people.
+    /// The human-readable form of `end`.
     #[serde(skip)]
     pub end_text: &'static str,
 }

@@ -10,8 +10,7 @@ use crate::client_failure::told;
 use crate::failure::Failure;
 
 impl Failure {
-    /// Explains an unknown outcome: the open question, the place to look, and the id of the
-    /// request.
+    /// Describes an unknown outcome: what is uncertain, how to check it, and the request id.
     pub(super) fn in_doubt(self, whether: &str, look: &str, request: RequestId) -> Self {
         Self {
             what: tr!("{whether} is not known yet", whether),
@@ -27,46 +26,46 @@ impl Failure {
     }
 }
 
-/// The id of a request, as the audit trail shows it.
+/// Formats a request id as it appears in the audit log.
 pub(super) fn hex(RequestId(id): RequestId) -> String {
     format!("{id:032x}")
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Outcome {
-    /// planned, unchanged, done, begun, refused, unknown, unavailable, not-tried.
+    /// `planned`, `unchanged`, `done`, `begun`, `refused`, `unknown`, `unavailable` or `not-tried`.
     outcome: &'static str,
-    /// The id of the request in the cluster and the audit trail, hexadecimal.
+    /// The request id in hex, as used by the cluster and the audit log.
     request: Option<String>,
-    /// The new revision of the object. Null: it was not changed, or that is unknown.
+    /// The object's new revision. `None` if it was not changed or the outcome is unknown.
     new_revision: Option<u64>,
-    /// The reason for a failure.
+    /// The error, if the command failed.
     error: Option<OutcomeError>,
 }
 
-/// The reason why a command was not carried out.
+/// Why a command failed.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct OutcomeError {
-    /// The code of the contact centre's refusal. Empty: there was none.
+    /// The rejection code. Empty if the failure was not a rejection.
     pub code: String,
     pub message: String,
-    /// The same for the reader of this report.
+    /// The localised message.
     #[serde(skip)]
     pub told: String,
 }
 
 impl Outcome {
-    /// Not carried out yet.
+    /// The command has not been executed yet.
     pub(crate) fn planned() -> Self {
         Self::word("planned")
     }
 
-    /// The object was in this state already.
+    /// The object was already in the target state.
     pub(super) fn unchanged() -> Self {
         Self::word("unchanged")
     }
 
-    /// Not tried, because another command failed first.
+    /// The command was skipped because an earlier command failed.
     pub(crate) fn not_tried() -> Self {
         Self::word("not-tried")
     }
@@ -75,7 +74,7 @@ impl Outcome {
         Self { outcome, request: None, new_revision: None, error: None }
     }
 
-    /// The outcome for the answer to a request.
+    /// Builds the outcome from the reply to a request.
     pub(super) fn of(request: RequestId, answer: &Result<Committed, ClientError>) -> Self {
         match answer {
             Ok(Committed { reply: Reply::Revised { revision }, .. }) => {
@@ -86,23 +85,24 @@ impl Outcome {
         }
     }
 
-    /// Carried out. `revision`: the new revision of the object. None: it has none, or was deleted.
+    /// The command was committed. `revision` is the object's new revision, or `None` if it has none
+    /// or was deleted.
     pub(crate) fn done(request: RequestId, revision: Option<Revision>) -> Self {
         let new_revision = revision.map(|Revision(revision)| revision);
         Self { request: Some(hex(request)), new_revision, ..Self::word("done") }
     }
 
-    /// Carried out by one node, under a request that only it knows.
+    /// The command was executed by a single node, which assigned the request id itself.
     pub(super) fn done_by_node() -> Self {
         Self::word("done")
     }
 
-    /// The object exists, but is not complete yet.
+    /// The object has been created but is not complete yet.
     pub(crate) fn begun(request: RequestId) -> Self {
         Self { request: Some(hex(request)), ..Self::word("begun") }
     }
 
-    /// Not carried out, or unknown.
+    /// The command failed, or its outcome is unknown.
     pub(crate) fn failed(request: RequestId, error: &ClientError) -> Self {
         let (outcome, code) = match error {
             ClientError::Refused { code, .. } => ("refused", code.clone()),
@@ -115,22 +115,22 @@ impl Outcome {
         Self { request: Some(hex(request)), error, ..Self::word(outcome) }
     }
 
-    /// Whether it was carried out.
+    /// Returns whether the command was executed.
     pub(crate) fn is_done(&self) -> bool {
         self.outcome == "done"
     }
 
-    /// The word for programs.
+    /// Returns the machine-readable keyword.
     pub(crate) fn as_str(&self) -> &'static str {
         self.outcome
     }
 
-    /// The reason for a failure.
+    /// Returns the error, if the command failed.
     pub(crate) fn error(&self) -> Option<&OutcomeError> {
         self.error.as_ref()
     }
 
-    /// The text for people.
+    /// Returns a human-readable description.
     pub(super) fn words(&self) -> String {
         let mut words = fixed(self.outcome).to_owned();
         if matches!(self.outcome, "refused" | "unknown" | "unavailable") {
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_nobody_knows_is_looked_up_by_its_request() {
+    fn unknown_outcome_names_its_request() {
         let failure = Failure::from_error(&ClientError::Unknown { last: "no answer".into() });
         let failure = failure.in_doubt("whether lviv was drained", "`look`", RequestId(0x0a1b));
         assert_eq!(failure.request, Some(RequestId(0x0a1b)));

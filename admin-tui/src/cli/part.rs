@@ -29,7 +29,7 @@ impl Part {
         self.output.write_all(bytes).map_err(|error| self.failed(error))
     }
 
-    /// The failure for what should be in it, and is not.
+    /// Converts a write error into a failure that names the file.
     pub fn failed(&self, error: io::Error) -> Failure {
         Failure::unwritable(&self.path, &error)
     }

@@ -1,4 +1,4 @@
-//! Plans: the preconditions and consequences of a change, and the command that shows its outcome.
+//! Plans: a change's preconditions and consequences, and how to check its outcome.
 
 use language::tr;
 use serde::Serialize;
@@ -9,13 +9,13 @@ use crate::output::{Printed, plain};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Precondition {
-    /// Whether it holds.
+    /// Whether the precondition holds.
     pub holds: bool,
-    /// The present fact, in words.
+    /// A description of the current state.
     pub text: String,
 }
 
-/// Preconditions and consequences, for people.
+/// Formats preconditions and consequences for display.
 pub(super) fn outline(preconditions: &[Precondition], consequences: &[String]) -> String {
     let (ok, no) = (tr!("ok"), tr!("NO"));
     let width = ok.chars().count().max(no.chars().count());
@@ -30,7 +30,7 @@ pub(super) fn outline(preconditions: &[Precondition], consequences: &[String]) -
     text
 }
 
-/// The failure of a plan that is out of date. None: it is still valid.
+/// Returns a stale-plan failure if `expected` is set and differs from `revision`.
 pub(super) fn stale(object: &str, revision: u64, expected: Option<u64>) -> Option<Failure> {
     expected.filter(|expected| *expected != revision).map(|expected| {
         Failure::new(
@@ -43,17 +43,17 @@ pub(super) fn stale(object: &str, revision: u64, expected: Option<u64>) -> Optio
 }
 
 pub(super) trait Plan: Serialize {
-    /// The change and its object: `close billing`.
+    /// Names the change and its target, such as `close billing`.
     fn name(&self) -> String;
 
-    /// The whole plan, for people.
+    /// Returns the whole plan in human-readable form.
     fn text(&self) -> String;
 
-    /// The command that shows the present state: `quorumcall queue show billing`.
+    /// Returns the command that shows the current state, such as `quorumcall queue show billing`.
     fn look(&self) -> String;
 
-    /// The sign by which [`look`](Self::look) shows whether an unconfirmed change was made: ` has
-    /// revision 3 as long as it was not`.
+    /// Returns a hint on how the output of [`look`](Self::look) reveals whether the change was
+    /// made, such as ` has revision 3 as long as it was not`.
     fn sign(&self) -> String {
         String::new()
     }
@@ -62,7 +62,7 @@ pub(super) trait Plan: Serialize {
         &[]
     }
 
-    /// The obstacle, if there is one.
+    /// Returns the first failed precondition, if any.
     fn obstacle(&self) -> Option<Failure> {
         let first = self.preconditions().iter().find(|precondition| !precondition.holds)?;
         Some(Failure::new(
@@ -73,28 +73,30 @@ pub(super) trait Plan: Serialize {
         ))
     }
 
-    /// The log time of the state from which it was made. None: nobody is named who overtakes it.
+    /// Returns the log time of the state that the plan is based on. If `None`, a conflict is not
+    /// attributed to a user.
     fn made_ms(&self) -> Option<u64> {
         None
     }
 
-    /// The reason for a conflict: somebody changed the object first. None: the refusal explains it.
+    /// Returns the message for a conflicting concurrent change, or `None` to use the rejection's
+    /// own message.
     fn overtaken(&self) -> Option<String> {
         Some(tr!("{name}: somebody else changed it first", name = self.name()))
     }
 
-    /// The open question when no answer came: `whether lviv was drained`.
+    /// Describes what is uncertain if no reply arrives, such as `whether lviv was drained`.
     fn doubt(&self) -> String {
         tr!("{name}: whether it was carried out", name = self.name())
     }
 
-    /// The outcome, for people.
+    /// Formats the outcome for display.
     fn told(&self, outcome: &Outcome) -> String {
         format!("{}: {}\n", plain(&self.name()), outcome.words())
     }
 }
 
-/// A plan, with its outcome.
+/// A plan and its outcome.
 #[derive(Debug, Serialize)]
 pub(super) struct Report<P> {
     pub plan: P,
@@ -102,7 +104,7 @@ pub(super) struct Report<P> {
 }
 
 impl<P: Plan> Report<P> {
-    /// A plan that is not carried out yet.
+    /// Creates a report for a plan that has not been executed yet.
     pub(super) fn planned(plan: P) -> Self {
         Self { plan, outcome: Outcome::planned() }
     }

@@ -38,12 +38,12 @@ pub struct RecordingPlayArgs {
     pub reason: Label,
 }
 
-/// The phone that plays a recording.
+/// The result of playing a recording to a phone.
 #[derive(Debug, Serialize)]
 struct Played {
     contact: String,
     phone: String,
-    /// The site of the phone. Null: the one that has the recording.
+    /// The phone's site. `None` means the site that holds the recording.
     site: Option<String>,
 }
 
@@ -91,7 +91,7 @@ mod tests {
     use crate::testing::{ADMIN, Node, principal};
 
     #[test]
-    fn a_recording_is_played_to_a_phone_and_what_has_none_is_not() {
+    fn recording_is_played_to_phone_if_it_exists() {
         let node = Node::at_work();
         let play = ["recording", "play", "c-1", "--phone", "7001", "--reason", "complaint"];
         let none = node.run(&play);

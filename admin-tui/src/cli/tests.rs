@@ -1,4 +1,4 @@
-//! The command line against nodes in this process: requests, output and exit codes.
+//! Tests of the command line against in-process nodes: requests, output and exit codes.
 
 mod boards;
 mod exports;
@@ -23,9 +23,9 @@ use crate::testing::{ADMIN, Node};
 
 const REFERENCE: &str = include_str!("../../../docs/cli.md");
 
-/// Asserts that the reference has each field of an answer, except for names that people chose.
+/// Asserts that the reference documents every field of `json`, except for user-defined keys.
 pub(super) fn is_documented(json: &Value) {
-    /// Fields whose keys are names that people chose.
+    /// Fields whose keys are user-defined.
     const NAMED: [&str; 8] = [
         "queues",
         "skills",
@@ -50,11 +50,11 @@ pub(super) fn is_documented(json: &Value) {
     }
 }
 
-/// A terminal at which nobody answers.
+/// An unattended terminal.
 struct Unattended<F> {
-    /// What was said.
+    /// The messages printed so far.
     said: Vec<String>,
-    /// Runs after each line.
+    /// Runs after each message.
     meanwhile: F,
 }
 
@@ -75,7 +75,7 @@ impl<F: FnMut()> Terminal for Unattended<F> {
     fn progress(&mut self, _: usize, _: usize) {}
 }
 
-/// Runs a command at such a terminal, which must succeed. Returns its output, and what was said.
+/// Runs a command on an unattended terminal and asserts success. Returns its output and messages.
 fn run_unattended(node: &Node, line: &str, meanwhile: impl FnMut()) -> (String, Vec<String>) {
     let identity = node.identity(ADMIN, &[node.address]);
     let program = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
@@ -86,7 +86,7 @@ fn run_unattended(node: &Node, line: &str, meanwhile: impl FnMut()) -> (String, 
 }
 
 #[test]
-fn the_audit_trail_is_told_whole_though_it_comes_in_pages() {
+fn audit_list_reads_all_pages() {
     let ran = node().run(&["audit", "list", "--since", "1d"]).ok();
     assert!(ran.out.contains("site return lviv"), "{}", ran.out);
     assert!(ran.out.contains("REFUSED stale-revision"), "{}", ran.out);
@@ -102,7 +102,7 @@ fn the_audit_trail_is_told_whole_though_it_comes_in_pages() {
     is_documented(&json);
 }
 
-/// All commands that only read.
+/// All read-only commands.
 const READS: [&[&str]; 14] = [
     &["cluster", "status"],
     &["site", "list"],
@@ -121,7 +121,7 @@ const READS: [&[&str]; 14] = [
 ];
 
 #[test]
-fn every_read_answers_in_both_forms_and_says_how_current_it_is() {
+fn reads_support_both_formats_and_report_freshness() {
     let node = node();
     for args in READS {
         let ran = node.run(args).ok();
@@ -140,7 +140,7 @@ fn every_read_answers_in_both_forms_and_says_how_current_it_is() {
 }
 
 #[test]
-fn the_status_has_what_scripts_rely_on() {
+fn status_json_has_stable_fields() {
     let json = node().run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!((&json["leader"], &json["term"]), (&1.into(), &7.into()));
     assert_eq!(json["name"], "Three cities");
@@ -159,7 +159,7 @@ fn the_status_has_what_scripts_rely_on() {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_the_status_and_somebody_says_that_they_know() {
+fn status_shows_alarms_and_they_can_be_acknowledged() {
     let node = node();
     let status = node.run(&["cluster", "status"]).ok().out;
     let line = "alarms      1 CRITICAL, 1 shelved; see `quorumcall alarm list`\n";
@@ -198,7 +198,7 @@ fn what_is_wrong_is_told_with_the_status_and_somebody_says_that_they_know() {
 }
 
 #[test]
-fn alarms_are_listed_with_who_has_them_their_notes_and_what_is_closed() {
+fn alarm_list_shows_owners_notes_and_closed_queues() {
     let node = node();
     let listed = node.run(&["alarm", "list"]).ok().out;
     assert!(listed.contains("  olena, for "), "{listed}");
@@ -220,7 +220,7 @@ fn alarms_are_listed_with_who_has_them_their_notes_and_what_is_closed() {
 }
 
 #[test]
-fn long_lists_come_in_pages() {
+fn long_lists_are_paginated() {
     let node = node();
     let page = node.run(&["agent", "list", "--limit", "2", "-o", "json"]).ok().json();
     assert_eq!((&page["total"], &page["next"]), (&3.into(), &"agent-1".into()));
@@ -238,7 +238,7 @@ fn long_lists_come_in_pages() {
 }
 
 #[test]
-fn what_is_not_there_is_told_with_exit_code_1() {
+fn missing_object_exits_with_code_1() {
     let node = node();
     node.inside().boards.contact = None;
     node.inside().boards.explanation = None;
@@ -266,7 +266,7 @@ fn what_is_not_there_is_told_with_exit_code_1() {
 }
 
 #[test]
-fn what_would_be_made_is_shown_and_not_made() {
+fn dry_run_shows_but_creates_nothing() {
     let node = node();
     let token = stored::JoinToken {
         id: 7,
@@ -297,7 +297,7 @@ fn what_would_be_made_is_shown_and_not_made() {
 }
 
 #[test]
-fn a_contact_of_which_only_later_notes_are_left_is_shown() {
+fn contact_with_only_amendments_is_shown() {
     use stored::amendment::What;
     let node = node();
     let amendment = |what| stored::Amendment { contact: "c-9".into(), what: Some(what) };
@@ -313,7 +313,7 @@ fn a_contact_of_which_only_later_notes_are_left_is_shown() {
 }
 
 #[test]
-fn what_an_agent_said_again_of_a_contact_is_shown_once() {
+fn duplicate_amendments_are_shown_once() {
     use stored::amendment::{Disposition, What};
     let node = node();
     let said = |words: &str| stored::Amendment {
@@ -331,7 +331,7 @@ fn what_an_agent_said_again_of_a_contact_is_shown_once() {
     };
     node.inside().boards.contact = Some(api::GetContactResponse {
         records: vec![record],
-        // The latest amendment first.
+        // Newest first.
         amendments: ["lost card", "new card", "new card", "lost card"].map(said).into(),
         ..api::GetContactResponse::default()
     });

@@ -82,7 +82,7 @@ struct Issued {
 }
 
 impl Printed for Issued {
-    /// The token alone, so that scripts can read it.
+    /// Prints only the token, so that scripts can capture it.
     fn table(&self) -> String {
         format!("{}\n", self.token)
     }
@@ -95,10 +95,10 @@ struct Planned {
     /// The member that the joining node replaces.
     replaces: Option<u64>,
     ttl_ms: u64,
-    /// Addresses that the joining node can ask.
+    /// The addresses that the joining node can contact.
     addresses: Vec<String>,
-    /// Losses that the cluster would not survive even with that node. Empty: it survives the loss
-    /// of any one city.
+    /// The site losses that the cluster would not survive even with the new node. Empty if it
+    /// survives the loss of any one site.
     losses_then: String,
 }
 
@@ -118,7 +118,7 @@ impl Printed for Planned {
     }
 }
 
-/// The answer, before and after a token is made.
+/// The command's output: the plan, or the issued token.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum Token {
@@ -183,7 +183,7 @@ fn placement(
     Ok((site, role))
 }
 
-/// Issues a token. Advice goes to the operator, not into the answer.
+/// Issues a token. Advice is printed on the terminal rather than included in the output.
 pub(super) fn issue(
     options: &Options,
     args: &JoinTokenArgs,
@@ -194,7 +194,8 @@ pub(super) fn issue(
     let (site, role) = placement(&cluster, args)?;
     let JoinTokenArgs { replaces, ttl, .. } = *args;
     let mut addresses = addresses(&cluster);
-    // The joining node may itself listen at the replaced node's address, and does not answer before it has joined.
+    // The joining node may itself listen at the replaced node's address, and does not respond
+    // before it has joined.
     let old = cluster.nodes.iter().find(|row| Some(row.node) == replaces);
     if let Some(old) = old.filter(|_| addresses.len() > 1) {
         addresses.retain(|address| *address != old.address);
@@ -213,7 +214,7 @@ pub(super) fn issue(
         text: planned.table(),
         report: Token::Planned(planned),
         obstacle: None,
-        // The token has no effect until it is used, and can be revoked.
+        // No confirmation: a token has no effect until used, and can be revoked.
         ask: Ask::Nothing,
         needs_reason: false,
     };
@@ -265,7 +266,8 @@ pub(super) fn issue(
     })
 }
 
-/// Addresses that the joining node can ask, voters first, because they have the authority's key.
+/// Returns the addresses for the joining node to contact. Voters come first because they hold the
+/// CA key.
 fn addresses(cluster: &api::ClusterStatus) -> Vec<String> {
     let (voters, others): (Vec<_>, Vec<_>) = cluster
         .nodes
@@ -276,7 +278,7 @@ fn addresses(cluster: &api::ClusterStatus) -> Vec<String> {
     all.take(TOKEN_ADDRESSES_MAX).collect()
 }
 
-/// Losses that the cluster would not survive even with this node.
+/// Describes the site losses that the cluster would not survive even with the new node.
 fn advice(
     cluster: &api::ClusterStatus,
     site: &SiteId,
@@ -303,7 +305,7 @@ pub(super) fn revoke(
         text: list.table(),
         report: Revocation::Planned(Box::new(list)),
         obstacle: None,
-        // A new token is quickly made.
+        // No confirmation: a token is easily reissued.
         ask: Ask::Nothing,
         needs_reason: false,
     };
@@ -319,7 +321,7 @@ pub(super) fn revoke(
     })
 }
 
-/// The answer, before and after a token is revoked.
+/// The command's output: the plan, or the revoked token's id.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum Revocation {
@@ -350,9 +352,9 @@ struct TokenRow {
     id: u64,
     site: String,
     role: &'static str,
-    /// open, used, revoked, expired.
+    /// `open`, `used`, `revoked` or `expired`.
     state: &'static str,
-    /// The node that used it to join.
+    /// The node that joined with this token.
     node: Option<u64>,
     /// The member that the joining node replaces.
     replaces: Option<u64>,
@@ -399,7 +401,7 @@ impl TokenList {
         Ok(Self { tokens: tokens.collect(), freshness })
     }
 
-    /// The token with this number.
+    /// Keeps only the token `id`, or fails if there is none.
     fn only(mut self, id: u64) -> Result<Self, Failure> {
         self.tokens.retain(|token| token.id == id);
         match self.tokens.is_empty() {

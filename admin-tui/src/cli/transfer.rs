@@ -34,7 +34,7 @@ pub struct TransferLeaderArgs {
     pub consent: Consent,
 }
 
-/// Makes another node the leader, after showing the consequences.
+/// Transfers leadership after showing the consequences.
 pub(super) fn run(
     options: &Options,
     args: &TransferLeaderArgs,
@@ -69,7 +69,8 @@ pub(super) fn run(
         })?;
         let committed =
             sent.committed(tr!("whether the lead has moved"), "quorumcall cluster status")?;
-        // The answering node may not know the leader, or the outcome was looked up later.
+        // The responding node may not know the leader, or the outcome may have been looked up
+        // afterwards.
         let leader = match leader {
             None => Status::ask(&conversation, false)?.leader,
             known => known,
@@ -96,7 +97,7 @@ pub(super) fn run(
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Place {
     node: u64,
-    /// None for a node that has just joined.
+    /// `None` for a node that has just joined.
     site: Option<SiteId>,
 }
 
@@ -113,7 +114,7 @@ impl fmt::Display for Place {
     }
 }
 
-/// The node that should lead, for people.
+/// Describes the requested leader.
 fn chosen(choice: &LeaderChoice) -> String {
     match choice {
         LeaderChoice::Node(node) => node_at(node.0, None),
@@ -128,7 +129,7 @@ struct TransferPlan {
     from: Place,
     term: u64,
     choice: LeaderChoice,
-    /// A city with a higher leader priority than the target, and that priority.
+    /// A site with a higher leader priority than the target, and that priority.
     returns_to: Option<(String, u32)>,
 }
 
@@ -209,10 +210,10 @@ impl TransferPlan {
     }
 }
 
-/// The city that would get the leader back, with its priority. None: no city has a higher priority
-/// than the target.
+/// Returns the site that would take leadership back, and its priority. Returns `None` if no site
+/// outranks the target.
 fn returns_to(status: &Status, choice: &LeaderChoice) -> Option<(String, u32)> {
-    // Only voters in cities that are in service can lead.
+    // Only voters at active sites can lead.
     let site_of =
         |id: &str| status.sites.iter().find(|site| site.id == id && site.state == "active");
     let voters = || {
@@ -228,20 +229,20 @@ fn returns_to(status: &Status, choice: &LeaderChoice) -> Option<(String, u32)> {
 
 #[derive(Debug, Serialize)]
 struct Transfer {
-    /// The age of the data that the plan was made from.
+    /// The freshness of the data that the plan is based on.
     freshness: Freshness,
     /// The previous leader.
     from: u64,
     leader: u64,
     /// The site of the leader.
     site: Option<String>,
-    /// The requested leader, in words.
+    /// A description of the requested leader.
     wanted: String,
     /// Whether the leader has changed.
     moved: bool,
-    /// The index of the log entry in the audit trail. Null: no transfer was requested.
+    /// The log index of the audit entry. `None` if no transfer was requested.
     index: Option<u64>,
-    /// The city that gets the leader back after a minute, because its priority is higher.
+    /// The site that will take leadership back after a minute, because its priority is higher.
     returns_to: Option<String>,
     #[serde(skip)]
     text: String,

@@ -28,16 +28,16 @@ pub struct FinalizeUpgradeArgs {
 
 #[derive(Debug, Serialize)]
 struct UpgradePlan {
-    /// The version of the rules in force.
+    /// The active feature level.
     now: u32,
-    /// The version after the upgrade. Null: there is no later one.
+    /// The feature level after the upgrade. `None` if there is no higher level.
     next: Option<u32>,
     state: &'static str,
     waits_for: Vec<Held>,
     nodes: Vec<PlannedNode>,
 }
 
-/// A member, with the versions that it knows.
+/// A member and the feature level that it supports.
 #[derive(Debug, Serialize)]
 struct PlannedNode {
     id: u64,
@@ -171,7 +171,7 @@ pub(super) fn run(
         let report = Report { plan, outcome: Outcome::unchanged() };
         return print(&report, options.output).map(Answer::from);
     }
-    // Without a later version there is nothing to confirm.
+    // Without a higher level there is nothing to confirm.
     let next = plan.next.unwrap_or(plan.now);
     let proposal = Proposal {
         text: plan.text(),

@@ -1,5 +1,7 @@
-//! What keys do, and where. Help and hints are made from the same [table](super::bindings), and the command line describes
-//! its own commands, so none of them can disagree.
+//! Key actions and the views in which they apply.
+//!
+//! Help and hints are generated from the same [table](super::bindings), and commands are described
+//! by the CLI's own help, so they cannot diverge.
 
 use language::fixed;
 
@@ -18,19 +20,19 @@ use crate::cli::quoted;
 pub(crate) enum On {
     Anywhere,
     Lists,
-    /// Lists that the operator can sort.
+    /// Sortable lists.
     Sorted,
-    /// The view of this name.
+    /// The view with this name.
     View(&'static str),
-    /// The phases of any loss.
+    /// The failover view, for any kind of loss.
     Loss,
-    /// The phases of a drill.
+    /// The failover view of a drill.
     Drill,
-    /// The phases of a drain.
+    /// The failover view of a drain.
     Drain,
-    /// The plan of a command.
+    /// A command's plan.
     Plan,
-    /// All views of the demonstration's console.
+    /// All views, in the demo console only.
     Demonstration,
 }
 
@@ -40,7 +42,7 @@ pub(crate) enum Does {
     Go(usize),
     Help,
     Type,
-    /// Looks for something everywhere.
+    /// Starts a global search.
     Find,
     Filter,
     Back,
@@ -50,7 +52,7 @@ pub(crate) enum Does {
     ShowOutcome,
     Redraw,
     Elevate,
-    /// Carries out the command whose plan is open.
+    /// Executes the command whose plan is open.
     CarryOut,
     Open,
     Move(Step),
@@ -61,17 +63,18 @@ pub(crate) enum Does {
     UnmarkAll,
     Sort,
     Reverse,
-    /// Begins the command that undoes the selected row.
+    /// Prepares the command that undoes the selected row.
     Undo,
-    /// Begins the command with which to begin on the selected alarm.
+    /// Prepares the recommended first command for the selected alarm.
     Begin,
-    /// Copies the id of the row, then its other fields one by one, or a whole text.
+    /// Copies the row's id and, on repeated presses, its other fields. In a text view, copies the
+    /// whole text.
     Copy,
-    /// Copies all phases of a loss.
+    /// Copies all phases of a failover.
     CopyPhases,
-    /// Gives the mouse to the terminal, or takes it back.
+    /// Toggles mouse capture.
     Pointer,
-    /// Opens the view for a screen on the wall.
+    /// Opens the wall display view.
     Wall,
     /// Opens the timeline of the past hours.
     Timeline,
@@ -79,12 +82,12 @@ pub(crate) enum Does {
     Travel(Travel),
     /// Opens the drill or the failover that is in progress.
     Failover,
-    /// Opens the report of the drill.
+    /// Opens the drill's report.
     Report,
-    /// Has this happen to a city.
+    /// Injects this fault into a site.
     Lose(Mishap),
-    /// A line for the command line. `{one}` is the selected row, `{all}` the marked ones. The
-    /// operator fills in each `_`.
+    /// A command line template. `{one}` is the selected row, `{all}` the marked rows, and each `_`
+    /// is filled in by the operator.
     Line(&'static str),
 }
 
@@ -98,18 +101,18 @@ pub(crate) enum Step {
     Last,
 }
 
-/// A movement through the timeline.
+/// A navigation step in the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Travel {
-    /// This many cells along the curve.
+    /// Moves this many cells along the chart.
     Cells(i64),
-    /// Shows a longer span of time.
+    /// Zooms out.
     Wider,
-    /// Shows a shorter span.
+    /// Zooms in.
     Closer,
-    /// Switches the list between events of contacts and larger ones.
+    /// Toggles the list between contact events and higher-level events.
     Contacts,
-    /// Goes to the moment of the selected row.
+    /// Jumps to the time of the selected row.
     There,
     /// Leaves the timeline.
     Now,
@@ -121,19 +124,20 @@ pub(crate) struct Action {
     pub keys: &'static [KeyPress],
     pub on: On,
     pub does: Does,
-    /// A word or two, for hints. `key: ` goes before a word that means something else elsewhere.
+    /// A short label for hints. The prefix `key: ` disambiguates a word for translation.
     pub(super) name: &'static str,
-    /// One sentence, for help. Empty for commands, which the command line describes.
+    /// A one-sentence description for help. Empty for commands, which use the CLI's help.
     pub(super) says: &'static str,
 }
 
 impl Action {
-    /// A word or two, for hints.
+    /// Returns the localised label for hints.
     pub(crate) fn name(&self) -> &'static str {
         language::in_context(self.name)
     }
 
-    /// One sentence for help. For a command it includes the command line, if possible with the row that it is about.
+    /// Returns the help sentence. For a command it includes the command line, with `row` filled in
+    /// if given.
     pub(crate) fn says(&self, row: Option<&str>) -> String {
         let Does::Line(line) = self.does else { return fixed(self.says).to_owned() };
         let row = row.map(quoted);
@@ -142,11 +146,11 @@ impl Action {
         format!("{}: `{shown}`", about(line))
     }
 
-    /// Whether this console has the key at present.
+    /// Returns whether the binding is currently available.
     pub(crate) fn is_there(&self, model: &Model) -> bool {
         match (self.on, self.does) {
             (On::Demonstration, _) => model.demonstration.is_some(),
-            // The first screen has other rows than alarms.
+            // The wallboard has other rows besides alarms.
             (On::View("wallboard"), Does::Begin) => view::chosen_alarm(model).is_some(),
             _ => true,
         }
@@ -165,7 +169,7 @@ impl Action {
                 Does::Filter => view.is_list() || view.is_text(),
                 _ => view.is_list(),
             },
-            // Phases are in their order.
+            // Failover phases have a fixed order.
             On::Sorted => view.is_list() && !matches!(view, View::Failover(_)),
             On::View(name) => view.name() == name,
             On::Loss => matches!(view, View::Failover(_)),
@@ -175,7 +179,8 @@ impl Action {
         }
     }
 
-    /// The keys that reach it in a view: others may mean something else there.
+    /// Returns the keys that trigger this action in `view`, excluding those shadowed by other
+    /// bindings.
     pub(crate) fn keys_on(&self, view: &View) -> impl Iterator<Item = KeyPress> {
         let reaches = move |key: &KeyPress| {
             let first = action(view, *key);
@@ -185,35 +190,36 @@ impl Action {
     }
 }
 
-/// The binding of a key in a view. Bindings of the view come before general ones.
+/// Looks up a key's binding in a view. View-specific bindings take precedence over global ones.
 pub(crate) fn action(view: &View, key: KeyPress) -> Option<&'static Action> {
     ACTIONS.iter().find(|action| action.keys.contains(&key) && action.is_on(view))
 }
 
-/// The key bindings of a view, its own first.
+/// Returns the bindings available in a view, view-specific ones first.
 pub(crate) fn keys_of(view: &View) -> impl Iterator<Item = &'static Action> {
     ACTIONS.iter().filter(move |action| action.keys_on(view).next().is_some())
 }
 
-/// The command line's description of a command.
+/// Returns the CLI's description of a command.
 fn about(line: &str) -> String {
     described(command_of(line.split(' ')).get_about())
 }
 
-/// A command line with its rows filled in.
+/// A command line template with its rows filled in.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Filled {
     pub words: Vec<String>,
-    /// Words after the first one that the operator still has to type. None: the line is complete.
+    /// The words after the first placeholder that the operator must fill in. `None` if the line is
+    /// complete.
     pub after: Option<Vec<String>>,
 }
 
-/// Fills rows into a command line. None: the line needs a row, and there is none.
+/// Fills rows into a template. Returns `None` if it needs a row and none is selected.
 pub(crate) fn fill(line: &str, one: Option<&str>, all: &[String]) -> Option<Filled> {
     let (mut words, mut after, mut last) = (Vec::new(), None, Vec::new());
     for word in line.split(' ') {
         match word {
-            // The id of a contact can look like an option.
+            // A contact id can look like an option.
             "{one}" if one?.starts_with('-') => last = vec!["--".to_owned(), one?.to_owned()],
             "{one}" => words.push(one?.to_owned()),
             "{all}" if all.is_empty() => return None,
@@ -237,7 +243,7 @@ mod tests {
     use crate::console::typed::commands;
 
     #[test]
-    fn every_line_is_one_of_the_command_line() {
+    fn every_bound_command_line_parses() {
         for action in ACTIONS {
             if let On::View(name) = action.on {
                 let contacts = View::Contacts(String::new());
@@ -258,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_and_commands_are_described_in_every_language() {
+    fn keys_and_commands_are_translated() {
         let check = || {
             let keys = ACTIONS.iter().map(|action| (action.name.to_owned(), action.says(None)));
             let names = ACTIONS.iter().map(|action| (action.name.to_owned(), action.name().into()));
@@ -272,21 +278,21 @@ mod tests {
     }
 
     #[test]
-    fn a_key_does_one_thing_in_a_view() {
+    fn bindings_do_not_conflict_within_a_view() {
         let losses = [Loss::Drill(3), Loss::City("lviv".into()), Loss::Drain("lviv".into())];
         let others = [View::Contacts("billing".into()), View::Help];
         let others = losses.map(View::Failover).into_iter().chain(others);
         for view in View::MAIN.into_iter().chain(others) {
             for action in ACTIONS.iter().filter(|action| action.is_on(&view)) {
                 let reached: Vec<_> = action.keys_on(&view).collect();
-                // Lists and texts are filtered by the key that finds something elsewhere.
+                // In lists and texts, `/` filters instead of searching.
                 let is_filter = |key: &KeyPress| action.does == Does::Find && *key == Char('/');
                 let mut keys = action.keys.iter();
                 let is_reached = keys.all(|key| reached.contains(key) || is_filter(key));
                 assert!(is_reached, "{} in {}: {reached:?}", action.name, view.name());
             }
         }
-        // A key of the view hides a general one, which is no hint there.
+        // A view-specific binding shadows a global one, which is then omitted from the hints.
         let plan = View::of_plan(vec!["site".into(), "drain".into(), "lviv".into()]);
         for (view, key, name) in [(plan, 'E', "carry out"), (View::Timeline, 't', "now")] {
             let keys = keys_of(&view).filter(|it| it.keys_on(&view).any(|it| it == Char(key)));
@@ -295,13 +301,13 @@ mod tests {
     }
 
     #[test]
-    fn a_line_without_its_row_is_none() {
+    fn template_without_row_is_not_filled() {
         assert_eq!(fill("site drain {one}", None, &[]), None);
         assert_eq!(fill("agent ready {all}", Some("anna"), &[]), None);
     }
 
     #[test]
-    fn a_line_takes_any_row() {
+    fn template_accepts_any_row_id() {
         let filled = |line, one| {
             let Filled { words, after } = fill(line, Some(one), &[]).expect("a row");
             (words.join(" "), after.map(|words| words.join(" ")))

@@ -32,7 +32,7 @@ const fn line(
     act(key, On::View(view), Does::Line(line), name, "")
 }
 
-/// Every key binding. Those of a single view come first, because hints have little room.
+/// All key bindings. View-specific ones come first, because hints have limited space.
 pub(crate) const ACTIONS: &[Action] = &[
     act(
         &[Char('K')],
@@ -230,7 +230,7 @@ pub(crate) const ACTIONS: &[Action] = &[
     ),
     travel(&[Char('-')], Travel::Wider, "wider", "More time on the curve: up to 31 days."),
     travel(&[Char('+')], Travel::Closer, "closer", "Less time: down to half an hour."),
-    // In lists and texts, the first key filters.
+    // In lists and texts, `/` is shadowed by the filter binding.
     act(
         &[Char('/'), Ctrl('f')],
         On::Anywhere,

@@ -1,4 +1,4 @@
-//! The latest board of the cluster, in the terms of the command line.
+//! The latest dashboard snapshot, converted to the CLI's row types.
 
 use std::time::Duration;
 
@@ -12,12 +12,12 @@ use crate::cli::{AgentRow, LineRow, NodeRow, QueueRow, SiteRow};
 use crate::failure::Failure;
 use crate::output::{Freshness, incomplete, note_zone};
 
-/// One whole answer of a node. Everything on the screen comes from the same answer.
+/// A dashboard snapshot. Everything on screen comes from the same snapshot.
 pub(crate) struct Board {
-    /// Time of arrival, since the session began.
+    /// The arrival time, relative to the start of the session.
     pub at: Duration,
     pub freshness: Freshness,
-    /// The life of the cluster. A recovery and a restore begin another one.
+    /// The cluster's epoch, which changes on recovery or restore.
     pub epoch: u64,
     pub viewer: api::Viewer,
     pub drill: Option<stored::Drill>,
@@ -27,25 +27,25 @@ pub(crate) struct Board {
     pub sites: Vec<SiteRow>,
     pub lines: Vec<LineRow>,
     pub queues: Vec<QueueRow>,
-    /// The requested rows: agents or contacts.
+    /// The requested window of agents. A request asks for either agents or contacts.
     pub agents: Vec<AgentRow>,
     pub contacts: Vec<api::WaitingContact>,
-    /// All rows that match the request.
+    /// The total number of rows that match the request.
     pub total: usize,
-    /// Matching rows before these.
+    /// The number of matching rows before the window.
     pub skipped: usize,
-    /// Tag of the request that asked for these rows.
+    /// The tag of the request for these rows.
     pub tag: u64,
-    /// Whether this is a moment of the past, where no time passes.
+    /// Whether this is a historical snapshot, whose clocks do not advance.
     pub is_past: bool,
 }
 
 impl Board {
-    /// Reads an answer that arrived at `at`.
+    /// Converts a response that arrived at `at`.
     ///
     /// # Errors
     ///
-    /// The answer lacks what the contract promises.
+    /// Fails if a required field is missing.
     pub(crate) fn of(answer: api::FollowResponse, at: Duration) -> Result<Self, Failure> {
         let api::FollowResponse {
             freshness,
@@ -87,45 +87,45 @@ impl Board {
         })
     }
 
-    /// Reads the screen of a past moment.
+    /// Converts a historical snapshot.
     ///
     /// # Errors
     ///
-    /// As [`of`](Self::of).
+    /// As for [`of`](Self::of).
     pub(crate) fn of_the_past(screen: api::Screen, at: Duration) -> Result<Self, Failure> {
         let api::Screen { freshness, cluster, queues } = screen;
         let answer = api::FollowResponse { freshness, cluster, queues, ..Default::default() };
         Ok(Self { is_past: true, ..Self::of(answer, at)? })
     }
 
-    /// The states of the cities, in their order.
+    /// Returns the states of the sites, in order.
     pub(crate) fn states(&self) -> Vec<&'static str> {
         self.sites.iter().map(|site| site.state).collect()
     }
 
-    /// Time since the answer arrived. Always 0 for the past.
+    /// Returns the time since the snapshot arrived, or 0 for a historical snapshot.
     fn since_ms(&self, now: Duration) -> u64 {
         let since = if self.is_past { Duration::ZERO } else { now.saturating_sub(self.at) };
         u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// Log time now, estimated from the time since the answer arrived.
+    /// Estimates the current log time from the time since the snapshot arrived.
     pub(crate) fn now_ms(&self, now: Duration) -> u64 {
         self.freshness.now_ms.saturating_add(self.since_ms(now))
     }
 
-    /// Log time up to which the waits on the screen grow. It stops soon after the last answer,
-    /// because nobody then knows who still waits.
+    /// Returns the log time up to which displayed waits keep growing. It stops soon after the last
+    /// snapshot, since the contacts may no longer be waiting.
     pub(crate) fn holds_until_ms(&self, now: Duration) -> u64 {
         self.freshness.now_ms.saturating_add(self.since_ms(now).min(CURRENT_MS_MAX))
     }
 
-    /// Age of the board. None: the node has heard no leader since it started.
+    /// Returns the age of the data. `None` if the node has not reached a leader since it started.
     pub(crate) fn age_ms(&self, now: Duration) -> Option<u64> {
         self.freshness.age_ms.map(|age| age.saturating_add(self.since_ms(now)))
     }
 
-    /// Whether the board may no longer be true: it is too old, or there is no leader.
+    /// Returns whether the snapshot is stale: it is too old, or there is no leader.
     pub(crate) fn is_old(&self, now: Duration) -> bool {
         let freshness = &self.freshness;
         let is_recent = self.age_ms(now).is_some_and(|age| age <= CURRENT_MS_MAX);

@@ -1,7 +1,7 @@
-//! The only way to put text on the screen.
+//! The single path by which text reaches the screen.
 //!
-//! Other people write the names of callers, agents and queues. The canvas removes what a terminal
-//! would obey, and cuts text to its place. Each text starts at a cell of its own, so that wide and
+//! Names of callers, agents and queues are untrusted, so the canvas strips terminal control
+//! sequences and clips text to its area. Each text starts at a fixed cell, so that wide and
 //! combining characters cannot shift their neighbours.
 
 use std::borrow::Cow;
@@ -14,15 +14,15 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use super::theme::{Look, Tone};
 use crate::output::plain;
 
-/// A line of a text.
+/// A line of text and its tone.
 pub(super) type StyledLine<'a> = (Cow<'a, str>, Tone);
 
-/// A part of the screen to draw on.
+/// A region of the screen to draw on.
 pub(crate) struct Canvas<'a> {
     buffer: &'a mut Buffer,
     pub look: Look,
     pub area: Rect,
-    /// Whether the content is old. All of it is dim then.
+    /// Whether the content is stale, in which case it is dimmed.
     pub stale: bool,
 }
 
@@ -32,7 +32,7 @@ impl<'a> Canvas<'a> {
         Self { buffer, look, area, stale: false }
     }
 
-    /// A part of this canvas. Drawing outside of it is cut off.
+    /// Returns a canvas clipped to `area`.
     pub(crate) fn part(&mut self, area: Rect) -> Canvas<'_> {
         let area = self.area.intersection(area);
         Canvas { buffer: self.buffer, look: self.look, area, stale: self.stale }
@@ -42,12 +42,13 @@ impl<'a> Canvas<'a> {
         if !self.stale {
             return self.look.theme.style(tone);
         }
-        // Old good news gets no colour. Old problems still stand out, but less than present ones.
+        // Stale healthy values lose their colour. Stale problems still stand out, but less than
+        // current ones.
         let tone = if tone == Tone::Good { Tone::Plain } else { tone };
         self.look.theme.style(tone).add_modifier(Modifier::DIM)
     }
 
-    /// Writes text from column `x` of row `y` of the area, at most `width` cells. Returns the cells
+    /// Writes at most `width` cells of text at column `x` of row `y`. Returns the number of cells
     /// used.
     pub(crate) fn text(&mut self, x: u16, y: u16, width: u16, text: &str, tone: Tone) -> u16 {
         let Rect { x: left, y: top, width: all, height } = self.area;
@@ -61,7 +62,7 @@ impl<'a> Canvas<'a> {
         end.saturating_sub(left + x)
     }
 
-    /// Writes a row of typed text, with the cursor behind `before` in sight.
+    /// Draws an input line, scrolled so that the cursor after `before` is visible.
     pub(crate) fn typed(&mut self, y: u16, sign: &str, before: &str, text: &str) {
         let room = usize::from(self.area.width).saturating_sub(sign.width() + 1);
         let after = &text[before.len()..];
@@ -77,14 +78,14 @@ impl<'a> Canvas<'a> {
         self.parts(0, y, &[(sign, Tone::Key), before, (under, Tone::Selected), rest]);
     }
 
-    /// Writes text that ends at column `x + width`.
+    /// Writes right-aligned text that ends at column `x + width`.
     pub(crate) fn text_right(&mut self, x: u16, y: u16, width: u16, text: &str, tone: Tone) {
         let taken = shown(text, usize::from(width), self.look).width();
         let free = width.saturating_sub(u16::try_from(taken).unwrap_or(width));
         self.text(x + free, y, width - free, text, tone);
     }
 
-    /// Writes parts one after the other. Returns the column after the last one.
+    /// Writes `parts` consecutively. Returns the column after the last part.
     pub(crate) fn parts(&mut self, x: u16, y: u16, parts: &[(&str, Tone)]) -> u16 {
         let end = self.area.width;
         parts
@@ -92,7 +93,7 @@ impl<'a> Canvas<'a> {
             .fold(x, |x, (text, tone)| x + self.text(x, y, end.saturating_sub(x), text, *tone))
     }
 
-    /// Gives a whole row a tone, over any text in it.
+    /// Applies a tone to a whole row, including any text in it.
     pub(crate) fn paint_row(&mut self, y: u16, tone: Tone) {
         if y < self.area.height {
             let row = Rect { y: self.area.y + y, height: 1, ..self.area };
@@ -101,13 +102,13 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a line across the area.
+    /// Draws a horizontal rule across the area.
     pub(crate) fn rule(&mut self, y: u16) {
         let line = self.look.symbols().line.repeat(usize::from(self.area.width));
         self.text(0, y, self.area.width, &line, Tone::Dim);
     }
 
-    /// Empties the area, so that something can be drawn over it.
+    /// Clears the area.
     pub(crate) fn clear(&mut self) {
         for row in self.area.rows() {
             for position in row.positions() {
@@ -117,7 +118,7 @@ impl<'a> Canvas<'a> {
     }
 }
 
-/// The text without control characters, cut to `width` cells.
+/// Strips control characters and truncates the text to `width` cells.
 fn shown(text: &str, width: usize, look: Look) -> String {
     let text = plain(text);
     let text = match look.unicode {
@@ -137,7 +138,7 @@ fn shown(text: &str, width: usize, look: Look) -> String {
     cut
 }
 
-/// The ASCII replacement of a character.
+/// Returns the ASCII substitute for a character.
 fn ascii(c: char) -> char {
     match c {
         _ if c.is_ascii() => c,
@@ -164,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_beside_a_text_stays_where_it_is() {
+    fn text_never_shifts_its_neighbours() {
         for text in [
             "anna",
             "電話受付の担当",
@@ -179,14 +180,14 @@ mod tests {
     }
 
     #[test]
-    fn a_terminal_is_told_nothing_that_it_would_obey() {
+    fn control_sequences_are_stripped() {
         let cells = drawn("a\u{1b}[31mb\u{9b}\u{202e}", 12, true).concat();
         assert!(!cells.contains(|c: char| c.is_control() || c == '\u{202e}'), "{cells:?}");
         assert!(drawn("Київ", 8, false).concat().is_ascii());
     }
 
     #[test]
-    fn what_is_too_long_says_so() {
+    fn truncated_text_ends_with_marker() {
         assert_eq!(drawn("longest-idle", 7, true).concat(), "longes…| ");
         assert_eq!(drawn("longest-idle", 7, false).concat(), "longes~| ");
     }

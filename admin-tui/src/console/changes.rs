@@ -1,18 +1,22 @@
-//! The difference between two frames, as few bytes for a terminal.
+//! Frame diffing that minimises the bytes sent to the terminal.
 
 use ratatui::buffer::{Buffer, Cell, CellWidth};
 use ratatui::style::Style;
 
-/// Unchanged cells between two changes that cost no more than to move the cursor past them.
+/// The longest run of unchanged cells that is no more expensive to redraw than to skip with a
+/// cursor move.
 const GAP_MAX: usize = 6;
-/// A change of more than this part of the screen is drawn from top to bottom.
+/// If at least 1/`FEW_OF` of the cells change, they are drawn top to bottom instead of grouped by
+/// style.
 const FEW_OF: usize = 8;
 
-/// The cells to draw, in an order that takes few bytes: a few changes by their style, because to change it takes more
-/// than to move the cursor, and with the unchanged cells between two changes where these take less than that.
+/// Returns the cells to draw, ordered to minimise output.
+///
+/// Small changes are grouped by style, because a style change costs more than a cursor move. Short
+/// runs of unchanged cells are redrawn where that is cheaper than skipping them.
 pub(super) fn changes<'a>(shown: &Buffer, next: &'a Buffer) -> Vec<(u16, u16, &'a Cell)> {
-    // The cell after an emoji is emptied before it, for terminals that show it narrow. On others that cell is a part of
-    // the emoji, which would be gone if the cell were written later.
+    // Clear the cell after an emoji first, for terminals that render it narrow. On other terminals
+    // that cell is part of the emoji, and writing it later would erase the emoji.
     let is_covered = |(x, y, _): &(u16, u16, &Cell)| *x > 0 && next[(x - 1, *y)].cell_width() > 1;
     let (covered, mut changed): (Vec<_>, Vec<_>) = shown.diff_iter(next).partition(is_covered);
     if changed.len() < next.content().len() / FEW_OF {

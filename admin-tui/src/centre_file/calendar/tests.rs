@@ -9,7 +9,7 @@ const HEAD: &str = "[[calendar]]\nid = \"c\"\nname = \"c\"\n";
 const KYIV: &str = "time_zone = \"Europe/Kyiv\"\n";
 const WEEK: &str = "weekly = { mon = [\"09:00-18:00\"] }\n";
 
-/// The line and the message of an error.
+/// Returns the line and message of the parse error in `text`.
 fn error(text: &str) -> (usize, String) {
     match CentreFile::parse(text).expect_err(text) {
         CentreFileError::Toml { line, message, .. } => (line, message),
@@ -25,7 +25,7 @@ fn calendar(text: &str) -> CalendarEntry {
 }
 
 #[test]
-fn local_hours_are_read_and_written() {
+fn local_hours_round_trip() {
     let text = format!(
         "{HEAD}{KYIV}holidays = [\"2026-12-25\"]\n\n[calendar.weekly]\n\
          mon = [\"09:00-13:00\", \"14:00-18:00\"]\nsun = []\n\n\
@@ -40,14 +40,14 @@ fn local_hours_are_read_and_written() {
 }
 
 #[test]
-fn a_date_may_stand_without_quotes() {
+fn dates_may_be_unquoted() {
     let bare = calendar(&format!("{HEAD}{KYIV}{WEEK}holidays = [2026-12-25]\n"));
     let quoted = calendar(&format!("{HEAD}{KYIV}{WEEK}holidays = [\"2026-12-25\"]\n"));
     assert_eq!(bare, quoted);
 }
 
 #[test]
-fn a_week_may_be_closed_but_not_forgotten() {
+fn weekly_hours_are_required_but_may_be_empty() {
     let closed = calendar(&format!("{HEAD}{KYIV}[calendar.weekly]\n"));
     assert!(matches!(closed.hours, OpeningHours::Local(_)));
     let (line, message) = error(&format!("{HEAD}{KYIV}"));
@@ -55,7 +55,7 @@ fn a_week_may_be_closed_but_not_forgotten() {
 }
 
 #[test]
-fn an_error_says_the_line_and_what_is_wrong_there() {
+fn errors_report_line_and_cause() {
     let cases = [
         ("time_zone = \"Europe/Kiyv\"", 4, "\"Europe/Kiyv\" is no time zone"),
         ("weekly = { mon = [\"9-18\"] }", 4, "\"9-18\" are no opening hours: write HH:MM-HH:MM"),
@@ -85,7 +85,7 @@ fn an_error_says_the_line_and_what_is_wrong_there() {
 }
 
 #[test]
-fn fields_that_do_not_go_together_are_refused() {
+fn conflicting_fields_are_rejected() {
     let until = "covers_until = \"2027-03-01T00:00:00Z\"\n";
     let open = "open = [{ from = \"2027-02-01T07:00:00Z\", to = \"2027-02-01T15:00:00Z\" }]\n";
     for (text, part) in [
@@ -107,7 +107,7 @@ fn fields_that_do_not_go_together_are_refused() {
 }
 
 #[test]
-fn instants_follow_each_other() {
+fn intervals_must_be_ordered() {
     let until = "covers_until = \"2027-03-01T00:00:00Z\"\n";
     let open = |from: u8, to: u8| {
         format!("{{ from = \"2027-02-01T{from:02}:00:00Z\", to = \"2027-02-01T{to:02}:00:00Z\" }}")
@@ -126,7 +126,7 @@ fn instants_follow_each_other() {
 }
 
 #[test]
-fn a_program_cannot_make_a_holiday_a_special_day() {
+fn constructed_entry_rejects_holiday_as_special_day() {
     let text = format!("{HEAD}{KYIV}{WEEK}holidays = [\"2026-12-25\"]\n");
     let mut entry = calendar(&text);
     let OpeningHours::Local(hours) = &mut entry.hours else { panic!("local hours") };
@@ -136,7 +136,7 @@ fn a_program_cannot_make_a_holiday_a_special_day() {
 }
 
 #[test]
-fn reporting_days_come_from_one_place() {
+fn reporting_days_have_single_source() {
     let file = CentreFile::parse("[settings]\ntime_zone = \"Europe/Kyiv\"\n").expect("in order");
     assert_eq!(CentreFile::parse(&file.to_toml().expect("writable")), Ok(file.clone()));
     // 2027-02-01T10:00:00Z

@@ -19,7 +19,7 @@ fn at(text: &str) -> LogTime {
     LogTime(u64::try_from(at.as_millisecond()).expect("since 1970"))
 }
 
-/// A calendar entry with these hours.
+/// Parses a calendar entry with the given hours.
 fn entry(hours: &str) -> CalendarEntry {
     let text = format!("[[calendar]]\nid = \"c\"\nname = \"c\"\n{hours}");
     let mut file = CentreFile::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
@@ -32,7 +32,7 @@ fn compiled(hours: &str, from: &str) -> Calendar {
     calendar
 }
 
-/// The open intervals within a period.
+/// Returns the open intervals, clipped to the given period.
 fn open_in(calendar: &Calendar, from: &str, to: &str) -> Vec<(LogTime, LogTime)> {
     let (from, to) = (at(from), at(to));
     let within = calendar.open.iter().filter(|i| i.end > from && i.start < to);
@@ -43,10 +43,10 @@ fn spans(list: &[(&str, &str)]) -> Vec<(LogTime, LogTime)> {
     list.iter().map(|(start, end)| (at(start), at(end))).collect()
 }
 
-/// Kyiv puts the clock forward on 2026-03-29 and 2027-03-28 at 03:00, back on 2026-10-25 and
-/// 2027-10-31 at 04:00.
+/// In Kyiv, DST starts on 2026-03-29 and 2027-03-28 at 03:00, and ends on 2026-10-25 and 2027-10-31
+/// at 04:00.
 #[test]
-fn nine_o_clock_is_another_instant_after_each_change_of_the_clock() {
+fn opening_time_follows_dst() {
     let weekly = "time_zone = \"Europe/Kyiv\"\nweekly = { mon = [\"09:00-18:00\"], fri = [\"09:00-18:00\"] }\n";
     let opens = |from, day: &str, hour: u64| {
         let start = LogTime(at(&format!("{day}T00:00:00Z")).0 + hour * HOUR);
@@ -67,7 +67,7 @@ fn nine_o_clock_is_another_instant_after_each_change_of_the_clock() {
 }
 
 #[test]
-fn a_reporting_day_has_23_hours_in_spring_and_25_in_autumn() {
+fn reporting_days_have_23_or_25_hours_at_dst_changes() {
     let kyiv: Zone = "Europe/Kyiv".parse().expect("a zone");
     for from in ["2026-02-01T12:00:00Z", "2027-02-01T12:00:00Z"] {
         let starts = day_starts(&kyiv, at(from)).expect("compiles");
@@ -89,7 +89,7 @@ fn a_reporting_day_has_23_hours_in_spring_and_25_in_autumn() {
 }
 
 #[test]
-fn a_day_that_the_clock_leaves_out_is_no_reporting_day() {
+fn skipped_date_is_not_a_reporting_day() {
     let apia: Zone = "Pacific/Apia".parse().expect("a zone");
     let starts = day_starts(&apia, at("2011-12-01T12:00:00Z")).expect("compiles");
     assert_eq!(starts.len(), usize::from(COMPILED_DAYS) + 1);
@@ -97,7 +97,7 @@ fn a_day_that_the_clock_leaves_out_is_no_reporting_day() {
 }
 
 #[test]
-fn what_is_missing_in_spring_opens_and_closes_after_the_gap() {
+fn times_in_dst_gap_resolve_to_end_of_gap() {
     let gap = "2026-03-29T01:00:00Z";
     for (hours, expected) in [
         ("\"02:30-03:30\"", vec![("2026-03-29T00:30:00Z", gap)]),
@@ -119,7 +119,7 @@ fn what_is_missing_in_spring_opens_and_closes_after_the_gap() {
 }
 
 #[test]
-fn what_comes_twice_in_autumn_opens_at_the_first_and_closes_at_the_second() {
+fn ambiguous_times_open_at_first_and_close_at_second() {
     for (hours, start, end) in [
         ("\"03:30-05:00\"", "2026-10-25T00:30:00Z", "2026-10-25T03:00:00Z"),
         ("\"02:00-03:30\"", "2026-10-24T23:00:00Z", "2026-10-25T01:30:00Z"),
@@ -136,9 +136,9 @@ fn what_comes_twice_in_autumn_opens_at_the_first_and_closes_at_the_second() {
     }
 }
 
-/// Cairo goes from Friday 2026-04-24 00:00 to 01:00.
+/// In Cairo, the clock jumps from 00:00 to 01:00 on Friday 2026-04-24.
 #[test]
-fn a_day_without_midnight_opens_at_its_first_instant() {
+fn day_without_midnight_opens_at_its_first_instant() {
     let gap = "2026-04-23T22:00:00Z";
     for (week, start, end) in [
         ("fri = [\"00:00-02:00\"]", gap, "2026-04-23T23:00:00Z"),
@@ -161,7 +161,7 @@ fn a_day_without_midnight_opens_at_its_first_instant() {
 }
 
 #[test]
-fn openings_that_touch_or_overlap_are_one() {
+fn adjacent_and_overlapping_openings_are_merged() {
     let calendar = compiled(
         "time_zone = \"UTC\"\n[calendar.weekly]\n\
          mon = [\"09:00-13:00\", \"13:00-18:00\", \"22:00-02:00\"]\n\
@@ -177,7 +177,7 @@ fn openings_that_touch_or_overlap_are_one() {
     assert_eq!(week, spans(&expected));
 }
 
-/// The same hours on every day.
+/// Returns a weekly schedule with the same hours every day.
 fn daily(hours: &str) -> String {
     let days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
     let days: Vec<_> = days.iter().map(|day| format!("{day} = [{hours}]")).collect();
@@ -185,7 +185,7 @@ fn daily(hours: &str) -> String {
 }
 
 #[test]
-fn round_the_clock_is_one_interval_up_to_the_last_midnight() {
+fn always_open_compiles_to_one_interval() {
     let calendar = compiled(
         &format!("time_zone = \"Europe/Kyiv\"\n{}", daily("\"00:00-24:00\"")),
         "2026-06-30T21:30:00Z",
@@ -198,7 +198,7 @@ fn round_the_clock_is_one_interval_up_to_the_last_midnight() {
 }
 
 #[test]
-fn all_hours_of_a_day_compile_to_the_same() {
+fn compilation_is_stable_within_a_day() {
     let hours = format!("time_zone = \"Europe/Kyiv\"\n{}", daily("\"20:00-08:00\""));
     let midnight = compiled(&hours, "2026-10-24T21:00:00Z");
     assert_eq!(compiled(&hours, "2026-10-25T21:59:59.999Z"), midnight);
@@ -209,7 +209,7 @@ fn all_hours_of_a_day_compile_to_the_same() {
 }
 
 #[test]
-fn a_holiday_is_closed_from_its_first_instant_to_its_last() {
+fn holiday_is_closed_all_day() {
     let hours = format!(
         "time_zone = \"Europe/Kyiv\"\nholidays = [\"2026-12-25\"]\n{}",
         daily("\"20:00-08:00\"")
@@ -221,7 +221,7 @@ fn a_holiday_is_closed_from_its_first_instant_to_its_last() {
         ("2026-12-26T20:00:00+02:00", "2026-12-27T08:00:00+02:00"),
     ];
     assert_eq!(days, spans(&expected));
-    // Compiled on the day itself or on the next one, the result is the same.
+    // Compiling on the holiday or the day after gives the same result.
     for from in ["2026-12-25T10:00:00Z", "2026-12-26T10:00:00Z"] {
         let calendar = compiled(&hours, from);
         let days = open_in(&calendar, "2026-12-25T00:00:00+02:00", "2026-12-27T12:00:00+02:00");
@@ -230,7 +230,7 @@ fn a_holiday_is_closed_from_its_first_instant_to_its_last() {
 }
 
 #[test]
-fn a_special_day_replaces_what_opens_on_it() {
+fn special_day_replaces_openings_that_start_on_it() {
     let hours = format!(
         "time_zone = \"Europe/Kyiv\"\nholidays = [\"2027-01-01\"]\n\
          special = {{ \"2026-12-30\" = [\"09:00-12:00\"], \"2026-12-31\" = [\"22:00-04:00\"], \
@@ -249,11 +249,11 @@ fn a_special_day_replaces_what_opens_on_it() {
 }
 
 #[test]
-fn eight_openings_a_day_fit_a_calendar_and_one_more_does_not() {
+fn calendar_holds_at_most_eight_openings_per_day() {
     let eight: Vec<_> = (0..8).map(|hour| format!("\"{hour:02}:00-{hour:02}:30\"")).collect();
     let hours = format!("time_zone = \"UTC\"\n{}", daily(&eight.join(", ")));
     assert_eq!(compiled(&hours, "2026-03-01T00:00:00Z").open.len(), limits::CALENDAR_INTERVALS_MAX);
-    // Last night adds one more.
+    // The previous night's opening adds one interval.
     let night = format!("{}, \"23:00-00:00\"", eight[1..].join(", "));
     let hours = format!("time_zone = \"UTC\"\n{}", daily(&night));
     let error = compile(&entry(&hours), at("2026-03-01T00:00:00Z")).expect_err("too many");
@@ -265,7 +265,7 @@ fn eight_openings_a_day_fit_a_calendar_and_one_more_does_not() {
 }
 
 #[test]
-fn years_that_log_time_does_not_reach_are_refused() {
+fn dates_beyond_log_time_are_rejected() {
     let hours = entry("time_zone = \"UTC\"\nweekly = { mon = [\"09:00-18:00\"] }\n");
     for from in [LogTime(limits::STAMP_MAX), LogTime(limits::STAMP_MAX + 1), LogTime(u64::MAX)] {
         let error = compile(&hours, from).expect_err("too late");
@@ -280,7 +280,7 @@ fn years_that_log_time_does_not_reach_are_refused() {
     assert!(compile(&hours, LogTime(0)).is_ok());
 }
 
-/// Whether the queue is open when a clock shows this time.
+/// Returns whether the queue is open at the given local time.
 fn clock_is_open(hours: &LocalHours, local: DateTime) -> bool {
     let minute =
         u16::from(local.hour().unsigned_abs()) * 60 + u16::from(local.minute().unsigned_abs());
@@ -292,10 +292,10 @@ fn clock_is_open(hours: &LocalHours, local: DateTime) -> bool {
         && (has(local.date(), minute) || has(yesterday, minute + DAY_MINUTES))
 }
 
-/// The reverse check, from instants to the clock. If a clock shows a time only once, the compiled
-/// hours agree with it. If it shows the time twice, they are open at least when the clock says so.
+/// Checks the reverse mapping, from instants to local time. The compiled hours must match at
+/// unambiguous times, and must be open at least as much at ambiguous times.
 #[test]
-fn compiled_hours_agree_with_the_clock_on_the_wall() {
+fn compiled_hours_match_local_time() {
     let hours = "holidays = [\"2026-10-24\", \"2026-12-25\", \"2027-03-28\"]\n\
          special = { \"2026-10-25\" = [\"02:15-03:45\", \"23:30-01:30\"], \"2026-12-24\" = [] }\n\
          [calendar.weekly]\nmon = [\"00:00-24:00\"]\ntue = [\"09:00-13:00\", \"14:00-18:00\"]\n\

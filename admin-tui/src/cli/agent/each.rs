@@ -1,7 +1,8 @@
-//! Sends one command for each agent, all as one act.
+//! Sends one command per agent, all under a single audit action.
 //!
-//! The commands are independent. If one is refused because somebody changed the agent meanwhile,
-//! the others still run. If an outcome is unknown or no node answers, the rest is not tried.
+//! The commands are independent: if one is rejected because the agent changed in the meantime, the
+//! others still run. If an outcome is unknown or no node responds, the remaining commands are not
+//! attempted.
 
 use acd::command::Command;
 use acd::text::Label;
@@ -13,10 +14,11 @@ use crate::cli::flow::Sent;
 use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
 
-/// Commands that run at one time.
+/// The maximum number of concurrent commands.
 const IN_FLIGHT: usize = 16;
 
-/// Sends the commands in order, some at a time. Returns the outcome of each. None: not tried.
+/// Sends the commands in concurrent batches and returns each outcome, or `None` for commands not
+/// attempted.
 pub(in crate::cli) async fn send_each(
     client: &Client,
     commands: &[Command],
@@ -40,8 +42,10 @@ pub(in crate::cli) async fn send_each(
     all
 }
 
-/// The failure, if not all agents were changed. `agents`: in the order of `sent`. `done`: the word
-/// for the change, such as `moved`.
+/// Returns the failure to report if any command failed.
+///
+/// `agents` is in the same order as `sent`. `done` is the past participle for the change, such as
+/// `moved`.
 pub(super) fn failure_of(agents: &[&str], sent: &[Option<Sent>], done: &str) -> Option<Failure> {
     let errors = agents.iter().zip(sent).filter_map(|(agent, sent)| {
         let sent = sent.as_ref()?;

@@ -1,4 +1,4 @@
-//! Filters of agents, for those that are listed and those that are changed.
+//! Agent filters, shared by the commands that list and change agents.
 
 use acd::ids::{QueueId, SiteId, SkillId};
 use clap::{Args, ValueEnum};
@@ -24,7 +24,7 @@ pub struct AgentFilter {
 }
 
 impl AgentFilter {
-    /// The request for all that match, to be completed.
+    /// Returns a list request with these filters set.
     pub(super) fn request(&self) -> api::ListAgentsRequest {
         api::ListAgentsRequest {
             queue: self.queue.as_ref().map(|id| id.as_str().to_owned()),

@@ -1,4 +1,4 @@
-//! `quorumcall agent history`: when an agent was ready or not, and why.
+//! `quorumcall agent history`: an agent's state changes and their reasons.
 
 use acd::ids::AgentId;
 use clap::Args;
@@ -75,28 +75,28 @@ pub(super) fn run(
 #[derive(Debug, Serialize)]
 struct History {
     freshness: Freshness,
-    /// Whether the nodes that answered may lack some states.
+    /// Whether the responding nodes may be missing some states.
     incomplete: bool,
     agent: String,
-    /// The oldest first.
+    /// The states, oldest first.
     states: Vec<StateRow>,
     #[serde(skip)]
     clock: Clock,
 }
 
-/// A state that the agent had.
+/// A period that the agent spent in one state.
 #[derive(Debug, Serialize)]
 struct StateRow {
-    /// ready, not-ready, unreachable.
+    /// `ready`, `not-ready` or `unreachable`.
     state: &'static str,
     /// Why the agent was not ready.
     reason: Option<NotReady>,
     site: String,
     began_ms: u64,
-    /// Null: it goes on.
+    /// `None` if the state is current.
     ended_ms: Option<u64>,
     duration_ms: u64,
-    /// Who set it. Null: the agent, or nobody.
+    /// The principal that set the state. `None` if it was set by the agent or automatically.
     set_by: Option<String>,
 }
 
@@ -114,7 +114,7 @@ impl StateRow {
         Self { state, reason, site, began_ms, ended_ms, duration_ms, set_by }
     }
 
-    /// The state for people: `not ready: lunch`.
+    /// Returns the human-readable state, such as `not ready: lunch`.
     fn words(&self) -> String {
         let state = in_words(self.state);
         match &self.reason {

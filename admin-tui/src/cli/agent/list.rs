@@ -38,9 +38,9 @@ pub struct AgentListArgs {
 pub(super) struct AgentList {
     freshness: Freshness,
     agents: Vec<AgentRow>,
-    /// All matching agents, on all pages.
+    /// The number of matching agents across all pages.
     total: u64,
-    /// The value of --after for the next page. Null: this is the last one.
+    /// The `--after` value for the next page. `None` on the last page.
     next: Option<String>,
 }
 
@@ -56,7 +56,7 @@ impl AgentList {
         let answer = Conversation::open(options)?.read(request)?;
         let freshness = Freshness::of(answer.freshness)?;
         let agents = answer.agents.into_iter().map(AgentRow::of).collect::<Result<Vec<_>, _>>()?;
-        // A page that is not full is the last one.
+        // A partial page is the last.
         let is_full = agents.len() >= args.limit as usize;
         let next = agents.last().filter(|_| is_full).map(|agent| agent.id.clone());
         Ok(Self { freshness, agents, total: answer.total, next })

@@ -1,4 +1,4 @@
-//! `quorumcall agent listen`: a supervisor listens to a conversation by phone.
+//! `quorumcall agent listen`: monitor, whisper or barge from a phone.
 
 use acd::command::{ContactCommand, Overhearing};
 use acd::config::{Phone, PhoneName};
@@ -43,14 +43,14 @@ pub struct AgentListenArgs {
     pub reason: Label,
 }
 
-/// A phone that listens to a conversation.
+/// The result of a monitoring request.
 #[derive(Debug, Serialize)]
 struct Listens {
     agent: String,
     contact: String,
     phone: String,
     site: String,
-    /// listen, whisper, barge.
+    /// `listen`, `whisper` or `barge`.
     how: &'static str,
 }
 
@@ -120,8 +120,8 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
     print(&listens, options.output)
 }
 
-/// The conversation to listen to. The command names it, so that nobody listens to the next caller
-/// by accident.
+/// Selects the conversation to monitor. The command names the contact, so that the next caller
+/// cannot be monitored by accident.
 fn conversation_of(agent: &AgentRow, meant: Option<&ContactId>) -> Result<ContactId, Failure> {
     let talks = |work: &&WorkRow| matches!(&*work.stage, "connected" | "held");
     let all: Vec<&str> = agent.work.iter().filter(talks).map(|work| &*work.contact).collect();
@@ -161,7 +161,7 @@ mod tests {
     use crate::cli::tests::is_documented;
     use crate::testing::Node;
 
-    /// An agent in conversation with `c-1`.
+    /// Returns a node and the agent who is connected to `c-1`.
     fn talking() -> (Node, String) {
         let node = Node::at_work();
         let agent = {
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_supervisor_listens_to_the_conversation_an_agent_has() {
+    fn supervisor_monitors_current_conversation() {
         let (node, agent) = talking();
         let listen = ["agent", "listen", &agent, "--phone", "7001", "--reason", "training"];
         let ran = node.run(&listen).ok();
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_listens_to_another_conversation_than_the_one_that_is_meant() {
+    fn monitoring_requires_the_named_conversation() {
         let (node, agent) = talking();
         let listen = ["agent", "listen", &agent, "--phone", "7001", "--reason", "training"];
         let other = node.run(&[&listen[..], &["--contact", "c-2"]].concat());

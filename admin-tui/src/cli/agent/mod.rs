@@ -70,7 +70,7 @@ impl AgentVerb {
         }
     }
 
-    /// Whether it writes a file, apart from standard output.
+    /// Returns whether the command writes a file other than standard output.
     pub(super) fn touches_files(&self) -> bool {
         matches!(self, Self::History(args) if args.file.is_on_disk())
     }

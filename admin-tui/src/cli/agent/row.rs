@@ -1,4 +1,4 @@
-//! An agent, as the cluster tells it.
+//! An agent's status, as reported by the cluster.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -17,40 +17,40 @@ use crate::output::{AgentMetrics, OutgoingMetrics, duration, incomplete};
 #[derive(Debug, Serialize)]
 pub(crate) struct AgentRow {
     pub id: String,
-    /// offline, ready, not-ready, unreachable.
+    /// `offline`, `ready`, `not-ready` or `unreachable`.
     pub presence: &'static str,
-    /// The reason why the agent is not ready.
+    /// Why the agent is not ready.
     pub reason: Option<NotReady>,
-    /// The reason why the agent will not be ready once free.
+    /// The not-ready reason that takes effect once the agent is idle.
     pub pending: Option<NotReady>,
     /// The node of the session.
     pub node: Option<u64>,
-    /// The time since when the agent has contacts, or has none.
+    /// When the agent last became busy or idle.
     pub since_ms: u64,
-    /// The agent's activity: talking, writing, connecting, ringing, on-hold, wrap-up, or as
-    /// `presence`.
+    /// The agent's activity: `talking`, `writing`, `connecting`, `ringing`, `on-hold`, `wrap-up`,
+    /// or else the same as `presence`.
     pub doing: String,
     pub doing_since_ms: u64,
-    /// The time from which on that is long. None: it may take any time.
+    /// When the activity starts to count as overlong. `None` if it has no threshold.
     #[serde(skip)]
     pub long_from_ms: Option<u64>,
-    /// Queues that the agent serves now, with the grade of each.
+    /// The agent's current queues and grades.
     pub queues: BTreeMap<String, u32>,
     /// A temporary move to other queues.
     pub moved: Option<Moved>,
     /// Offers and contacts, in order of arrival.
     pub work: Vec<WorkRow>,
-    /// Media that were closed because the agent let one ring.
+    /// Media closed to the agent after a missed offer (RONA).
     pub closed_media: Vec<&'static str>,
-    /// The phone that rings: its name, and the site whose PBX reaches it.
+    /// The agent's phone.
     pub phone: Option<PhoneRow>,
-    /// Whether the agent works with the phone alone, without a desktop.
+    /// Whether the agent works by phone only, without a desktop.
     pub alone: bool,
-    /// Revision, for plans.
+    /// The revision, for optimistic concurrency in plans.
     pub revision: u64,
-    /// Null: they are not for whoever asks.
+    /// `None` if the caller may not see this agent's metrics.
     pub metrics: Option<AgentMetrics>,
-    /// Metrics of calls that the agent made to customers. Null: none yet.
+    /// Metrics of the agent's outbound calls, if there were any.
     pub outgoing: Option<OutgoingMetrics>,
     #[serde(flatten)]
     pub now: client::live::Agent,
@@ -120,7 +120,7 @@ impl AgentRow {
         };
         let node = session.map(|session| session.node);
         let (doing, doing_since_ms) = match doing.is_empty() {
-            // A node of an earlier release reports stages only.
+            // Nodes of earlier releases report only stages.
             true => {
                 let doing = work.first().map_or(presence, |work| match work.stage.as_str() {
                     "offered" => "ringing",
@@ -160,17 +160,18 @@ impl AgentRow {
         })
     }
 
-    /// Whether the agent can be offered contacts, and the reason if not.
+    /// Formats the agent's presence, with the reason if not ready.
     pub(crate) fn presence_text(&self) -> String {
         self.told(self.presence)
     }
 
-    /// The agent's activity: `talking, then not ready: lunch`.
+    /// Formats the agent's activity, such as `talking, then not ready: lunch`.
     fn doing_text(&self) -> String {
         self.told(&self.doing)
     }
 
-    /// The agent's activity, as supervisors say it: `break: lunch`. Nobody who has a contact is ready.
+    /// Formats the agent's state for supervisors, such as `break: lunch`. An agent with a contact
+    /// is never shown as ready.
     pub(crate) fn state_text(&self) -> String {
         match self.reason.as_ref().filter(|_| self.doing == "not-ready") {
             Some(NotReady { kind: "said", said: Some(reason) }) => tr!("break: {reason}", reason),
@@ -179,7 +180,8 @@ impl AgentRow {
         }
     }
 
-    /// The agent's activity with contacts, and its duration: `talking 2m 14s`. Empty: none.
+    /// Formats the agent's contact activity and its duration, such as `talking 2m 14s`. Empty if
+    /// there is none.
     pub(super) fn works_text(&self, now_ms: u64) -> String {
         match self.doing == self.presence {
             true => String::new(),
@@ -209,7 +211,8 @@ impl AgentRow {
     }
 }
 
-/// What agents do and why they are not ready, by the words for programs, each as [`AgentRow::state_text`] begins it.
+/// Returns the machine-readable keyword of each activity and not-ready reason, with the prefix that
+/// [`AgentRow::state_text`] shows for it.
 pub(crate) fn states() -> Vec<(&'static str, String)> {
     let doing = Doing::ALL.map(Doing::word).map(|word| (word, in_words(word).into_owned()));
     let why = |kind, said| (kind, NotReady { kind, said }.words());
@@ -219,7 +222,7 @@ pub(crate) fn states() -> Vec<(&'static str, String)> {
     doing.into_iter().chain(reasons).chain(said).collect()
 }
 
-/// A state, spelled for people.
+/// Returns the human-readable, translated name of a state.
 pub(super) fn in_words(state: &str) -> Cow<'_, str> {
     language::text(match state {
         "not-ready" => "not ready",
@@ -228,7 +231,7 @@ pub(super) fn in_words(state: &str) -> Cow<'_, str> {
     })
 }
 
-/// Queues with the grade of each: `billing 1, general 2`.
+/// Formats queues with their grades, such as `billing 1, general 2`.
 pub(super) fn queues_text(queues: &BTreeMap<String, u32>) -> String {
     let queues: Vec<_> = queues.iter().map(|(queue, grade)| format!("{queue} {grade}")).collect();
     queues.join(", ")
@@ -244,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_is_told_with_what_keeps_them_from_work() {
+    fn agent_row_includes_not_ready_reason() {
         let assignment = |queue: &str, grade| stored::Assignment { queue: queue.into(), grade };
         let row = AgentRow::of(api::AgentStatus {
             config: Some(stored::AgentConfig {

@@ -33,7 +33,7 @@ pub struct AgentShowArgs {
 pub(super) struct AgentShown {
     freshness: Freshness,
     agent: AgentRow,
-    /// The configuration, in the form of centre.toml.
+    /// The configuration in `centre.toml` form.
     config: Written,
 }
 
@@ -62,7 +62,7 @@ impl Printed for AgentShown {
         let mut facts = Facts::default();
         facts.fact("agent", &agent.id).fact("name", &agent.name);
         match are_tables_for_programs() {
-            // Scripts know these names.
+            // Scripts depend on these names.
             true => facts
                 .fact("presence", agent.presence_text())
                 .fact("since", ago(agent.since_ms, now_ms))

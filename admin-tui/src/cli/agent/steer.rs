@@ -1,5 +1,4 @@
-//! `quorumcall agent ready`, `not-ready`, `log-out` and `end-move`: supervisors change the state of
-//! agents.
+//! `quorumcall agent ready`, `not-ready`, `log-out` and `end-move`: supervisor actions on agents.
 
 use std::io;
 
@@ -70,18 +69,18 @@ pub(super) fn not_ready(
     steer(options, (&args.who, &args.consent), deed, terminal)
 }
 
-/// A change that a supervisor makes to agents.
+/// A supervisor action on agents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Deed {
     Ready,
-    /// The reason that the agents see.
+    /// Holds the reason shown to the agents.
     NotReady(Option<Label>),
     LogOut,
     EndMove,
 }
 
 impl Deed {
-    /// Its word on the command line.
+    /// Returns the subcommand name.
     fn word(&self) -> &'static str {
         match self {
             Self::Ready => "ready",
@@ -91,7 +90,7 @@ impl Deed {
         }
     }
 
-    /// The word for agents who have been changed.
+    /// Returns the past participle used in messages.
     fn done(&self) -> &'static str {
         match self {
             Self::Ready => tr!("made ready"),
@@ -101,7 +100,7 @@ impl Deed {
         }
     }
 
-    /// The message if no agent has been changed.
+    /// Returns the message for when no agent was changed.
     fn undone(&self) -> &'static str {
         match self {
             Self::Ready => tr!("nobody was made ready"),
@@ -111,7 +110,7 @@ impl Deed {
         }
     }
 
-    /// Whether the audit trail needs a reason. A reason that agents see is in it, too.
+    /// Returns whether the audit log requires a reason. A reason shown to agents is already logged.
     fn needs_reason(&self) -> bool {
         matches!(self, Self::NotReady(None) | Self::LogOut)
     }
@@ -155,7 +154,7 @@ impl Deed {
 #[derive(Debug, Serialize)]
 struct AgentPlan {
     freshness: Freshness,
-    /// ready, not-ready, log-out, end-move.
+    /// `ready`, `not-ready`, `log-out` or `end-move`.
     action: &'static str,
     /// Sorted by agent.
     agents: Vec<Row>,
@@ -165,15 +164,15 @@ struct AgentPlan {
 #[derive(Debug, Serialize)]
 struct Row {
     agent: String,
-    /// offline, ready, not-ready, unreachable.
+    /// `offline`, `ready`, `not-ready` or `unreachable`.
     presence: &'static str,
     /// The site of the session.
     site: Option<String>,
-    /// Contacts and offers.
+    /// The number of contacts and offers.
     contacts: usize,
-    /// The revision that the plan is made from.
+    /// The agent's revision when the plan was made.
     revision: u64,
-    /// The effect on the agent, in words.
+    /// A description of the effect on the agent.
     then: String,
     #[serde(flatten)]
     outcome: Outcome,
@@ -183,7 +182,7 @@ struct Row {
     presence_text: String,
     #[serde(skip)]
     state_text: String,
-    /// The queues without a temporary move.
+    /// The agent's usual queues, ignoring any temporary move.
     #[serde(skip)]
     usual: String,
     #[serde(skip)]
@@ -198,7 +197,7 @@ struct Row {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
     Do,
-    /// The agent is in this state already.
+    /// The agent is already in the target state.
     Done,
     Impossible,
 }
@@ -228,7 +227,8 @@ impl Row {
         })
     }
 
-    /// The refusal of its command that is sure without a forecast: nodes of earlier releases have none.
+    /// Returns the rejection that is certain even without a preview, which nodes of earlier
+    /// releases do not support.
     fn sure_refusal(&self, deed: &Deed) -> Option<Refused> {
         let code = match (deed, self.presence) {
             (Deed::EndMove, _) if !self.is_moved => "invalid-config",
@@ -239,7 +239,8 @@ impl Row {
         Some(Refused { code: code.into(), ..Refused::default() })
     }
 
-    /// Adds what its command would do. `refused`: that is refused. `fate`: what becomes of the agent.
+    /// Records the previewed result of this agent's command: its rejection, or its effect on the
+    /// agent.
     fn foretell(&mut self, deed: &Deed, refused: Option<&Refused>, fate: Option<&AgentFate>) {
         let serves = || tr!("serves {queues}", queues = self.usual);
         let offline = self.presence == "offline";
@@ -280,7 +281,7 @@ impl Row {
 }
 
 impl AgentPlan {
-    /// The obstacle, if there is one.
+    /// Returns the failed precondition, if any.
     fn obstacle(&self, deed: &Deed) -> Option<Failure> {
         let row = self.agents.iter().find(|row| row.step == Step::Impossible)?;
         Some(Failure::new(
@@ -291,15 +292,15 @@ impl AgentPlan {
         ))
     }
 
-    /// The agents who have to be changed.
+    /// Returns the agents that need changing.
     fn to_do(&self) -> impl Iterator<Item = &Row> {
         self.agents.iter().filter(|row| row.step == Step::Do)
     }
 }
 
-/// What the deed would do to these agents. None: no node can tell.
+/// Previews the action on `agents`. Returns `None` if no node can provide a preview.
 fn foretell(conversation: &Conversation, deed: &Deed, agents: &[Row]) -> Option<Forecast> {
-    // What it says is no matter here.
+    // The reason does not affect the preview.
     let reason = Label::new("?").ok();
     let commands = agents.iter().filter_map(|row| deed.command(row, reason.as_ref()));
     Forecast::of(conversation, &commands.collect::<Vec<_>>())
@@ -330,7 +331,7 @@ fn steer(
         }
     }
     if who.agents.is_empty() {
-        // A filter selects only agents who can be changed.
+        // With a filter, skip agents who cannot be changed.
         agents.retain(|row| row.step != Step::Impossible);
     }
     let plan = AgentPlan { freshness: Freshness::of(freshness)?, action: deed.word(), agents };
@@ -349,7 +350,7 @@ fn steer(
     };
     let flow = Flow { options, consent, terminal, out: &mut io::sink() };
     flow.carry_out(proposal, |plan, reason, terminal| {
-        // The supervisor has not agreed to cut a conversation that began after the plan was made.
+        // The confirmation does not cover conversations that began after the plan was made.
         if deed == Deed::LogOut && !consent.yes {
             let now = foretell(&conversation, &deed, &plan.agents);
             let talks = |row: &&Row| {
@@ -365,7 +366,8 @@ fn steer(
                 ));
             }
         }
-        // None only without a reason for not being ready, and consent requires that reason.
+        // `command` returns `None` only if the not-ready reason is missing, and confirmation
+        // requires that reason.
         let commands: Vec<_> =
             plan.to_do().filter_map(|row| deed.command(row, reason.as_ref())).collect();
         let sent = conversation.ask(|client| async move {

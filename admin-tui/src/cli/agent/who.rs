@@ -11,9 +11,10 @@ use super::filter::AgentFilter;
 use crate::failure::{ErrorCode, Failure};
 use crate::values::parse_agent;
 
-/// Most agents that a command can change at once. The cluster remembers 10,000 requests.
+/// The maximum number of agents that one command can change. The cluster remembers 10,000 request
+/// ids.
 pub(super) const AGENTS_MAX: usize = 1_000;
-/// Agents on a page.
+/// The page size for listing agents.
 const PAGE: u32 = 1_000;
 
 /// Who is meant.
@@ -73,7 +74,7 @@ impl WhoArgs {
         let first =
             api::ListAgentsRequest { linearizable: true, page_size: PAGE, ..self.filter.request() };
         let answer = client.ask(first).await?;
-        // A page holds as many agents as can be changed at once.
+        // One page is enough, since it holds `AGENTS_MAX` agents.
         if answer.total > AGENTS_MAX as u64 {
             return Err(too_many(answer.total));
         }

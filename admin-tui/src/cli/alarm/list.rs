@@ -16,7 +16,7 @@ use crate::output::{
     Facts, Freshness, Printed, Table, are_tables_for_programs, duration, left, print, right, time,
 };
 
-/// The kind of the alarm of a queue that nobody serves.
+/// The id prefix of the alarm for a queue with no agents.
 pub(crate) const UNSERVED: &str = "queue-unserved:";
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure> {
@@ -24,7 +24,7 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure>
     let freshness = status.freshness().clone();
     // An island is its own leader, but monitoring must still see the lost quorum in the exit code.
     let failure = status.undecided().or_else(|| freshness.island.then(|| partitioned(&freshness)));
-    // Alarms say enough without the queues.
+    // The queues only add detail, so ignore a failure to read them.
     let queues: Vec<_> = Conversation::open(options)?
         .read(api::ListQueuesRequest { linearizable: read.linearizable, queue: None })
         .map_or_else(|_| Vec::new(), |answer| answer.queues)
@@ -50,21 +50,21 @@ fn partitioned(island: &Freshness) -> Failure {
 struct AlarmList {
     freshness: Freshness,
     alarms: Vec<Listed>,
-    /// Queues that somebody has closed. That is no alarm, but customers are turned away.
+    /// Manually closed queues. They raise no alarm, but turn customers away.
     closed_queues: Vec<ClosedQueue>,
 }
 
 #[derive(Debug, Serialize)]
 struct ClosedQueue {
     queue: String,
-    /// When it opens by itself.
+    /// When the queue reopens automatically.
     until_ms: u64,
     #[serde(skip)]
     words: String,
 }
 
 impl ClosedQueue {
-    /// None: nobody has closed it.
+    /// Returns `None` unless the queue was closed manually.
     fn of(row: &QueueRow) -> Option<Self> {
         let (until_ms, queue) = (row.shut_until()?, row.id.clone());
         let words = tr!(
@@ -81,7 +81,7 @@ impl ClosedQueue {
 struct Listed {
     #[serde(flatten)]
     alarm: AlarmRow,
-    /// Customers who wait in a queue that nobody serves. Null: another alarm.
+    /// The number of contacts waiting in an unserved queue. `None` for other alarms.
     unserved: Option<u32>,
 }
 
@@ -101,7 +101,7 @@ impl Listed {
     }
 }
 
-/// Says how many customers wait in a queue that nobody serves, and what to do.
+/// Formats the number of contacts waiting in an unserved queue, with advice.
 pub(crate) fn unserved_words(queue: &str, count: u32) -> String {
     tr!(
         "{queue}: {count} waiting, and nobody is there: get agents ready, or move some there",
@@ -117,11 +117,11 @@ impl Printed for AlarmList {
             left("SEVERITY"),
             right("FOR"),
             left("KNOWN TO").for_programs(),
-            // With the time for which they have it.
+            // Includes the time since the acknowledgement.
             left("KNOWN TO").for_people(),
             left("SHELVED"),
             left("WHAT"),
-            // People find it below.
+            // Human-readable output shows notes below the table.
             left("NOTE").for_programs(),
         ]);
         let now_ms = self.freshness.now_ms.saturating_add(self.freshness.frozen_ms());
@@ -145,7 +145,7 @@ impl Printed for AlarmList {
                 note,
             ]);
         }
-        // Only a leader that hears a majority raises alarms.
+        // Only a leader with a quorum raises alarms.
         let nothing = match (self.freshness.hears_a_leader(), &self.closed_queues[..]) {
             (false, _) => "what is wrong now is not known",
             (true, []) => "nothing is wrong",

@@ -1,4 +1,4 @@
-//! `quorumcall audit export`: a copy of the whole trail outside the cluster.
+//! `quorumcall audit export`: copies the whole audit log out of the cluster.
 
 use std::collections::BTreeSet;
 use std::fs::{File, OpenOptions, TryLockError};
@@ -24,9 +24,10 @@ use crate::options::Options;
 use crate::output::plain;
 use crate::terminal::Terminal;
 
-/// Two lines of a file at least: one has the old and the new value of an object, of 128 KiB each, and the command that undoes it.
+/// How much of the file's end to read. It covers at least two lines, each with an object's old and
+/// new value (128 KiB each) and the undo command.
 const TAIL_BYTES: u64 = 4 << 20;
-/// How each line begins, for syslog or not.
+/// The prefixes of JSON and syslog lines.
 const BEGINNINGS: [&[u8]; 2] = [b"{\"at_ms\":", b"<10"];
 
 /// Arguments of `quorumcall audit export`.
@@ -52,12 +53,12 @@ impl AuditExportArgs {
     }
 }
 
-/// Where the lines go.
+/// The destination of the export.
 enum To {
     File(PathBuf, File),
     /// A pipe, a device or an open descriptor.
     Stream(Part),
-    /// The command's answer.
+    /// The command's standard output, buffered.
     Text(String),
 }
 
@@ -65,7 +66,8 @@ impl To {
     /// Opens the target. Also returns the last entry of a regular file.
     fn open(args: &AuditExportArgs) -> Result<(Self, Option<Cursor>), Failure> {
         let path = &args.file;
-        // A cursor may advance only after the lines are written, and the answer is printed later.
+        // The cursor may advance only after the lines are written, but buffered output is printed
+        // later.
         if files::is_stdout(path) && args.cursor_file.is_none() {
             return Ok((Self::Text(String::new()), None));
         }
@@ -76,7 +78,7 @@ impl To {
         // Appending leaves no hole if the file is truncated meanwhile, and works on append-only files.
         let file = OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(path);
         let file = file.map_err(failed)?;
-        // Where files have no locks, nobody can tell.
+        // If the file system lacks locks, concurrent exports go undetected.
         if let Err(TryLockError::WouldBlock) = file.try_lock() {
             return Err(not_written(path, tr!("another export writes it now"), tr!("try again")));
         }
@@ -89,7 +91,7 @@ impl To {
         let mut lines = lines.rsplit(|byte| *byte == b'\n');
         let last = lines.find(|line| !line.trim_ascii().is_empty());
         let last = last.map(|line| read(line).ok_or_else(|| no_export(path))).transpose()?;
-        // An incomplete last line is written again, but only a line of ours is removed.
+        // Truncate and rewrite a partial last line, but only if it looks like part of an export.
         if !BEGINNINGS.iter().any(|ours| ours.starts_with(rest) || rest.starts_with(ours)) {
             return Err(no_export(path));
         }
@@ -113,12 +115,12 @@ impl To {
     }
 }
 
-/// The act on a line, whether it is for syslog or not.
+/// Parses the cursor from a JSON or syslog line.
 fn read(line: &[u8]) -> Option<Cursor> {
     serde_json::from_slice(json_of(line)?).ok()
 }
 
-/// The hashes of all acts in a file.
+/// Returns the hashes of all entries in a file.
 fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
     let failed = |error| Failure::unwritable(path, &error);
     let mut hashes = BTreeSet::new();
@@ -129,7 +131,8 @@ fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
     Ok(hashes)
 }
 
-/// Whether the trail still has an act. If not, it was deleted, or the cluster began anew from a backup of before.
+/// Returns whether the audit log still contains `act`. If not, the entry was deleted or the cluster
+/// was restored from an older backup.
 fn has_still(
     conversation: &Conversation,
     mut request: api::ListAuditRequest,
@@ -157,7 +160,8 @@ fn not_sent(server: &str, error: &io::Error) -> Failure {
     )
 }
 
-/// What would follow a hole stands in a file for good, as the next export goes on behind it.
+/// The error for an incomplete page. A gap in the file would be permanent, since the next export
+/// resumes after it.
 fn incomplete() -> Failure {
     Failure::new(
         ErrorCode::Unavailable,
@@ -170,7 +174,8 @@ fn incomplete() -> Failure {
     )
 }
 
-/// This program would leave out what it does not know.
+/// The error for a cluster whose feature level is newer than this binary, which would omit unknown
+/// data.
 fn too_old(version: u32) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
@@ -225,11 +230,12 @@ pub(super) fn run(
         args.cursor_file.is_none() && !args.file.exists() && !cursor::has_rotated_copy(&args.file);
     let (mut to, in_file) = To::open(args)?;
     let saved = match cursor_file.as_deref().map(Cursor::load).transpose() {
-        // The file's last line makes up for a damaged default cursor, which is then replaced.
+        // Fall back to the file's last line if the default cursor is damaged; the cursor is then
+        // rewritten.
         Err(_) if in_file.is_some() && args.cursor_file.is_none() => None,
         saved => saved?.flatten(),
     };
-    // The number of the last entry that the log server has already.
+    // The number of the last entry already sent to the log server.
     let mut sent = None;
     let last = match (in_file, &saved) {
         (Some(last), _) => last,
@@ -248,7 +254,8 @@ pub(super) fn run(
     let end = last.link();
     let (mut followed, mut preceding, mut reached) = (Followed::after(end), end, last.clone());
     let mut request = entries_since(last.at_ms);
-    // A cluster that begins anew goes on at the time of the backup, with the numbers of the acts that it lacks.
+    // A restored cluster resumes from the time of the backup, and reuses the numbers of the lost
+    // entries.
     let mut known = BTreeSet::new();
     let mut is_behind = match end {
         Some(end) if has_still(&conversation, request.clone(), end)? => false,
@@ -272,7 +279,7 @@ pub(super) fn run(
         for entry in page.entries {
             let (link, record) = (link_of(&entry), entry.record.clone().unwrap_or_default());
             let before = std::mem::replace(&mut preceding, link);
-            // Islands hand back acts of an earlier time, so only the order of the trail counts.
+            // Entries merged from an island can have earlier timestamps, so rely only on log order.
             if !is_behind {
                 is_behind = link == end;
                 continue;
@@ -290,7 +297,7 @@ pub(super) fn run(
             }
             match audit_record_from_stored(record) {
                 Ok(record) => broken.extend(followed.take(&record)),
-                // It is of a later release.
+                // The record is from a later release.
                 Err(_) => followed = Followed::after(link),
             }
             reached = Cursor::at(act);
@@ -298,7 +305,8 @@ pub(super) fn run(
             acts.push((line.act, json));
         }
         count += acts.len() as u64;
-        // What does not arrive does not come into the file, either: there, the next export goes on.
+        // Send before writing: the next export resumes from the file, so unsent entries must not be
+        // in it.
         if let Some(server) = &args.send_to {
             let new =
                 &acts[acts.partition_point(|(act, _)| sent.is_some() && act.number <= sent)..];
@@ -346,7 +354,7 @@ pub(super) fn run(
     Ok(keep_stdout_for_data(&args.file, Answer { text, failure }, terminal))
 }
 
-/// The hash from which that of an entry was computed, if `before` is its predecessor.
+/// Returns the hash that `link` is chained to, if `before` is its predecessor.
 fn previous_hash(before: Option<AuditLink>, link: Option<AuditLink>) -> Option<u128> {
     match link?.number {
         1 => Some(0),
@@ -354,12 +362,12 @@ fn previous_hash(before: Option<AuditLink>, link: Option<AuditLink>) -> Option<u
     }
 }
 
-/// An act as JSON, on one line.
+/// Serialises an entry as one line of JSON.
 fn json(line: &Line) -> Result<String, Failure> {
     serde_json::to_string(line).map_err(|error| Failure::unwritable(Path::new("-"), &error.into()))
 }
 
-/// The failure for a trail in which acts are missing or changed.
+/// The error for an audit log with missing or modified entries.
 fn gaps(broken: &[Broken]) -> Failure {
     let told = broken.iter().map(|broken| match broken {
         Broken::Missing(from, to) if from == to => tr!("act {from} is missing", from),
@@ -401,7 +409,7 @@ pub(super) mod tests {
     use crate::reconcile::Field;
     use crate::testing::Node;
 
-    /// Acts that follow each other.
+    /// Returns a hash chain of `count` audit records.
     pub fn acts(count: u64) -> Vec<AuditRecord> {
         let mut acts: Vec<AuditRecord> = Vec::new();
         for n in 1..=count {
@@ -418,7 +426,7 @@ pub(super) mod tests {
         acts
     }
 
-    /// Has a node tell these acts. The state has the last one of `all`.
+    /// Makes the node serve `acts`, with the last of `all` as the head of its audit log.
     pub fn has(node: &Node, acts: &[AuditRecord], all: &[AuditRecord]) {
         let mut inside = node.inside();
         let entry = |act: &AuditRecord| {
@@ -432,7 +440,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_file_goes_on_where_it_ended_though_its_last_line_was_cut_short() {
+    fn export_resumes_after_truncated_last_line() {
         let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
         let path = folder.path().join("trail.jsonl");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
@@ -460,14 +468,14 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_file_goes_on_when_the_cluster_began_anew_from_an_older_backup() {
+    fn export_resumes_after_restore_from_older_backup() {
         let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
         let path = folder.path().join("trail.jsonl");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
         has(&node, &all, &all);
         export().ok();
         let mut anew = all[..2].to_vec();
-        // The first one is that it began anew, at the time of the backup.
+        // The first entry records the recovery, with the backup's timestamp.
         for at in [all[1].at, LogTime(all[4].at.0 + 1)] {
             let mut act = AuditRecord { at, link: None, ..all[4].clone() };
             act.link = Some(AuditLink::after(anew.last().and_then(|last| last.link), &act));
@@ -485,14 +493,14 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_file_goes_on_behind_acts_that_an_island_has_handed_back() {
+    fn export_resumes_after_island_merge() {
         let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
         let path = folder.path().join("trail.jsonl");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
         has(&node, &all[..3], &all[..3]);
         assert!(export().starts_with("3 acts added"));
         let mut trail = all[..3].to_vec();
-        // The island's own is older than what the others did meanwhile.
+        // The island's entry is older than those the cluster wrote in the meantime.
         for at in [all[0].at, all[4].at] {
             let mut act = AuditRecord { at, link: None, ..all[3].clone() };
             act.link = Some(AuditLink::after(trail.last().and_then(|last| last.link), &act));
@@ -570,7 +578,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn one_export_at_a_time_writes_a_file() {
+    fn concurrent_exports_to_one_file_are_rejected() {
         let (node, all, folder) = (Node::start(), acts(1), tempfile::tempdir().expect("a folder"));
         let path = folder.path().join("trail.jsonl");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
@@ -585,7 +593,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn nothing_is_written_behind_a_hole_or_of_what_this_program_does_not_know() {
+    fn incomplete_log_or_newer_cluster_writes_nothing() {
         let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
         let path = folder.path().join("trail.jsonl");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
@@ -602,7 +610,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn missing_acts_are_told_and_the_others_written() {
+    fn missing_entries_are_reported_and_others_written() {
         let (node, all) = (Node::start(), acts(6));
         let export = || node.run(&["audit", "export", "-"]);
         has(&node, &[&all[..2], &all[3..]].concat(), &all);
@@ -618,7 +626,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn lines_for_syslog_are_as_rfc_5424_has_them() {
+    fn syslog_lines_follow_rfc_5424() {
         let (node, all) = (Node::start(), acts(2));
         has(&node, &all, &all);
         let ran = node.run(&["audit", "export", "-", "--syslog"]).ok();
@@ -629,7 +637,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn new_acts_are_sent_to_a_socket_or_by_tcp_and_again_if_nobody_takes_them() {
+    fn entries_are_sent_by_socket_or_tcp_and_retried() {
         let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
         let path = |name: &str| folder.path().join(name).display().to_string();
         let (file, log) = (path("trail.jsonl"), path("log"));
@@ -665,7 +673,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn an_act_that_is_too_long_for_a_socket_is_cut_and_those_behind_it_are_sent() {
+    fn oversized_entry_is_truncated_and_later_ones_sent() {
         let folder = tempfile::tempdir().expect("a folder");
         let log = folder.path().join("log");
         let socket = UnixDatagram::bind(&log).expect("a socket");

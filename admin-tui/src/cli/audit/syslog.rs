@@ -1,4 +1,4 @@
-//! Acts as lines for syslog, and the servers that take them.
+//! Formats audit entries for syslog and sends them to a log server.
 
 use std::io::{self, Write};
 use std::net::{Shutdown, TcpStream, ToSocketAddrs};
@@ -11,22 +11,23 @@ use serde_json::Value;
 
 use super::Act;
 
-/// Facility and severity, by RFC 5424: a note of the log audit, and a warning there.
+/// RFC 5424 priorities: facility "log audit", with severity "notice" for successes and "warning"
+/// for rejections.
 const DONE: u8 = 13 * 8 + 5;
 const REFUSED: u8 = 13 * 8 + 4;
-/// A server that takes no connection or reads nothing for so long does not answer.
+/// The timeout for connecting to, writing to and reading from the server.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(10);
 
-/// The length of an act that was cut, in bytes: rsyslog takes 8 KiB unless it is told otherwise.
+/// The maximum size of a truncated entry, in bytes. rsyslog accepts 8 KiB by default.
 const CUT_BYTES: usize = 8_000;
-/// Letters that are left of a long text then.
+/// The maximum number of characters per string in a truncated entry.
 const CUT_LETTERS: usize = 200;
 
 fn severity(act: &Act) -> u8 {
     if act.refused.is_some() { REFUSED } else { DONE }
 }
 
-/// The line of an act, whose JSON is there already, as RFC 5424 has it.
+/// Formats an entry and its JSON as an RFC 5424 line.
 pub(super) fn line(act: &Act, json: &str, cluster: &str) -> String {
     let severity = severity(act);
     let time = i64::try_from(act.at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
@@ -34,8 +35,8 @@ pub(super) fn line(act: &Act, json: &str, cluster: &str) -> String {
     format!("<{severity}>1 {time} {} quorumcall - audit - {json}", host_name(cluster))
 }
 
-/// The cluster's name as an RFC 5424 HOSTNAME: at most 255 printable ASCII characters. Readers of an export take the first `{`
-/// for the start of the JSON, so the name has none.
+/// Converts the cluster's name to an RFC 5424 HOSTNAME: at most 255 printable ASCII characters. `{`
+/// is removed because readers of an export take the first `{` as the start of the JSON.
 fn host_name(cluster: &str) -> String {
     let ascii = deunicode::deunicode(cluster);
     let words = ascii.split(|c: char| !c.is_ascii_graphic() || c == '{');
@@ -44,7 +45,7 @@ fn host_name(cluster: &str) -> String {
     if name.is_empty() { "-".to_owned() } else { name }
 }
 
-/// Sends acts with their JSON to a socket of this machine, or to `HOST:PORT`.
+/// Sends entries to a local socket or to `HOST:PORT`.
 pub(super) fn send(server: &str, acts: &[(Act, String)], cluster: &str) -> io::Result<()> {
     match acts.is_empty() {
         true => Ok(()),
@@ -53,7 +54,8 @@ pub(super) fn send(server: &str, acts: &[(Act, String)], cluster: &str) -> io::R
     }
 }
 
-/// Writes as syslog(3) does: behind these sockets, rsyslog and journald do not know the head of RFC 5424.
+/// Sends in the format of syslog(3), because rsyslog and journald do not parse RFC 5424 headers on
+/// local sockets.
 fn send_here(socket: &str, acts: &[(Act, String)]) -> io::Result<()> {
     let server = UnixDatagram::unbound()?;
     server.connect(socket)?;
@@ -69,12 +71,14 @@ fn send_here(socket: &str, acts: &[(Act, String)]) -> io::Result<()> {
     Ok(())
 }
 
-/// Whether a line is longer than the buffer of the socket, which has 208 KiB on Linux: it cannot be sent in parts.
+/// Returns whether the datagram exceeded the socket buffer (208 KiB on Linux). Datagrams cannot be
+/// split.
 fn is_too_long(error: &io::Error) -> bool {
     matches!(Errno::from_io_error(error), Some(Errno::MSGSIZE | Errno::NOBUFS))
 }
 
-/// An act that says that it was cut: long texts end with `…`, and changes are left out for which there is no room.
+/// Truncates an entry and marks it as `cut`: long strings end with `…`, and changes that do not fit
+/// are dropped.
 fn cut(json: &str) -> serde_json::Result<String> {
     let mut act: Value = serde_json::from_str(json)?;
     if let Some(fields) = act.as_object_mut() {
@@ -109,7 +113,7 @@ fn shorten(value: &mut Value) {
     }
 }
 
-/// Writes the length before each line, as RFC 6587 has it, and waits until the server has read all of them.
+/// Sends with RFC 6587 octet counting, and waits until the server has read everything.
 fn send_by_tcp(address: &str, acts: &[(Act, String)], cluster: &str) -> io::Result<()> {
     let mut lines = Vec::new();
     for (act, json) in acts {
@@ -122,12 +126,12 @@ fn send_by_tcp(address: &str, acts: &[(Act, String)], cluster: &str) -> io::Resu
     server.set_read_timeout(Some(ANSWERS_WITHIN))?;
     server.write_all(&lines)?;
     server.shutdown(Shutdown::Write)?;
-    // It says nothing, but closes the connection, too, once it has come to the end.
+    // The server sends nothing, but closes the connection once it has read to the end.
     io::copy(&mut server, &mut io::sink())?;
     Ok(())
 }
 
-/// Connects to the first address of a name that answers.
+/// Connects to the first reachable address of `name`.
 fn connect(name: &str) -> io::Result<TcpStream> {
     let mut failure = io::Error::from(io::ErrorKind::NotFound);
     for address in name.to_socket_addrs()? {

@@ -1,6 +1,6 @@
-//! `quorumcall audit undo`: takes back all that an act did.
+//! `quorumcall audit undo`: reverts all commands of an action.
 //!
-//! Somebody may have changed the same since then. That is left as it is, and the plan says who did it.
+//! Objects that were changed again since are left alone, and the plan shows who changed them.
 
 use std::io;
 
@@ -39,18 +39,18 @@ pub struct AuditUndoArgs {
 struct UndoPlan {
     freshness: Freshness,
     acts: Vec<Undone>,
-    /// What follows for customers and queues, in words.
+    /// Descriptions of the effects on customers and queues.
     consequences: Vec<String>,
 }
 
-/// A command to take back.
+/// A command to undo.
 #[derive(Debug, Serialize)]
 struct Undone {
     command: &'static str,
     subject: String,
-    /// The command that takes it back.
+    /// The inverse command line.
     undo: String,
-    /// Who has changed the same since then. Null: nobody.
+    /// The principal that has since changed the same object, if any.
     changed_by: Option<String>,
     #[serde(flatten)]
     outcome: Outcome,
@@ -59,7 +59,7 @@ struct Undone {
 }
 
 impl Undone {
-    /// `later`: what was done after the act. None: nothing takes it back.
+    /// Plans the undo of `act`, given the `later` entries. Returns `None` if it has no inverse.
     fn of(act: &Act, later: &[Act]) -> Option<Self> {
         let (undo, back) = (act.undo.clone()?, act.back.clone()?);
         let inverse = act.inverse.as_ref().map(|inverse| inverse.command);
@@ -83,7 +83,7 @@ impl UndoPlan {
         Self { freshness, acts: undone, consequences: Vec::new() }
     }
 
-    /// The commands that are left to take back.
+    /// Returns the commands that can still be undone.
     fn to_do(&self) -> impl Iterator<Item = &Undone> {
         self.acts.iter().filter(|act| act.changed_by.is_none())
     }
@@ -134,7 +134,7 @@ pub(super) fn run(
     })
 }
 
-/// The failure of a command. None: it was carried out.
+/// Returns the failure of a command, or `None` if it succeeded.
 fn failure(sent: &Sent) -> Option<Failure> {
     let failure = Failure::from_error(sent.answer.as_ref().err()?);
     Some(match failure.code {
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn all_that_an_act_did_is_taken_back_but_not_what_somebody_has_done_since() {
+    fn undo_reverts_whole_action_but_keeps_later_changes() {
         let node = Node::at_work();
         let for_an_hour = "--to general --for 1h --reason rush --yes";
         run(&node, &format!("agent move anna olha petro {for_an_hour}")).ok();
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn different_queues_of_several_agents_are_given_back_at_once() {
+    fn undo_restores_each_agents_own_queues() {
         let node = Node::at_work();
         run(&node, "agent move olha --serve billing=2,general=1 --reason usual --yes").ok();
         run(&node, "agent move anna olha --to post --reason mail --yes").ok();

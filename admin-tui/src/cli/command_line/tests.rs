@@ -24,12 +24,12 @@ fn queue(id: &str) -> QueueId {
 }
 
 #[test]
-fn the_end_of_an_island_names_its_city() {
+fn island_end_names_its_site() {
     let end = ClusterCommand::EndIsland { site: site() };
     assert_eq!(name_of(&end.into()), ("node island end", "lviv".to_owned()));
 }
 
-/// Commands that the command line has, each with its line.
+/// Returns commands that have a CLI equivalent, each with its expected line.
 fn commands() -> Vec<(Command, &'static str)> {
     let (expected, serial) = (None, Some(0xbeef));
     let (node, fewer) = (NodeId(2), true);
@@ -166,7 +166,7 @@ fn commands() -> Vec<(Command, &'static str)> {
 }
 
 #[test]
-fn each_line_is_one_that_the_command_line_takes_and_that_changes_something() {
+fn generated_lines_parse_as_mutating_commands() {
     for (command, expected) in commands() {
         let line = line_of(&command).unwrap_or_else(|| panic!("no line for {command:?}"));
         assert_eq!(shell_line(&line), format!("quorumcall {expected}"));
@@ -177,7 +177,7 @@ fn each_line_is_one_that_the_command_line_takes_and_that_changes_something() {
 }
 
 #[test]
-fn what_the_command_line_does_not_have_has_no_line() {
+fn commands_without_cli_equivalent_have_no_line() {
     for command in [
         SiteCommand::Delete { site: site(), expected: None }.into(),
         ConfigCommand::DeleteQueue { queue: queue("a"), successor: None, expected: None }.into(),

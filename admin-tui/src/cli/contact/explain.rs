@@ -1,7 +1,7 @@
-//! `quorumcall contact explain`: the history of a contact, and the next event.
+//! `quorumcall contact explain`: why a contact is in its current state, and what happens next.
 //!
-//! It takes three reads: the node's explanation, the contact's position, and the configuration of
-//! its queue. If they are of different moments, the answer has the age of the oldest.
+//! This takes three reads: the explanation, the contact's status, and its queue's configuration. If
+//! they reflect different log positions, the result reports the oldest.
 
 use acd::ids::ContactId;
 use client::{Client, ClientError};
@@ -35,11 +35,11 @@ pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String
     }
 }
 
-/// The cluster's answers about a contact.
+/// The responses to the reads about a contact.
 enum Answers {
     Live {
         why: Box<api::ExplainContactResponse>,
-        /// The contact's position.
+        /// The contact's status.
         place: Box<api::GetContactResponse>,
         /// The configuration of its queue, if the queue still exists.
         queue: Option<Box<stored::QueueConfig>>,
@@ -80,25 +80,26 @@ struct Story {
     contact: String,
     queue: String,
     stage: String,
-    /// Time since it entered the queue.
+    /// The time since the contact entered the queue.
     waited_ms: u64,
-    /// The arrival that counts for its place. Equal ones are ordered by number.
+    /// The effective arrival time, which determines the queue position. Ties are broken by sequence
+    /// number.
     effective_ms: i64,
-    /// The step that it has reached, from 0.
+    /// The zero-based routing step reached.
     step: u32,
-    /// Number of steps of its queue.
+    /// The number of routing steps in the queue.
     steps: u64,
-    /// Its position. Null: it was closed between the two reads.
+    /// The contact's status. `None` if it closed between the two reads.
     live: Option<ContactRow>,
     next: Next,
-    /// The offer by which an agent has it.
+    /// The current offer or assignment.
     with: Option<With>,
-    /// Failed offers, the latest last.
+    /// Failed offers, oldest first.
     past_offers: Vec<PastOffer>,
-    /// For a waiting contact: the number of agents that each rule excludes. Only the first rule
-    /// counts for an agent.
+    /// For a waiting contact, how many agents each rule excludes. An agent is counted only under
+    /// the first rule that applies.
     excluded: Vec<Exclusion>,
-    /// The first rule for each agent, sorted by id, at most 1,000 agents.
+    /// The first excluding rule for each of up to 1,000 agents, sorted by id.
     agents: Vec<ExcludedAgent>,
     #[serde(skip)]
     with_agents: bool,
@@ -107,11 +108,12 @@ struct Story {
 /// The next event of a contact.
 #[derive(Debug, Serialize)]
 struct Next {
-    /// step, spill, cool-down, preferred, scheduled, offer-timeout, or null: nothing by itself.
+    /// `step`, `spill`, `cool-down`, `preferred`, `scheduled` or `offer-timeout`. `None` if no
+    /// timed event is due.
     kind: Option<&'static str>,
-    /// Its time. Null: it does not depend on the clock.
+    /// When the event is due. `None` if it is not timed.
     at_ms: Option<u64>,
-    /// The text for people.
+    /// A human-readable description.
     text: String,
 }
 
@@ -236,7 +238,7 @@ impl Next {
     }
 }
 
-/// The timed event that is due at this time.
+/// Returns the kind and description of the timed event due at `at`.
 fn review(
     at: u64,
     why: &api::ExplainContactResponse,
@@ -264,7 +266,7 @@ fn review(
     }
 }
 
-/// The conditions of a step, in words.
+/// Describes the conditions of a routing step.
 fn step_text(step: &stored::Step) -> String {
     let mut parts = Vec::new();
     let skills = step.skills.iter().map(|needed| format!("{} {}", needed.skill, needed.level));
@@ -400,7 +402,7 @@ impl Printed for Story {
     }
 }
 
-/// The reason for a contact's place in the queue.
+/// Explains a contact's queue position.
 fn place_text(arrived_ms: u64, effective_ms: i64) -> String {
     let arrived = i64::try_from(arrived_ms).unwrap_or(i64::MAX);
     match u64::try_from(arrived.saturating_sub(effective_ms)) {
@@ -416,16 +418,16 @@ fn place_text(arrived_ms: u64, effective_ms: i64) -> String {
     }
 }
 
-/// A contact that is not live any more.
+/// A closed contact.
 #[derive(Debug, Serialize)]
 struct Over {
     freshness: Freshness,
     contact: String,
-    /// closed.
+    /// Always `closed`.
     stage: &'static str,
-    /// The end of the contact, if it was closed a short while ago.
+    /// The closing summary, if the contact closed recently.
     closed: Option<Closed>,
-    /// Records that the node keeps under this id, the latest first.
+    /// The node's records for this id, newest first.
     records: Vec<Record>,
 }
 

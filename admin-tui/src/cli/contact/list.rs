@@ -61,7 +61,7 @@ pub enum StageWord {
 }
 
 impl StageWord {
-    /// The node's word for the stage.
+    /// Returns the stage's name in the API.
     fn word(self) -> &'static str {
         match self {
             Self::Scheduled => "scheduled",
@@ -99,9 +99,9 @@ pub(super) fn run(options: &Options, args: &ContactListArgs) -> Result<String, F
 struct ContactList {
     freshness: Freshness,
     contacts: Vec<ContactRow>,
-    /// All matching contacts, on all pages.
+    /// The number of matching contacts across all pages.
     total: u64,
-    /// The value of --skip for the next page. Null: this is the last one.
+    /// The `--skip` value for the next page. `None` on the last page.
     next_skip: Option<u64>,
 }
 

@@ -97,36 +97,38 @@ impl ContactVerb {
 #[derive(Debug, Serialize)]
 struct ContactRow {
     id: String,
-    /// Its number in the cluster.
+    /// The cluster-wide sequence number.
     seq: u64,
-    /// voice, chat, email, message, callback, outgoing.
+    /// `voice`, `chat`, `email`, `message`, `callback` or `outgoing`.
     channel: &'static str,
-    /// The same of how it waits: a customer who was called back and is on the line waits as a caller.
+    /// The channel as which the contact waits. A callback whose customer is already on the line
+    /// waits as a voice call.
     #[serde(skip)]
     waits_as: &'static str,
-    /// The principal that enqueued it.
+    /// The principal that enqueued the contact.
     ingress: String,
-    /// scheduled, queued, stranded, offered, accepted, connected, held, wrap-up.
+    /// `scheduled`, `queued`, `stranded`, `offered`, `accepted`, `connected`, `held` or `wrap-up`.
     stage: String,
     arrived_ms: u64,
-    /// The arrival that counts for its place. Equal ones are ordered by number.
+    /// The effective arrival time, which determines the queue position. Ties are broken by sequence
+    /// number.
     effective_ms: i64,
-    /// Time when it entered its queue.
+    /// When the contact entered its queue.
     entered_queue_ms: u64,
-    /// Time since then, while it is unanswered. Null: it has been answered, or is not due yet.
+    /// The time waited in the queue. `None` if the contact has been answered or is not due yet.
     waited_ms: Option<u64>,
-    /// The step that it has reached, from 0.
+    /// The zero-based routing step reached.
     step: u32,
-    /// The offer by which an agent has it.
+    /// The current offer or assignment.
     with: Option<With>,
     failed_offers: u32,
     transfers: u32,
-    /// Whether its agent or ingress was lost during the conversation.
+    /// Whether the agent or ingress was lost during the conversation.
     orphaned: bool,
-    /// Whether nobody hears the agent.
+    /// Whether the agent is muted.
     muted: bool,
-    /// Waiting contacts of the queue in an earlier place. Null: it does not wait, or it is part of
-    /// a list.
+    /// The number of contacts ahead in the queue. `None` if the contact is not waiting, and in
+    /// listings.
     ahead: Option<u32>,
     #[serde(flatten)]
     now: client::live::Contact,
@@ -186,7 +188,7 @@ impl ContactRow {
         }
     }
 
-    /// The stage for people, with a warning if the contact is orphaned.
+    /// Returns the human-readable stage, with a warning if the contact is orphaned.
     fn stage_text(&self) -> String {
         let stage = language::text(&self.stage);
         match self.orphaned {
@@ -201,7 +203,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_who_was_not_answered_has_been_waiting() {
+    fn only_unanswered_contacts_have_waiting_time() {
         let row = |stage: &str| {
             let stored = api::ContactStatus {
                 stage: stage.into(),

@@ -1,4 +1,4 @@
-//! What is recorded of a contact, and how people read it.
+//! Contact records and their human-readable form.
 
 use std::iter;
 
@@ -12,7 +12,7 @@ use super::way::{Moment, still_wrap_up};
 use crate::labels;
 use crate::output::{Facts, ago, duration};
 
-/// Whether a record already has what became known beside it.
+/// Returns whether `record` already contains everything in the amendment.
 pub(super) fn repeats(said: &Amendment, record: &ClosedContact) -> bool {
     let has = |known: &Option<String>, said: &Option<String>| said.is_none() || said == known;
     said.csat.is_none()
@@ -23,7 +23,7 @@ pub(super) fn repeats(said: &Amendment, record: &ClosedContact) -> bool {
         && said.resolved.is_none_or(|said| Some(said) == record.resolved)
 }
 
-/// What became known beside the records, for people.
+/// Formats an amendment to a record.
 pub(super) fn later(said: &Amendment) -> String {
     let mut facts = Facts::default();
     if let Some(score) = said.csat {
@@ -57,30 +57,29 @@ pub(in crate::cli) struct Attribute {
     pub value: String,
 }
 
-/// The attributes that an ingress set. The cluster checked their form when it accepted the contact.
-/// Attributes in a form of a later release are not shown.
+/// Decodes the attributes set by the ingress, which the cluster validated on enqueue. Attributes in
+/// the format of a later release are omitted.
 pub(super) fn attributes(encoded: &[u8]) -> Vec<Attribute> {
     let items = stored::Attributes::decode(encoded).unwrap_or_default().items;
     let attribute = |stored::Attribute { name, value }| Attribute { name, value };
     items.into_iter().map(attribute).collect()
 }
 
-/// Adds a fact whose name is translated already. Translated again, an attribute `queue` would lose
-/// its name.
+/// Adds a fact without translating its name again, which would rename an attribute such as `queue`.
 fn translated_fact(facts: &mut Facts, name: &str, value: &str) {
     Language::English.within(|| {
         facts.fact(name, value);
     });
 }
 
-/// Adds a text with several lines, which stand below each other. Its name is translated already.
+/// Adds a multi-line text under an already translated name.
 pub(in crate::cli) fn fact_lines(facts: &mut Facts, name: &str, text: &str) {
     for (name, line) in iter::once(name).chain(iter::repeat("")).zip(text.lines()) {
         translated_fact(facts, name, line);
     }
 }
 
-/// The history of a contact, a line each.
+/// Adds a contact's history, one event per line.
 pub(super) fn way_facts(facts: &mut Facts, way: &[Moment]) {
     for (after, what) in way.iter().map(Moment::line) {
         translated_fact(facts, &tr!("after {duration}", duration = after), what);
@@ -93,13 +92,13 @@ pub(super) fn attribute_facts(facts: &mut Facts, attributes: &[Attribute]) {
     }
 }
 
-/// The summary of a contact that was closed a short while ago.
+/// The summary of a recently closed contact.
 #[derive(Debug, Serialize)]
 pub(super) struct Closed {
     pub(super) arrived_ms: u64,
     pub(super) closed_ms: u64,
     outcome: &'static str,
-    /// The agent who had it at the end.
+    /// The last agent to handle the contact.
     pub(super) agent: Option<String>,
     #[serde(skip)]
     pub(super) outcome_text: &'static str,
@@ -122,8 +121,8 @@ pub(in crate::cli) struct Record {
     token: Option<u64>,
     consult_of: Option<String>,
     pub attributes: Vec<Attribute>,
-    /// The contact's history. Empty: it waited until it was closed, or the record is older than
-    /// version 3 of the rules.
+    /// The contact's history. Empty if it only waited until it closed, or if the record predates
+    /// feature level 3.
     way: Vec<Moment>,
     #[serde(skip)]
     pub outcome_text: &'static str,
@@ -145,7 +144,7 @@ impl Record {
         }
     }
 
-    /// The record for people.
+    /// Returns the record in human-readable form.
     pub(super) fn facts(&self, now_ms: u64) -> Facts {
         let contact = &self.contact;
         let mut facts = Facts::default();
@@ -201,7 +200,7 @@ impl Record {
     }
 }
 
-/// The end of a contact: its time and outcome.
+/// Formats a contact's closing time and outcome.
 pub(super) fn ended(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
     format!("{}: {outcome}", ago(closed_ms, now_ms))
 }
@@ -210,7 +209,7 @@ pub(super) fn channel(channel: &str, priority: u32) -> String {
     tr!("{channel}, priority {priority}", channel = language::text(channel), priority)
 }
 
-/// The arrival of a contact: its time and site.
+/// Formats a contact's arrival time and site.
 pub(super) fn arrived(arrived_ms: u64, now_ms: u64, site: &str) -> String {
     tr!("{when} at {site}", when = ago(arrived_ms, now_ms), site)
 }
@@ -220,7 +219,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_tells_who_answered_after_how_long() {
+    fn record_shows_agent_and_wait() {
         let record = Record::of(&stored::ContactRecord {
             agent: Some("anna".into()),
             agent_site: Some("lviv".into()),
@@ -240,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_reads_as_release_5d74c742_told_it() {
+    fn record_json_matches_release_5d74c742() {
         use stored::moment::{Offered, What};
         let released = r#"{
             "seq": 19, "channel": "voice", "priority": 1, "ingress": "edge-lviv", "site": "lviv",
@@ -295,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn an_attribute_keeps_its_name_in_every_language() {
+    fn attribute_names_are_not_translated() {
         let record = Record {
             attributes: vec![Attribute { name: "queue".into(), value: "7".into() }],
             ..Record::of(&stored::ContactRecord::default())
@@ -305,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_tells_the_way_of_the_contact() {
+    fn record_shows_contact_history() {
         use stored::moment::{Offered, What};
         let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
         let offered = |agent: &str| Offered { agent: agent.into(), site: "lviv".into() };
@@ -333,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_tells_what_its_way_lacks() {
+    fn record_shows_gaps_in_history() {
         use stored::Plain;
         use stored::moment::{Offered, Shortened, What};
         let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };

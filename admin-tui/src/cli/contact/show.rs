@@ -29,7 +29,7 @@ pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, F
     };
     let records: Vec<_> = answer.records.iter().map(Record::of).collect();
     let mut amendments: Vec<_> = answer.amendments.iter().filter_map(Amendment::of).collect();
-    // A desktop that got no answer repeats its message, and the first ones may repeat the record.
+    // Desktops retry unacknowledged messages, and the earliest amendments may duplicate the record.
     amendments.dedup();
     let is_known =
         |said: &mut Amendment| records.iter().any(|record| repeats(said, &record.contact));
@@ -57,13 +57,13 @@ pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, F
     print(&shown, options.output)
 }
 
-/// A live contact with all that is known of it.
+/// A live contact with all its details.
 #[derive(Debug, Serialize)]
 pub(in crate::cli) struct Live {
     #[serde(flatten)]
     row: ContactRow,
     attributes: Vec<Attribute>,
-    /// What agents have written on it so far.
+    /// The agents' notes so far.
     notes: Option<String>,
     way: Vec<Moment>,
 }
@@ -78,7 +78,7 @@ impl Live {
         }
     }
 
-    /// The contact in a list of what was found.
+    /// Converts the contact to a search result.
     pub(in crate::cli) fn hit(self) -> Hit {
         let Self { row, attributes, .. } = self;
         Hit {
@@ -94,21 +94,21 @@ impl Live {
 #[derive(Debug, Serialize)]
 struct ContactShown {
     freshness: Freshness,
-    /// Its position. Null: it is not live.
+    /// The contact's status. `None` if it is not live.
     live: Option<ContactRow>,
-    /// Attributes from the ingress, while it is live.
+    /// The attributes set by the ingress, if the contact is live.
     attributes: Vec<Attribute>,
-    /// What agents have written on it so far, while it is live.
+    /// The agents' notes so far, if the contact is live.
     notes: Option<String>,
-    /// Its history so far, while it is live.
+    /// The history so far, if the contact is live.
     way: Vec<Moment>,
-    /// The end of the contact, if it was closed a short while ago.
+    /// The closing summary, if the contact closed recently.
     closed: Option<Closed>,
-    /// Records that the node keeps under this id, the latest first.
+    /// The node's records for this id, newest first.
     records: Vec<Record>,
-    /// Facts that became known beside its records, the latest first.
+    /// Amendments to the records, newest first.
     amendments: Vec<Amendment>,
-    /// Whether the node that answered may lack records or later additions.
+    /// Whether the responding node may be missing records or amendments.
     incomplete: bool,
 }
 
@@ -180,7 +180,7 @@ mod tests {
     use crate::testing::Node;
 
     #[test]
-    fn a_live_contact_is_shown_with_its_way_and_the_notes_of_its_agents() {
+    fn live_contact_shows_history_and_notes() {
         use stored::moment::{Offered, What};
         let node = Node::start();
         let offered = Offered { agent: "anna".into(), site: "lviv".into() };

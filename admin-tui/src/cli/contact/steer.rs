@@ -74,7 +74,7 @@ pub(super) fn to_queue(
     Flow { options, consent, terminal, out }.send(&conversation, plan, act)
 }
 
-/// Removes a contact that nobody will take.
+/// Removes an unanswered contact from its queue.
 pub(super) fn remove(
     options: &Options,
     args: &ContactRemoveArgs,
@@ -116,7 +116,7 @@ fn find(
     Ok((freshness, ContactRow::of(live, now_ms)))
 }
 
-/// The new queue of a contact.
+/// The queue that a contact is moved to.
 #[derive(Debug, Serialize)]
 struct Destination {
     id: String,
@@ -144,18 +144,20 @@ impl Destination {
 struct ContactPlan {
     freshness: Freshness,
     contact: String,
-    /// move, remove.
+    /// `move` or `remove`.
     action: &'static str,
     preconditions: Vec<Precondition>,
     consequences: Vec<String>,
     live: ContactRow,
-    /// The new queue. Null: the contact is removed.
+    /// The target queue. `None` if the contact is being removed.
     to: Option<Destination>,
 }
 
 impl ContactPlan {
-    /// The forecast tells what follows. The first three preconditions are facts that programs read in the plan, each by itself,
-    /// also from nodes that make no forecasts.
+    /// Plans a move, taking the consequences from the preview.
+    ///
+    /// The first three preconditions are computed locally, so that clients can read each one even
+    /// if the nodes do not support previews.
     fn to_queue(
         freshness: Freshness,
         live: ContactRow,
@@ -225,7 +227,8 @@ impl ContactPlan {
     }
 }
 
-/// Where a contact waits that is moved to a queue. The page of supervisors says the same (`gateway/pages/waiting.js`).
+/// Describes where a moved contact will wait. The supervisor web app uses the same wording
+/// (`gateway/pages/waiting.js`).
 fn moved(fate: &Fate, to: &Destination) -> Vec<String> {
     let Destination { id, waiting, agents, .. } = to;
     let mut all = vec![
@@ -244,7 +247,7 @@ fn moved(fate: &Fate, to: &Destination) -> Vec<String> {
     all
 }
 
-/// What it means that the queue is closed in which a contact waits then.
+/// Describes the consequence if the contact will wait in a closed queue.
 fn closed(fate: &Fate, to: &Destination) -> Option<&'static str> {
     match fate.callback {
         _ if to.open || fate.queue != to.id => None,
@@ -253,7 +256,7 @@ fn closed(fate: &Fate, to: &Destination) -> Option<&'static str> {
     }
 }
 
-/// The contact must be unanswered. Others belong to their agents.
+/// Requires the contact to be unanswered. Answered contacts belong to their agents.
 fn waits(live: &ContactRow) -> Precondition {
     let holds = !matches!(&*live.stage, "connected" | "held" | "wrap-up");
     let stage = language::text(&live.stage);
@@ -322,7 +325,7 @@ mod tests {
         QueueId::new(id).expect("a slug")
     }
 
-    /// Closes the queue `general`, with this setting for contacts that come meanwhile.
+    /// Closes the queue `general`, with `closed` as the treatment of new contacts.
     fn close(node: &Node, closed: Overflow) {
         let mut config =
             QueueConfig::new(queue("general"), Label::new("General").expect("a label"));
@@ -342,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn a_waiting_contact_is_moved_to_another_queue() {
+    fn waiting_contact_is_moved_to_another_queue() {
         let node = Node::at_work();
         let general = ["contact", "move", "c-3", "--to", "general"];
         let plan = node.run(&[&general[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
@@ -363,12 +366,12 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_queue_does_with_a_contact_what_the_plan_says() {
+    fn move_to_closed_queue_matches_plan() {
         let node = Node::at_work();
         let config = QueueConfig::new(queue("sales"), Label::new("Sales").expect("a label"));
         node.inside().must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
         let to_general = ["contact", "move", "c-3", "--to", "general"];
-        // The contact is in `billing`, and would come back there.
+        // The contact is in `billing` and would overflow straight back.
         for closed in [Overflow::Reject, Overflow::Queue(queue("billing"))] {
             close(&node, closed);
             let ran = node.run(&[&to_general[..], &["--yes"]].concat());
@@ -400,9 +403,9 @@ mod tests {
         }
     }
 
-    /// The queue to which the closed one sends its contacts may be closed, too.
+    /// The overflow target of a closed queue may itself be closed.
     #[test]
-    fn a_move_that_ends_before_closed_doors_is_not_planned() {
+    fn move_is_blocked_if_overflow_queue_is_closed() {
         let node = Node::at_work();
         let config = QueueConfig::new(queue("sales"), Label::new("Sales").expect("a label"));
         node.inside().must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
@@ -422,7 +425,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_forecast_a_plan_says_so_and_is_carried_out() {
+    fn move_without_preview_warns_and_proceeds() {
         let node = Node::at_work();
         node.inside().fault = Fault::KnowsNoPreviews;
         let ran = node.run(&["contact", "move", "c-3", "--to", "general", "--yes"]).ok();
@@ -431,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_was_called_back_and_is_on_the_line_is_moved_as_a_caller() {
+    fn connected_callback_is_moved_as_voice_call() {
         let node = Node::at_work();
         let move_to_general =
             || node.run(&["contact", "move", "c-3", "--to", "general", "--dry-run"]);
@@ -456,7 +459,7 @@ mod tests {
     }
 
     #[test]
-    fn before_version_3_of_the_rules_a_contact_waits_in_a_closed_queue() {
+    fn contact_waits_in_closed_queue_below_feature_level_3() {
         let node = Node::at_work();
         close(&node, Overflow::Reject);
         node.inside().boards.preview = Some(previewed(Ok(Fate {
@@ -475,7 +478,7 @@ mod tests {
     }
 
     #[test]
-    fn a_contact_is_removed_for_a_reason_and_its_offer_taken_back() {
+    fn removal_needs_reason_and_withdraws_offer() {
         let node = Node::at_work();
         let remove = ["contact", "remove", "c-1", "--yes"];
         let unexplained = node.run(&remove);
@@ -487,7 +490,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_in_conversation_is_left_there() {
+    fn connected_contact_cannot_be_removed() {
         let node = Node::at_work();
         node.inside().boards.contacts[0].stage = "connected".into();
         let id = node.inside().boards.contacts[0].id.clone();

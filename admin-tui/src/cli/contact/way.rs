@@ -1,4 +1,4 @@
-//! The history of a contact, moment by moment.
+//! The event history of a contact.
 
 use language::tr;
 use proto::stored::v1 as stored;
@@ -9,7 +9,7 @@ use stored::{OverflowCause, Plain};
 use crate::labels;
 use crate::output::duration;
 
-/// One event of a contact.
+/// An event in a contact's history.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub(in crate::cli) struct Moment {
     #[serde(flatten)]
@@ -19,7 +19,7 @@ pub(in crate::cli) struct Moment {
 }
 
 impl Moment {
-    /// None: it is of a later release.
+    /// Returns `None` if the event is from a later release.
     pub(super) fn of(stored: &stored::Moment) -> Option<Self> {
         let mut told = client::record::Moment::of(stored)?;
         told.what = labels::known(told.what);
@@ -27,13 +27,14 @@ impl Moment {
         Some(Self { told, text: text(stored.what.as_ref()?) })
     }
 
-    /// The text for people, with the time since the arrival.
+    /// Returns the time since arrival and the description, both human-readable.
     pub(super) fn line(&self) -> (String, &str) {
         (duration(self.told.after_ms), &self.text)
     }
 }
 
-/// The agents who passed a contact on and still wrapped up when it was closed, as far as the way tells.
+/// Returns the agents who, according to the history, transferred the contact and were still in
+/// wrap-up when it closed.
 pub(super) fn still_wrap_up(way: &[Moment]) -> Vec<&str> {
     let mut left: Vec<&str> = Vec::new();
     let (mut last, mut is_passed_on) = (None, false);
@@ -47,7 +48,8 @@ pub(super) fn still_wrap_up(way: &[Moment]) -> Vec<&str> {
                     left.remove(done);
                 }
             }
-            // They may have wrapped up since, and others may have had it.
+            // During the omitted events, agents may have finished wrap-up and others may have
+            // handled the contact.
             "left-out" => {
                 left.clear();
                 last = None;
@@ -59,7 +61,7 @@ pub(super) fn still_wrap_up(way: &[Moment]) -> Vec<&str> {
     left
 }
 
-/// A moment for people.
+/// Describes an event.
 fn text(what: &What) -> String {
     match what {
         What::Enqueued(queue) => tr!("waits in {queue}", queue),

@@ -1,4 +1,4 @@
-//! `quorumcall context`: clusters by name, each with an identity and the addresses of nodes.
+//! `quorumcall context`: named pairs of an identity and node addresses.
 
 use std::path::PathBuf;
 
@@ -93,7 +93,7 @@ fn add(
             remedy,
         )
     };
-    // The identity of another context does not apply to a new one.
+    // A new context does not inherit the identity of the current context.
     let given = options.identity.clone().or_else(|| environment.identity.clone());
     let path = given.unwrap_or_else(identity_here);
     let identity = std::path::absolute(&path).map_err(|error| {
@@ -129,9 +129,9 @@ fn add(
 #[derive(Debug, Serialize)]
 struct Row {
     name: String,
-    /// The path of the identity file, absolute.
+    /// The absolute path of the identity file.
     identity: PathBuf,
-    /// Addresses of nodes. Empty: the identity names them.
+    /// Node addresses. If empty, those in the identity file are used.
     endpoints: Vec<String>,
     /// Whether this is the default context.
     in_use: bool,
@@ -145,7 +145,7 @@ impl Row {
     }
 }
 
-/// The outcome for a context.
+/// The result of a context command.
 #[derive(Debug, Serialize)]
 struct Told {
     #[serde(flatten)]

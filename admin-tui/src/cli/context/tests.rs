@@ -14,7 +14,7 @@ fn store_in(folder: &std::path::Path) -> Store {
     Store::in_folder(folder.join("quorumcall"))
 }
 
-/// Two contexts. `here` is in use.
+/// Creates two contexts, with `here` as the current context.
 fn two(folder: &std::path::Path) -> Environment {
     let context = |name: &str| Context {
         identity: PathBuf::from(format!("/{name}.identity")),
@@ -31,7 +31,7 @@ fn two(folder: &std::path::Path) -> Environment {
 }
 
 #[test]
-fn what_is_named_goes_before_the_context_in_use() {
+fn explicit_options_override_current_context() {
     let folder = tempfile::tempdir().expect("a folder");
     let bare = two(folder.path());
     let context = Environment { context: Some("there".into()), ..bare.clone() };
@@ -55,7 +55,7 @@ fn what_is_named_goes_before_the_context_in_use() {
 }
 
 #[test]
-fn a_file_that_cannot_be_read_is_told_and_left_as_it_is() {
+fn unreadable_file_is_reported_and_preserved() {
     let folder = tempfile::tempdir().expect("a folder");
     let environment = two(folder.path());
     let path = folder.path().join("quorumcall/contexts.toml");
@@ -72,12 +72,12 @@ fn a_file_that_cannot_be_read_is_told_and_left_as_it_is() {
         assert_eq!(changed.map_err(|failure| failure.code), Err(ErrorCode::Contexts));
         assert_eq!(std::fs::read_to_string(&path).expect("there"), damaged);
     }
-    // With an identity, no context is needed.
+    // An explicit identity needs no context.
     options(&["--identity", "me"]).access_in(&environment).expect("known");
 }
 
 #[test]
-fn whoever_was_interrupted_leaves_nothing_in_the_way() {
+fn interrupted_write_does_not_block_later_updates() {
     let folder = tempfile::tempdir().expect("a folder");
     two(folder.path());
     std::fs::write(folder.path().join("quorumcall/contexts.toml.new"), "half").expect("writable");

@@ -37,23 +37,23 @@ pub struct CustomerEraseArgs {
     pub consent: Consent,
 }
 
-/// The most live contacts that a plan names to people.
+/// The maximum number of live contacts named in a human-readable plan.
 const LIVE_NAMED: usize = 10;
 
 #[derive(Debug, Serialize)]
 struct ErasePlan {
     freshness: Freshness,
     customer: String,
-    /// Closed contacts.
+    /// The number of closed contacts.
     contacts: usize,
-    /// Closed contacts with a recording.
+    /// The number of closed contacts with a recording.
     recordings: usize,
-    /// Contacts that are not over yet.
+    /// The ids of live contacts.
     live: Vec<String>,
-    /// Whether the nodes that answered may lack records.
+    /// Whether the responding nodes may be missing records.
     incomplete: bool,
     consequences: Vec<String>,
-    /// The file that has the list of erased customers by now. None: there is none.
+    /// The file to which the erasure list was written, if any.
     #[serde(skip)]
     listed_in: Option<PathBuf>,
 }
@@ -124,8 +124,9 @@ pub(super) fn run(
         true => super::nothing_recorded(&alike),
         false => tr!("reports keep their numbers, without these contacts behind them").to_owned(),
     };
-    // Backups may still have somebody of whom nothing is recorded, so that alone is no obstacle. But whoever writes a number as it
-    // is dialled, or without the `+`, means the one with a country code.
+    // A customer without records may still be in backups, so that alone does not block erasure. But
+    // a number in dialled form, or without the `+`, most likely means the recorded number with a
+    // country code.
     let digits = without_fillers(customer);
     let is_whole = |number: &String| number.strip_prefix('+') == Some(digits.as_str());
     let is_dialled = customer.starts_with(['0', '(']) || alike.iter().any(is_whole);
@@ -138,7 +139,7 @@ pub(super) fn run(
         )
     });
     let mut consequences = vec![tr!("this CANNOT BE UNDONE").to_owned(), then];
-    // If another node has them, the erasure finds it.
+    // If another node has the records, the erasure finds them there.
     let lacking = records.incomplete.then(|| {
         tr!("some records are missing or damaged: if no node has them, recordings that only they \
              name are KEPT, and so are damaged files")
@@ -180,7 +181,7 @@ pub(super) fn run(
     let out: &mut dyn Write = if list_to_stdout.is_some() { &mut stderr } else { out };
     let flow = Flow { options, consent, terminal: &mut *terminal, out };
     let answer = flow.carry_out(proposal, |report, reason, _| {
-        // A file that cannot be written is found out before anybody is erased.
+        // Detect an unwritable file before erasing anything.
         let part = erased.as_deref().map(Part::create).transpose()?;
         let sent = Sent::by(&conversation, |client, request| async move {
             let reason = reason.as_ref().map(|reason| reason.as_str());
@@ -206,13 +207,13 @@ pub(super) fn run(
     })
 }
 
-/// Whether the customer is to be called back, and nobody has reached them.
+/// Returns whether the contact is a callback that has not reached the customer yet.
 fn is_due(live: &api::ContactStatus) -> bool {
     let is_reached = ["connected", "held", "wrap-up"].contains(&live.stage.as_str());
     live.channel() == Channel::Callback && live.waits_as.is_none() && !is_reached
 }
 
-/// Names some contacts. None: there are none.
+/// Lists the ids of up to `LIVE_NAMED` contacts. Returns `None` if there are none.
 fn named(contacts: &[&api::ContactStatus]) -> Option<String> {
     let mut named: Vec<_> = contacts.iter().take(LIVE_NAMED).map(|it| it.id.as_str()).collect();
     if contacts.len() > LIVE_NAMED {
@@ -238,7 +239,7 @@ mod tests {
     use crate::testing::Node;
 
     #[test]
-    fn a_customer_is_erased_and_on_the_list_by_a_hash() {
+    fn erased_customer_is_listed_by_hash() {
         let node = Node::at_work();
         let none = node.run(&["customer", "erased"]).ok();
         assert!(none.out.starts_with("# ") && !none.out.contains("\nkey"), "{}", none.out);
@@ -269,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_erased_by_a_number_without_its_country_code_if_there_is_one_with_it() {
+    fn erasure_rejects_number_missing_its_country_code() {
         let node = Node::at_work();
         node.inside().boards.alike = vec![caller("+380441234567")];
         let erase = |customer| node.run(&["customer", "erase", customer, "--yes"]);
@@ -286,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_says_that_recordings_may_be_kept_of_which_no_node_knows() {
+    fn plan_warns_that_unknown_recordings_may_remain() {
         let node = Node::at_work();
         let plan = || node.run(&["customer", "erase", "+380441234567", "--dry-run"]).ok().out;
         let warning = "some records are missing or damaged";
@@ -296,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_erases_a_customer_gets_the_list_in_a_file_or_is_told_to_keep_it() {
+    fn erasure_writes_list_or_advises_keeping_it() {
         let node = Node::at_work();
         let file = node.file("erased.txt", "of yesterday");
         let path = file.to_str().expect("UTF-8");

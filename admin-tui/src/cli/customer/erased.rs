@@ -1,4 +1,5 @@
-//! `quorumcall customer erased`: the list for a file outside the cluster, and the proof that one customer was erased.
+//! `quorumcall customer erased`: the erasure list to keep outside the cluster, and proof of a
+//! single erasure.
 
 use std::collections::BTreeSet;
 
@@ -38,11 +39,11 @@ pub(super) fn run(options: &Options, args: &CustomerErasedArgs) -> Result<String
 /// All erased customers.
 #[derive(Serialize)]
 struct Erased {
-    /// The key of the hashes, 32 digits. Null: no customer was erased.
+    /// The hash key, as 32 hex digits. `None` if no customer has been erased.
     key: Option<String>,
-    /// Hashes, 32 digits each.
+    /// The customers' hashes, as 32 hex digits each.
     customers: Vec<String>,
-    /// References of their recordings.
+    /// References to the customers' recordings.
     recordings: BTreeSet<String>,
     #[serde(skip)]
     list: ErasedList,
@@ -68,19 +69,19 @@ impl Printed for Erased {
 /// The proof that a customer was erased.
 #[derive(Serialize)]
 struct Proof {
-    /// The hash that stands for the customer in the audit trail and in the list.
+    /// The hash that identifies the customer in the audit log and the erasure list.
     customer: String,
-    /// Index of the log entry that erased them last.
+    /// The log index of the most recent erasure.
     index: u64,
-    /// What the audit trail says of it. Null: it is not kept any longer, or `incomplete`.
+    /// The audit entry. `None` if it has expired, or if `incomplete` is set.
     act: Option<Act>,
-    /// Whether the node that answered may only lack the act.
+    /// Whether the audit entry may merely be missing from the responding node.
     incomplete: bool,
 }
 
 impl Proof {
     fn find(conversation: &Conversation, name: &str) -> Result<Self, Failure> {
-        // A node that is behind may not know it yet.
+        // A lagging node may not have applied the erasure yet.
         let list = all(conversation, ReadArgs { linearizable: true })?;
         let hashes = list
             .key
@@ -100,7 +101,7 @@ impl Proof {
         })?;
         let customer = hex(hash);
         let (acts, incomplete) = acts_of(conversation, index)?;
-        // A restore erases many at once.
+        // A restore erases many customers in one entry.
         let is_theirs = |act: &Act| act.subject.split(", ").any(|erased| erased == customer);
         let act = acts.into_iter().find(is_theirs);
         let incomplete = incomplete && act.is_none();
@@ -135,7 +136,7 @@ fn hex(number: u128) -> String {
     format!("{number:032x}")
 }
 
-/// All erased customers, as the list outside the cluster has them.
+/// Reads the complete erasure list.
 pub(super) fn all(conversation: &Conversation, args: ReadArgs) -> Result<ErasedList, Failure> {
     let mut list = ErasedList::default();
     let mut after = None;
@@ -143,7 +144,7 @@ pub(super) fn all(conversation: &Conversation, args: ReadArgs) -> Result<ErasedL
         let ask = api::ListErasuresRequest { linearizable: args.linearizable, after };
         let page = conversation.read(ask)?;
         list.key = page.key.as_deref().map(number).transpose()?;
-        // Nodes of earlier releases do not tell it.
+        // Nodes of earlier releases do not report the epoch.
         list.epoch = Some(page.epoch).filter(|epoch| *epoch > 0);
         for erasure in page.customers {
             list.customers.insert(number(&erasure.customer)?, Some(erasure.index));
@@ -174,7 +175,7 @@ mod tests {
     use crate::testing::{ADMIN, Node, principal};
 
     #[test]
-    fn whoever_can_name_an_erased_customer_finds_the_proof_in_the_audit_trail() {
+    fn erasure_proof_is_found_by_customer_name() {
         const CUSTOMER: &str = "+380441234567";
         let node = Node::at_work();
         let proof = |more: &[&str]| {

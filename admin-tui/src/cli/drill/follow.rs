@@ -1,5 +1,5 @@
-//! Follows a drill and measures how long the cluster does not answer. The drill belongs to the
-//! cluster and continues without this program.
+//! Follows a drill and measures how long the cluster is unresponsive. The drill runs in the cluster
+//! and continues if this process exits.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,12 +16,12 @@ use crate::output::{duration, incomplete, plain};
 use crate::stop::Stop;
 use crate::terminal::Terminal;
 
-/// Time between two requests.
+/// The polling interval.
 const ASK_EVERY: Duration = Duration::from_millis(100);
-/// Time limit for an answer of the remaining nodes.
+/// The timeout for requests to the remaining nodes.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// A client for the nodes of the other cities.
+/// Creates a client for the nodes outside `site`.
 pub(super) fn others(
     conversation: &Conversation,
     cluster: &api::ClusterStatus,
@@ -32,7 +32,7 @@ pub(super) fn others(
         nodes.map(|node| node.address.clone()).filter(|address| !address.is_empty())
     };
     let drilled: BTreeSet<String> = addresses(true).collect();
-    // The named addresses are certainly reachable from here.
+    // Prefer the configured addresses, which are known to be reachable from here.
     let named = conversation.endpoints().iter();
     let mut ways: Vec<String> = named.filter(|way| !drilled.contains(*way)).cloned().collect();
     for address in addresses(false) {
@@ -43,19 +43,19 @@ pub(super) fn others(
     Ok(Client::only_at(conversation.identity(), &ways, PATIENCE)?)
 }
 
-/// The end of a drill, and the longest time without an answer.
+/// The result of following a drill to its end.
 pub(super) struct Followed {
-    /// The last answer of a node.
+    /// The last response.
     pub answer: api::GetDrillResponse,
-    /// The longest time between two answers.
+    /// The longest gap between two responses.
     pub seen_ms: u64,
 }
 
-/// Waits until the record of a drill is closed, and reports its progress.
+/// Waits until the drill's record is closed, reporting progress.
 ///
 /// # Errors
 ///
-/// Ctrl-C, or the cluster does not know the drill.
+/// Fails on Ctrl-C, or if the cluster does not know the drill.
 pub(super) async fn until_over(
     others: Client,
     drill: u64,
@@ -73,7 +73,7 @@ pub(super) async fn until_over(
     let mut answered = Instant::now();
     let mut longest = Duration::ZERO;
     loop {
-        // A linearizable answer proves that the cluster can decide.
+        // A linearizable read proves that the cluster has a quorum.
         let answer = tokio::select! {
             biased;
             () = stop.asked() => return Err(interrupted(drill)),
@@ -110,7 +110,8 @@ pub(super) async fn until_over(
     }
 }
 
-/// The progress in words. It has no running time, because that would print a new line each second.
+/// Describes the drill's progress. Omits the elapsed time, which would print a new line every
+/// second.
 fn progress(told: &DrillTold) -> String {
     let since = |at: u64| duration(at.saturating_sub(told.times.fault_ms));
     let times = &told.times;

@@ -1,4 +1,4 @@
-//! Goals for the times of a lost city, as `docs/sizing.md` has them, and whether a drill reached them.
+//! The failover time targets from `docs/sizing.md`, and whether a drill met them.
 
 use language::tr;
 use serde::Serialize;
@@ -6,35 +6,36 @@ use serde::Serialize;
 use super::report::Times;
 use crate::output::duration;
 
-/// Goals for the first offer elsewhere after the loss of the leader's city, by the profile of the nodes, which they do
-/// not report.
+/// Targets for the first offer at another site after the leader's site is lost, by node profile.
+/// Nodes do not report their profile.
 pub(crate) const OFFER_GOALS_MS: [(&str, u64); 3] =
     [("city", 800), ("metro", 1_300), ("wan", 4_000)];
-/// A city counts as lost after 3 s of silence, and the leader notes it with one of its next heartbeats.
+/// A site is declared lost after 3 s without a response, on one of the leader's next heartbeats.
 const LOST_MS: u64 = 4_000;
-/// The same after an election, as the new leader counts from its own beginning.
+/// The detection target after an election: the new leader counts from the start of its term.
 const LOST_AFTER_ELECTION_MS: u64 = 6_000;
 
-/// The time after which a city has to count as lost.
+/// Returns the time within which a site must be declared lost.
 pub(crate) fn lost_goal_ms(has_new_leader: bool) -> u64 {
     if has_new_leader { LOST_AFTER_ELECTION_MS } else { LOST_MS }
 }
 
-/// A goal for a time of a drill.
+/// A target for one of a drill's timings.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Goal {
-    /// detected_ms, first_offer_ms.
+    /// `detected_ms` or `first_offer_ms`.
     pub time: &'static str,
-    /// The profile of the nodes for which it is: city, metro, wan. Null: for all.
+    /// The node profile that the target applies to: `city`, `metro` or `wan`. `None` for all
+    /// profiles.
     pub profile: Option<&'static str>,
-    /// The longest time since the fault.
+    /// The maximum time after the fault.
     pub limit_ms: u64,
-    /// Whether it was reached. Null: that is still open.
+    /// Whether the target was met. `None` if undecided.
     pub met: Option<bool>,
 }
 
 impl Goal {
-    /// The goals for the times of a drill. `is_over`: nothing more is reached.
+    /// Evaluates all targets. If `is_over`, a milestone that was not reached counts as missed.
     pub(super) fn all(times: &Times, is_over: bool) -> Vec<Self> {
         let met = |at: Option<u64>, limit_ms| match at {
             Some(at) => Some(at.saturating_sub(times.fault_ms) <= limit_ms),
@@ -47,7 +48,7 @@ impl Goal {
             limit_ms: lost_ms,
             met: met(times.detected_ms, lost_ms),
         };
-        // Otherwise another city led, and offers went on.
+        // Without a leader change, offers were never interrupted.
         let offers = OFFER_GOALS_MS.into_iter().filter(|_| times.leader.is_some());
         let offers = offers.map(|(profile, limit_ms)| Self {
             time: "first_offer_ms",
@@ -58,14 +59,14 @@ impl Goal {
         std::iter::once(lost).chain(offers).collect()
     }
 
-    /// The goal for people: `metro 1.3s`.
+    /// Formats the target, such as `metro 1.3s`.
     fn words(&self) -> String {
         let limit = duration(self.limit_ms);
         self.profile.map_or_else(|| limit.clone(), |profile| format!("{profile} {limit}"))
     }
 }
 
-/// The goals for a time, and whether they were reached, each for a cell of a table.
+/// Returns two table cells for a timing: its targets and the verdict.
 pub(super) fn verdict(goals: &[Goal], time: &str) -> [String; 2] {
     let goals: Vec<_> = goals.iter().filter(|goal| goal.time == time).collect();
     if goals.is_empty() {
@@ -108,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn each_time_has_a_verdict_for_the_profiles_whose_goal_it_reaches() {
+    fn verdict_names_profiles_whose_target_is_met() {
         let told = |times: &Times, is_over, time| {
             let [goal, verdict] = verdict(&Goal::all(times, is_over), time);
             format!("{goal}: {verdict}")
@@ -123,7 +124,7 @@ mod tests {
         let never = times(true, None, None);
         assert_eq!(told(&never, false, "first_offer_ms"), format!("{goals}: not yet"));
         assert_eq!(told(&never, true, "first_offer_ms"), format!("{goals}: MISSED"));
-        // The leader was elsewhere.
+        // The leader was at another site.
         let calm = times(false, Some(4_100), Some(1_010));
         assert_eq!(told(&calm, true, "detected_ms"), "4s: met");
         assert_eq!(told(&calm, true, "first_offer_ms"), "–: –");

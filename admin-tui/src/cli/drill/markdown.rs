@@ -1,4 +1,4 @@
-//! The report of a drill in Markdown, in the language of the reader.
+//! Renders a drill report as localised Markdown.
 
 use language::{in_context, received, text, tr};
 
@@ -113,7 +113,7 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
     report
 }
 
-/// What the terminal saw on which this is printed.
+/// Describes the outage as observed by this terminal.
 fn seen(drill: &DrillTold) -> String {
     if let Some(ms) = drill.recovery.seen_by_this_terminal_ms {
         return tr!(
@@ -134,7 +134,7 @@ fn seen(drill: &DrillTold) -> String {
     )
 }
 
-/// What a city did that was cut off and served its own callers.
+/// Describes what a partitioned site did in island mode.
 fn alone(drill: &DrillTold, island: &Island) -> Vec<String> {
     let mut all = Vec::new();
     for GivenBackRow { began_ms, at_ms, whole, closed, live, .. } in &island.given_back {
@@ -176,7 +176,7 @@ fn stops(drill: &DrillTold) -> String {
     all.join("; ")
 }
 
-/// The times, each with its name among the goals. Empty: there is none for it.
+/// Returns each milestone's label, time and target name. The name is empty if there is no target.
 fn moments(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
     let (leader, led) = match &times.leader {
         Some(Leader { node, site, at_ms, .. }) => {

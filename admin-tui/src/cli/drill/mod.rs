@@ -1,12 +1,12 @@
-//! `quorumcall drill`: rehearsed failures.
+//! `quorumcall drill`: failover drills.
 //!
 //! ```text
-//! read (linearizable) → plan: preconditions, impact, consequences → consent → Start → follow it
-//!                       (a read ten times a second: how long nobody answers) → report
+//! read (linearizable) → plan: preconditions, impact, consequences → confirmation → Start → follow
+//!                       (ten reads per second, to measure the outage) → report
 //! ```
 //!
-//! A drill belongs to the cluster. It continues and ends without this program, and the cluster
-//! keeps its report. This program adds its own measurements.
+//! A drill runs in the cluster: it continues and ends without this process, and the cluster keeps
+//! its report. This process adds its own measurements.
 
 mod follow;
 mod goals;
@@ -98,12 +98,12 @@ pub struct SiteLossArgs {
     pub consent: Consent,
 }
 
-/// A condition that ends a drill before its time.
+/// A condition that aborts a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
     /// A contact waits longer than this.
     LongestWait(Millis),
-    /// The service level falls below this share, in percent.
+    /// The service level falls below this percentage.
     ServiceLevel(u8),
 }
 
@@ -148,7 +148,7 @@ fn parse_rule(text: &str) -> Result<Rule, String> {
     rule.ok_or_else(|| tr!("write `longest-wait=60s` or `service-level=80%`").into())
 }
 
-/// The last rule of each kind counts.
+/// Combines the rules. The last of each kind wins.
 fn stop_rule(rules: &[Rule]) -> StopRule {
     let mut stop = StopRule::default();
     for rule in rules {
@@ -192,16 +192,16 @@ pub(crate) fn drill_report(
     answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))
 }
 
-/// What a console saw of a drill: the boards that came meanwhile.
+/// What a console observed during a drill, based on the dashboard snapshots it received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Watched {
-    /// The number of the drill.
+    /// The drill's id.
     pub drill: u64,
-    /// Log time of the first board.
+    /// The log time of the first snapshot.
     pub from_ms: u64,
-    /// Log time of the last one.
+    /// The log time of the last snapshot.
     pub to_ms: u64,
-    /// The longest time without a board, to a second.
+    /// The longest gap between snapshots, accurate to a second.
     pub silence_ms: u64,
 }
 
@@ -213,7 +213,7 @@ fn show(options: &Options, args: &DrillShowArgs) -> Result<String, Failure> {
     print(&report, options.output)
 }
 
-/// The last drills, the oldest first.
+/// Returns the most recent drills, oldest first.
 pub(crate) fn last_drills(conversation: &Conversation) -> Result<Vec<api::DrillReport>, Failure> {
     Ok(conversation.read(api::ListDrillsRequest { linearizable: false })?.drills)
 }

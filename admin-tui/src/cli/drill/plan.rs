@@ -16,26 +16,26 @@ use crate::output::{Facts, Freshness, duration, plain};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct SiteLossPlan {
-    /// The age of the data.
+    /// The freshness of the data.
     pub freshness: Freshness,
     pub site: String,
-    /// site-loss.
+    /// Always `site-loss`.
     pub scenario: &'static str,
-    /// Whether the city is cut off, and serves its own callers.
+    /// Whether the site is partitioned and runs in island mode, rather than being lost.
     pub island: bool,
     pub duration_ms: u64,
     pub objective: Option<String>,
-    /// The revision that the plan is made from.
+    /// The site's revision when the plan was made.
     pub revision: u64,
     pub preconditions: Vec<Precondition>,
-    /// The consequences, in words.
+    /// Descriptions of the consequences.
     pub consequences: Vec<String>,
-    /// The present state of the city.
+    /// The site's current state and the impact of losing it.
     pub impact: Impact,
 }
 
 impl SiteLossPlan {
-    /// Plans the drill from the present state. `loss`: what the loss of the city does.
+    /// Plans the drill from the current state. `loss` is the preview of losing the site.
     pub(super) fn new(
         args: &SiteLossArgs,
         aim: &Aim,
@@ -154,7 +154,8 @@ fn preconditions(
     ]
 }
 
-/// Whether the city serves its own callers when it is cut off for so long. None: no node there says so.
+/// Returns the precondition that the site enters island mode within the drill's duration, or `None`
+/// if none of its nodes responded.
 pub(super) fn serves_itself(
     site: &str,
     Millis(span): Millis,

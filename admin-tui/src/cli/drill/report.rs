@@ -1,4 +1,4 @@
-//! The report of a drill, as a node sends it.
+//! The drill report, built from a node's response.
 
 use language::tr;
 use proto::api::v1 as api;
@@ -11,7 +11,7 @@ use crate::cli::status::GivenBackRow;
 use crate::failure::Failure;
 use crate::output::{Freshness, Printed, QueueCounters, incomplete};
 
-/// The report of a drill, with its age.
+/// A drill report and its freshness.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Report {
     pub freshness: Freshness,
@@ -21,42 +21,42 @@ pub(super) struct Report {
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct DrillTold {
     pub id: u64,
-    /// failing, recovering, over.
+    /// `failing`, `recovering` or `over`.
     pub phase: String,
-    /// site-loss.
+    /// Always `site-loss`.
     pub scenario: &'static str,
     pub site: String,
-    /// The nodes of the city.
+    /// The site's nodes.
     pub nodes: Vec<u64>,
-    /// The objective. Null: none was given.
+    /// The objective, if one was given.
     pub objective: Option<String>,
-    /// The person who started it.
+    /// The principal that started the drill.
     pub by: String,
     pub reason: Option<String>,
     /// The planned duration of the failure.
     pub duration_ms: u64,
-    /// The conditions for an early end.
+    /// The abort conditions.
     pub abort_if: AbortIf,
-    /// Whether the operator accepted more work than the remaining agents can do.
+    /// Whether the operator accepted overloading the remaining agents.
     pub accepted_load: bool,
-    /// What the city did alone. Null: it was lost, and not cut off.
+    /// The site's activity in island mode. `None` unless this was a partition drill.
     pub island: Option<Island>,
-    /// The early end. Null: there was none.
+    /// The abort, if there was one.
     pub aborted: Option<Aborted>,
     pub times: Times,
-    /// Goals for them.
+    /// The targets for `times`.
     pub goals: Vec<Goal>,
     pub recovery: Recovery,
-    /// Operations that a node of the city had acknowledged and that the cluster lacks. Null:
-    /// unknown.
+    /// Operations acknowledged by the site's nodes but missing from the cluster. `None` if unknown.
     pub acknowledged_operations_lost: Option<u64>,
-    /// The logs that this is derived from.
+    /// The log comparisons from which `acknowledged_operations_lost` is derived.
     pub logs: Vec<Log>,
     pub moved: Moved,
     pub service: Service,
-    /// Findings that were not as they should be.
+    /// Deviations from the expected behaviour.
     pub deviations: Vec<String>,
-    /// What the console saw that shows this. None: it is no console, or it did not watch.
+    /// The console's own observations. `None` outside the console, or if it did not watch the
+    /// drill.
     #[serde(skip)]
     pub watched: Option<Watched>,
 }
@@ -74,30 +74,30 @@ pub(super) struct Aborted {
     pub why: String,
 }
 
-/// The time of each phase, in ms of log time. Null: it was not reached.
+/// The log time of each milestone in milliseconds, or `None` if it was not reached.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Times {
-    /// The failure began.
+    /// When the failure began.
     pub fault_ms: u64,
-    /// The city went silent.
+    /// When the site became suspect.
     pub suspect_ms: Option<u64>,
-    /// The city counted as lost, so the loss was detected.
+    /// When the site was declared lost.
     pub detected_ms: Option<u64>,
-    /// Another leader took over.
+    /// The new leader, if one was elected.
     pub leader: Option<Leader>,
-    /// The first offer in another city.
+    /// The first offer at another site.
     pub first_offer_ms: Option<u64>,
-    /// The first offer, in another city, of a contact that agents of the lost city had.
+    /// The first offer at another site of a contact that the lost site's agents had.
     pub first_moved_offer: Option<MovedOffer>,
-    /// The latest end of the failure.
+    /// The scheduled end of the failure.
     pub until_ms: u64,
-    /// The end of the failure.
+    /// The actual end of the failure.
     pub failure_over_ms: Option<u64>,
-    /// The city came back.
+    /// When the site became reachable again.
     pub returning_ms: Option<u64>,
-    /// The city was in service again.
+    /// When the site returned to service.
     pub full_return_ms: Option<u64>,
-    /// The record was closed.
+    /// When the record was closed.
     pub closed_ms: Option<u64>,
 }
 
@@ -106,7 +106,7 @@ pub(super) struct Leader {
     pub node: u64,
     pub site: String,
     pub at_ms: u64,
-    /// Time without a leader that anybody could hear.
+    /// The time without a reachable leader.
     pub gap_ms: u64,
 }
 
@@ -116,55 +116,55 @@ pub(super) struct MovedOffer {
     pub at_ms: u64,
 }
 
-/// Time that clients had to wait.
+/// The outage as seen by clients.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Recovery {
     /// The longest time without a commit.
     pub nothing_committed_ms: u64,
     pub nothing_committed_from_ms: u64,
-    /// The longest time without an answer to this program from a node of another city. Null: it did
-    /// not measure.
+    /// The longest time without a response to this process from another site's nodes. `None` if not
+    /// measured.
     pub seen_by_this_terminal_ms: Option<u64>,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Log {
     pub node: u64,
-    /// The last entry that the node had applied before it took part again.
+    /// The last entry that the node had applied before rejoining.
     pub index: u64,
-    /// same, different, unknown.
+    /// `same`, `different` or `unknown`.
     pub verdict: &'static str,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Moved {
-    /// Offers to agents of the city that were taken back.
+    /// Offers withdrawn from the site's agents.
     pub taken_back: u32,
-    /// Contacts whose front end was lost.
+    /// Contacts whose ingress was lost.
     pub stranded: u32,
-    /// Contacts whose front end came back.
+    /// Contacts whose ingress came back.
     pub resumed: u32,
-    /// Conversations whose agent or front end was lost.
+    /// Conversations whose agent or ingress was lost.
     pub orphaned: u32,
-    /// Agents of the city who became unreachable.
+    /// The site's agents who became unreachable.
     pub agents_unreachable: u32,
-    /// Log-ins in other cities during the drill.
+    /// Logins at other sites during the drill.
     pub log_ins_elsewhere: u32,
 }
 
-/// A city that was cut off, and served its own callers.
+/// A site's activity in island mode.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Island {
-    /// What it has handed back: an entry for each time that it was on its own.
+    /// The merges, one for each period in island mode.
     pub given_back: Vec<GivenBackRow>,
-    /// Contacts that lost their agent or front end for good.
+    /// Contacts that permanently lost their agent or ingress.
     pub parted: u32,
 }
 
-/// The ends of waiting, over all queues.
+/// Service statistics, summed over all queues.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Service {
-    /// In the interval of the beginning and the one before.
+    /// For the interval in which the drill began and the preceding interval.
     pub before: QueueCounters,
     /// During the failure.
     pub during: QueueCounters,
@@ -173,7 +173,7 @@ pub(super) struct Service {
 }
 
 impl Report {
-    /// Reads an answer. `seen_ms`: the longest time without an answer that this program measured.
+    /// Builds a report from a response. `seen_ms` is the longest outage measured by this process.
     pub(super) fn of(answer: api::GetDrillResponse, seen_ms: Option<u64>) -> Result<Self, Failure> {
         let freshness = Freshness::of(answer.freshness)?;
         let drill = answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
@@ -264,13 +264,13 @@ impl DrillTold {
         })
     }
 
-    /// The duration of the failure, or the planned one.
+    /// Returns the actual duration of the failure, or the planned duration if it is still running.
     pub(super) fn lasted_ms(&self) -> u64 {
         let until = self.times.failure_over_ms.unwrap_or(self.times.until_ms);
         until.saturating_sub(self.times.fault_ms)
     }
 
-    /// The state, in a few English words.
+    /// Returns a short English description of the state.
     pub(super) fn state_words(&self) -> &str {
         match (self.phase.as_str(), &self.aborted) {
             ("over", Some(_)) => "aborted",
@@ -279,15 +279,17 @@ impl DrillTold {
         }
     }
 
-    /// The state in the language of the reader.
+    /// Returns the localised state.
     pub(super) fn state_text(&self) -> String {
         language::text(self.state_words()).into_owned()
     }
 }
 
-/// Operations that nodes of the city had acknowledged and the cluster lacks. By Raft's log matching
-/// there are none if each node has the same entry where it was cut off. Each node that differs has
-/// lost at least one.
+/// Returns a lower bound on the acknowledged operations that the cluster lost, or `None` if
+/// unknown.
+///
+/// By Raft's log matching property, none are lost if each node's last entry before the partition
+/// matches the cluster's log. Each node that differs has lost at least one.
 fn lost(nodes: &[u64], logs: &[Log]) -> Option<u64> {
     let differ = logs.iter().filter(|log| log.verdict == "different").count() as u64;
     let same = |node: &u64| logs.iter().any(|log| log.node == *node && log.verdict == "same");
@@ -307,7 +309,7 @@ impl Log {
 }
 
 impl Printed for Report {
-    /// Markdown also reads well at a terminal.
+    /// Markdown is readable on a terminal too.
     fn table(&self) -> String {
         format!("{}\n{}", markdown::markdown(&self.drill), self.freshness.line())
     }

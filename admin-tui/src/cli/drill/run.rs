@@ -31,7 +31,7 @@ use crate::output::{Printed, plain};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// The usual duration.
+/// The default duration.
 const USUAL: Millis = Millis::minutes(2);
 
 /// A plan, its outcome, and the report if the command waited for it.
@@ -39,9 +39,9 @@ const USUAL: Millis = Millis::minutes(2);
 struct Run {
     plan: SiteLossPlan,
     outcome: Outcome,
-    /// The number of the drill. Null: it did not start, or that is unknown.
+    /// The drill's id. `None` if it did not start or the outcome is unknown.
     id: Option<u64>,
-    /// Null: the command did not wait.
+    /// The report. `None` if the command did not wait.
     drill: Option<DrillTold>,
 }
 
@@ -63,14 +63,14 @@ impl Printed for Run {
     }
 }
 
-/// How long a drill lasts, and what it should show.
+/// A drill's duration and objective.
 pub(super) struct Aim {
     pub duration: Millis,
     pub objective: Option<Label>,
 }
 
 impl Aim {
-    /// Asks the person who runs the drill for what the line does not say.
+    /// Prompts for the values missing from the command line.
     fn of(args: &SiteLossArgs, terminal: &mut dyn Terminal) -> Result<Self, Failure> {
         let (mut duration, mut objective) = (args.duration, args.objective.clone());
         if !args.consent.yes && !args.consent.dry_run {
@@ -87,7 +87,7 @@ impl Aim {
     }
 }
 
-/// Asks until the answer is understood. None: there is none.
+/// Prompts until the answer parses. Returns `None` for an empty answer.
 fn answer<T>(
     terminal: &mut dyn Terminal,
     question: &str,
@@ -117,7 +117,7 @@ pub(super) fn site_loss(
     let (freshness, impact) = read_impact(&conversation, site, true)?;
     let cluster = cluster_now(&conversation)?;
     let lost = SiteCommand::DeclareLost { site: site.clone(), expected: None };
-    // Whoever may begin a drill need not be allowed to declare a city lost.
+    // A user who may start a drill is not necessarily allowed to declare a site lost.
     let loss = Forecast::of(&conversation, [&lost.into()]).filter(|it| it.refusal().is_none());
     let mut plan = SiteLossPlan::new(args, &aim, freshness, impact, &cluster, loss.as_ref());
     if args.island {
@@ -144,14 +144,14 @@ pub(super) fn site_loss(
     };
     let flow = Flow { options, consent, terminal, out };
     flow.carry_out(proposal, |run, reason, terminal| {
-        // Before the start, because the node that answers now may be in the lost city.
+        // Create the client before starting, because the current node may be at the drilled site.
         let others = conversation
             .ask(|_| async { follow::others(&conversation, &cluster, site.as_str()) })?;
         let command = start(args, aim, run.plan.revision).into();
         let reason = reason.as_ref().map(Label::as_str);
         let way = &others;
         let begun = Sent::by(&conversation, |client, request| async move {
-            // This client may only reach the lost city.
+            // `client` may be able to reach only the drilled site.
             match client.administer_as(request.clone(), &command, reason).await {
                 Err(ClientError::Unknown { .. }) => {
                     way.administer_as(request, &command, reason).await
@@ -182,14 +182,15 @@ pub(super) fn site_loss(
     })
 }
 
-/// Refuses to lose the city where somebody is logged in by SSH, unless a node elsewhere takes their session. They would neither
-/// know whether the drill began nor see how it goes.
+/// Rejects a drill of the site that hosts the operator's SSH session, unless a node at another site
+/// accepts that session. Otherwise the operator could neither confirm that the drill started nor
+/// follow it.
 fn cuts_itself_off(
     conversation: &Conversation,
     cluster: &api::ClusterStatus,
     site: &SiteId,
 ) -> Option<Failure> {
-    // They may leave while the city is cut off.
+    // Save the addresses now: the operator may disconnect during the partition.
     conversation.identity().remember(&addresses(cluster));
     let answer = conversation.ask(|_| async {
         let others = follow::others(conversation, cluster, site.as_str())?;
@@ -220,7 +221,7 @@ fn start(args: &SiteLossArgs, aim: Aim, revision: u64) -> DrillCommand {
     }
 }
 
-/// The failure of a finished drill. None: it went well.
+/// Returns the failure of a finished drill, or `None` if it passed.
 fn failure_of(drill: &DrillTold, number: u64) -> Option<Failure> {
     let aborted = drill.aborted.as_ref().map(|aborted| {
         Failure::new(
@@ -274,7 +275,7 @@ mod tests {
     use crate::testing::{ADMIN, Fault, Node};
 
     #[test]
-    fn island_drill_fails_if_the_site_started_no_island() {
+    fn island_drill_fails_if_site_started_no_island() {
         use proto::stored::v1 as stored;
         let failure = |island, islands| {
             let site = stored::SiteLoss { site: "kyiv".into() };
@@ -291,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_cuts_themselves_off_unless_a_node_of_another_city_answers_them() {
+    fn drill_of_own_site_requires_another_reachable_site() {
         let kyiv = Node::start();
         let lviv = kyiv.another();
         let nodes = [("kyiv", &kyiv), ("lviv", &lviv)].map(|(site, node)| api::NodeStatus {
@@ -307,7 +308,7 @@ mod tests {
         let conversation = Conversation::open(&options).expect("an identity");
         let here = SiteId::new("kyiv").expect("a slug");
         let obstacle = || cuts_itself_off(&conversation, &cluster, &here);
-        // On a busy machine, an answer may come too late.
+        // Retry, since a response may be late on a busy machine.
         assert!((0..10).any(|_| obstacle().is_none()));
         lviv.inside().fault = Fault::Unavailable;
         let refused = obstacle().expect("only the node of Kyiv answers");

@@ -1,4 +1,4 @@
-//! Drills against a node in this process.
+//! Tests of drills against an in-process node.
 
 use acd::command::{ClusterCommand, ConfigCommand, Put, SiteCommand, Submission};
 use acd::config::{SiteConfig, SiteOptions, WholeSite};
@@ -20,7 +20,7 @@ fn city(id: &str) -> SiteId {
     SiteId::new(id).expect("a slug")
 }
 
-/// Three cities with a node each, and no work that a drill could harm.
+/// Starts three sites with one node each, and no work that a drill could affect.
 fn three_cities() -> Node {
     let node = Node::start();
     {
@@ -44,7 +44,7 @@ fn run(node: &Node, more: &[&str]) -> Ran {
     node.run(&[&args[..], more].concat())
 }
 
-/// Closes the last drill, as a leader does.
+/// Closes the last drill, as the leader would.
 fn close(node: &Node, same: Option<bool>) {
     let mut inside = node.inside();
     let drill = inside.centre.drills().last().expect("a drill").id;
@@ -54,7 +54,7 @@ fn close(node: &Node, same: Option<bool>) {
 }
 
 #[test]
-fn a_drill_is_planned_begun_aborted_and_told() {
+fn drill_is_planned_started_aborted_and_reported() {
     let node = three_cities();
     let planned = node.run(&["drill", "run", "site-loss", "--site", "lviv", "--dry-run"]).ok();
     assert!(planned.out.contains("its nodes SERVE NOBODY"), "{}", planned.out);
@@ -126,7 +126,7 @@ fn a_drill_is_planned_begun_aborted_and_told() {
     is_documented(&node.run(&["drill", "list", "-o", "json"]).ok().json());
 }
 
-/// Somebody at a terminal, with what they answer.
+/// A terminal with scripted answers.
 struct Person {
     answers: std::vec::IntoIter<&'static str>,
     asked: Vec<String>,
@@ -148,7 +148,7 @@ impl Terminal for Person {
 }
 
 #[test]
-fn whoever_runs_a_drill_is_asked_how_long_it_lasts_and_what_it_should_show() {
+fn drill_prompts_for_duration_and_objective() {
     let node = three_cities();
     let identity = node.identity(ADMIN, &[node.address]);
     let start = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
@@ -167,7 +167,7 @@ fn whoever_runs_a_drill_is_asked_how_long_it_lasts_and_what_it_should_show() {
 }
 
 #[test]
-fn the_report_says_what_the_console_saw_that_shows_it() {
+fn report_includes_console_observations() {
     let node = three_cities();
     run(&node, &["--no-wait"]).ok();
     let began_ms = node.inside().centre.drills()[0].started.0;
@@ -184,7 +184,7 @@ fn the_report_says_what_the_console_saw_that_shows_it() {
 }
 
 #[test]
-fn a_log_that_differs_is_told_as_a_loss_and_one_nobody_told_as_unknown() {
+fn differing_log_is_loss_and_missing_log_is_unknown() {
     for (same, json, words) in
         [(Some(false), Value::from(1), "AT LEAST 1"), (None, Value::Null, "lost: unknown (entry")]
     {
@@ -200,7 +200,7 @@ fn a_log_that_differs_is_told_as_a_loss_and_one_nobody_told_as_unknown() {
 }
 
 #[test]
-fn a_drill_that_could_become_an_outage_is_not_begun() {
+fn drill_that_risks_outage_is_not_started() {
     let node = three_cities();
     let obstacle = |spoil: &dyn Fn(&mut api::SiteImpact, &mut api::ClusterStatus)| {
         let whole = node.inside().boards.impact.clone();
@@ -248,7 +248,7 @@ fn a_drill_that_could_become_an_outage_is_not_begun() {
 }
 
 #[test]
-fn a_city_that_serves_its_own_callers_is_cut_off_and_tells_what_it_did_alone() {
+fn island_drill_reports_activity_during_partition() {
     let node = three_cities();
     let told = api::GetIslandResponse { node: 2, site: "lviv".into(), ..Default::default() };
     node.inside().boards.island = Some(told.clone());
@@ -287,7 +287,7 @@ fn a_city_that_serves_its_own_callers_is_cut_off_and_tells_what_it_did_alone() {
 }
 
 #[test]
-fn who_waits_is_given_the_report_and_told_of_an_abort_by_the_exit_code() {
+fn waiting_prints_report_and_exit_code_signals_abort() {
     let node = three_cities();
     let config = ConfigCommand::PutSkill {
         skill: acd::ids::SkillId::new("x").expect("a slug"),
@@ -319,7 +319,7 @@ fn who_waits_is_given_the_report_and_told_of_an_abort_by_the_exit_code() {
 }
 
 #[test]
-fn only_drills_answer_in_markdown() {
+fn only_drills_support_markdown_output() {
     let node = Node::start();
     let ran = node.run(&["cluster", "status", "-o", "markdown"]);
     assert!(ran.err.contains("answer in Markdown"), "{}", ran.err);

@@ -1,4 +1,4 @@
-//! Something that was found.
+//! Search results.
 
 use std::borrow::Cow;
 
@@ -20,7 +20,7 @@ pub(crate) enum HitKind {
     Agent,
     Queue,
     Site,
-    /// Of an error or an alarm.
+    /// An error or alarm code.
     Code,
 }
 
@@ -28,31 +28,32 @@ pub(crate) enum HitKind {
 pub(crate) struct Hit {
     pub kind: HitKind,
     pub id: String,
-    /// The kind of a contact. Null: it is none.
+    /// The channel, for a contact.
     pub channel: Option<String>,
-    /// When a contact arrived. Null: it is none.
+    /// The arrival time, for a contact.
     pub arrived_ms: Option<u64>,
-    /// The name of the customer, agent, queue or city. Null: none is known.
+    /// The name of the customer, agent, queue or site, if known.
     pub name: Option<String>,
-    /// The number of a customer, or another id. Null: none is known.
+    /// The customer's number or other id, if known.
     pub number: Option<String>,
-    /// The queue that a contact was in last. Null: it is none.
+    /// The last queue, for a contact.
     pub queue: Option<String>,
-    /// The agent who had a contact last. Null: nobody.
+    /// The last agent to handle the contact, if any.
     pub agent: Option<String>,
-    /// How long a contact waited in its last queue. Null: it goes on, or it is none.
+    /// The time waited in the last queue, for a contact that has one to report.
     pub waited_ms: Option<u64>,
-    /// The conversation without hold. Null: as above.
+    /// The talk time excluding hold, for a closed contact.
     pub talk_ms: Option<u64>,
-    /// The stage of a contact or how it ended, what an agent does, the state of a queue or a city. Empty: it is a code.
+    /// A contact's stage or outcome, an agent's activity, or the state of a queue or site. Empty
+    /// for a code.
     pub state: String,
-    /// The same for people.
+    /// The human-readable form of `state`.
     #[serde(skip)]
     pub state_text: String,
 }
 
 impl Hit {
-    /// A contact of the customer with these attributes.
+    /// Creates a result for a contact, taking the customer's name and number from `attributes`.
     pub(in crate::cli) fn contact(id: &str, channel: &str, attributes: &[Attribute]) -> Self {
         let value = |name: &str| {
             let found = attributes.iter().find(|attribute| attribute.name == name);
@@ -69,7 +70,7 @@ impl Hit {
         }
     }
 
-    /// The same in this stage, or with this outcome.
+    /// Sets the stage or outcome.
     pub(in crate::cli) fn in_state(self, state: &str) -> Self {
         Self { state: state.to_owned(), state_text: text(state).into_owned(), ..self }
     }
@@ -85,7 +86,7 @@ impl Hit {
         }
     }
 
-    /// None: the queue has no configuration.
+    /// Returns `None` if the queue has no configuration.
     pub(super) fn queue(queue: &api::QueueStatus) -> Option<Self> {
         let config = queue.config.as_ref()?;
         let found = Self {
@@ -111,12 +112,12 @@ impl Hit {
     }
 
     pub(super) fn code(code: &'static str) -> Self {
-        // The command that tells more.
+        // Show the command that gives the details.
         let state_text = format!("explain {code}");
         Self { kind: HitKind::Code, id: code.to_owned(), state_text, ..Self::default() }
     }
 
-    /// Whether its id and its name have all these words.
+    /// Returns whether every word occurs in the id or name.
     pub(super) fn has(&self, words: &[Sought]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
         let text = language::fold(&format!("{} {name}", self.id));
@@ -127,7 +128,7 @@ impl Hit {
         self.number.as_ref().is_some_and(|number| plain(number).ends_with(digits))
     }
 
-    /// The kind for people. That of a contact is how the customer came.
+    /// Returns the human-readable kind. For a contact, this is its channel.
     pub(crate) fn kind_text(&self) -> Cow<'_, str> {
         text(match self.kind {
             HitKind::Contact => self.channel.as_deref().unwrap_or("contact"),

@@ -1,4 +1,4 @@
-//! `quorumcall find`: what somebody remembers of a contact, an agent, a queue, a city or an error code.
+//! `quorumcall find`: free-text search for contacts, agents, queues, sites and error codes.
 
 mod hit;
 mod remembered;
@@ -22,11 +22,11 @@ use crate::options::{Options, Output, ReadArgs};
 use crate::output::{Freshness, Printed, Table, left, may_lack, print, whole};
 use crate::values::parse_span;
 
-/// The most contacts, and the most agents, that are found.
+/// The maximum number of results, for contacts and for agents separately.
 const FOUND_MAX: u32 = 1_000;
-/// How long a contact may go on after the time that somebody remembers.
+/// How long after the searched time a matching contact may have closed.
 const LASTS_MAX: Millis = Millis::days(1);
-/// Shorter parts of a code are in many.
+/// The minimum word length for searching codes. Shorter words match too many.
 const CODE_LETTERS_MIN: usize = 3;
 
 /// Arguments of `quorumcall find`.
@@ -44,16 +44,16 @@ pub struct FindArgs {
     pub read: ReadArgs,
 }
 
-/// What was found, the likeliest first.
+/// Search results, best match first.
 #[derive(Debug, Serialize)]
 pub(crate) struct Found {
     pub freshness: Freshness,
-    /// Whether the nodes that answered may lack contacts.
+    /// Whether the responding nodes may be missing contacts.
     pub incomplete: bool,
-    /// Whether there may be more contacts.
+    /// Whether there may be more matching contacts.
     pub more: bool,
     pub found: Vec<Hit>,
-    /// What may be missing, in words.
+    /// A warning about results that may be missing.
     #[serde(skip)]
     pub warning: Option<String>,
     #[serde(skip)]
@@ -61,7 +61,7 @@ pub(crate) struct Found {
 }
 
 impl Found {
-    /// A time of these contacts, as people read it.
+    /// Formats a timestamp in the time zone of these results.
     pub(crate) fn time(&self, ms: u64) -> String {
         self.clock.text(ms)
     }
@@ -74,7 +74,8 @@ impl FindArgs {
 }
 
 impl Cli {
-    /// Whether the answer is a list of contacts or of what was found, which the console shows as such.
+    /// Returns whether the output is a list of contacts or search results, which the console shows
+    /// in its own view.
     pub(crate) fn finds(&self) -> bool {
         let is_list = match &self.command {
             Command::Find(_) => true,
@@ -86,7 +87,7 @@ impl Cli {
         is_list && self.options.output == Output::Table
     }
 
-    /// That list. None: the command has none.
+    /// Runs the search. Returns `None` if the command is not a search.
     pub(crate) fn found(&self) -> Result<Option<Found>, Failure> {
         let conversation = || Conversation::open(&self.options);
         Ok(Some(match &self.command {
@@ -112,20 +113,20 @@ fn look_for(conversation: &Conversation, args: &FindArgs) -> Result<Found, Failu
     found.found.sort_by_cached_key(|hit| {
         let is_number = digits.as_ref().is_some_and(|digits| hit.number_ends_with(digits));
         let distance = hit.arrived_ms.map(|arrived| arrived.abs_diff(at_ms));
-        // Agents, queues, cities and codes are few.
+        // Agents, queues, sites and codes are few, so list them before contacts.
         (!is_number, hit.kind == HitKind::Contact, distance, hit.kind)
     });
     Ok(found)
 }
 
-/// The digits, if nothing else is looked for.
+/// Returns the digits if the query consists only of a number.
 fn digits(words: &[String]) -> Option<String> {
     let digits = without_fillers(&words.concat());
     let is_number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then_some(digits)
 }
 
-/// Contacts, live and closed.
+/// Searches live and closed contacts.
 fn contacts(
     conversation: &Conversation,
     args: &FindArgs,
@@ -143,7 +144,7 @@ fn contacts(
         ..api::ListRecordsRequest::default()
     };
     let mut found = Records::read(conversation, request, FOUND_MAX as usize, clock)?.found();
-    // Nodes of earlier releases do not know that field.
+    // Nodes of earlier releases ignore `arrived_before_ms`.
     found.found.retain(|hit| time.is_none_or(|time| hit.arrived_ms < Some(time.to_ms)));
     let more = || tr!("There may be more: a day or more digits narrow it down.").to_owned();
     let lines = [may_lack(found.incomplete).map(str::to_owned), found.more.then(more)];
@@ -152,13 +153,13 @@ fn contacts(
     Ok(found)
 }
 
-/// Agents, queues, cities and codes.
+/// Searches agents, queues, sites and codes.
 fn others(
     conversation: &Conversation,
     read: ReadArgs,
     words: &[String],
 ) -> Result<Vec<Hit>, Failure> {
-    // A node looks for one text, and the longest word leaves the fewest agents.
+    // A node filters by a single string, so send the longest word as the most selective.
     let text = words.iter().max_by_key(|word| word.len()).cloned().unwrap_or_default();
     let linearizable = read.linearizable;
     let agents = api::ListAgentsRequest {
@@ -187,7 +188,7 @@ fn others(
     Ok(hits)
 }
 
-/// The text for a list without rows.
+/// The text shown when there are no results.
 pub(crate) const NOTHING: &str =
     "nothing was found; a day looks further back: `find 0138 2026-12-20`";
 

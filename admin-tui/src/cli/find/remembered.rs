@@ -1,33 +1,34 @@
-//! What people remember: words, and a time as they say it.
+//! Parses a search query into words and an optional informal time.
 
 use acd::time::Millis;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
-/// How far off a remembered time may be. Customers also listen to a menu before they come to a queue.
+/// The tolerance for a time in a query. It also allows for time spent in the IVR before the queue.
 const OFF_BY: Millis = Millis::minutes(5);
 
-/// What somebody remembers.
+/// A parsed search query.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Remembered {
-    /// All but the time.
+    /// The words other than the date and time.
     pub words: Vec<String>,
-    /// None: they name none.
+    /// The time range, if the query has a date or time.
     pub time: Option<Remark>,
 }
 
-/// A time at which a contact was there, in ms of log time.
+/// The period in which to search for contacts, in milliseconds of log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Remark {
     pub from_ms: u64,
     pub to_ms: u64,
-    /// The time that was named. None: a day was.
+    /// The exact time given. `None` if only a date was given.
     pub at_ms: Option<u64>,
 }
 
 impl Remembered {
-    /// Understands words at this time of this time zone. A time without a day is the last one.
+    /// Parses `words` relative to `now_ms` in `zone`. A time without a date means its most recent
+    /// occurrence.
     pub(super) fn parse(words: &[String], now_ms: u64, zone: &TimeZone) -> Self {
         let now = i64::try_from(now_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
         let today = zone.to_datetime(now.unwrap_or_default()).date();
@@ -42,7 +43,7 @@ impl Remembered {
         }
         let ms = |at: DateTime| {
             let at = at.to_zoned(zone.clone()).map(|at| at.timestamp().as_millisecond());
-            // Log time does not reach back before 1970.
+            // Log time starts in 1970.
             at.map_or(0, |ms| u64::try_from(ms).unwrap_or(0))
         };
         let time = match (day, time) {
@@ -72,7 +73,7 @@ impl Remembered {
     }
 }
 
-/// So many days before a day.
+/// Returns the date `days` days before `day`.
 fn before(day: Date, days: i8) -> Date {
     day.saturating_sub(Span::new().days(days))
 }
@@ -81,12 +82,12 @@ fn parse_day(word: &str, today: Date) -> Option<Date> {
     match word.to_lowercase().as_str() {
         "today" | "сьогодні" | "сегодня" => Some(today),
         "yesterday" | "вчора" | "вчера" => Some(before(today, 1)),
-        // Other forms could be a number.
+        // Other date formats could be telephone numbers.
         word => Date::strptime("%Y-%m-%d", word).ok().filter(|_| word.len() == 10),
     }
 }
 
-/// A time such as `10:42` or `9:05`.
+/// Parses a time such as `10:42` or `9:05`.
 fn parse_time(word: &str) -> Option<Time> {
     let (hour, minute) = word.split_once(':')?;
     let is_number = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -102,7 +103,7 @@ mod tests {
 
     const MINUTE: u64 = 60_000;
 
-    /// What is understood at 14:00 of 2026-12-21 in Kyiv.
+    /// Parses a query at 14:00 on 2026-12-21 in Kyiv.
     fn parsed(line: &str) -> (String, Option<Remark>) {
         let words: Vec<_> = line.split('|').map(str::to_owned).collect();
         let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
@@ -111,8 +112,8 @@ mod tests {
     }
 
     #[test]
-    fn a_time_is_understood_as_people_say_it() {
-        // 10:42 of that day.
+    fn informal_times_are_parsed() {
+        // 10:42 on the same day.
         let at_ms = 1_797_842_520_000;
         let (words, time) = parsed("0138|10:42");
         let time = time.expect("a time");
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_day_alone_is_the_whole_day_and_other_words_are_words() {
+    fn date_alone_covers_whole_day() {
         let (words, time) = parsed("шевченко|today");
         let time = time.expect("a day");
         assert_eq!(words, "шевченко");

@@ -1,10 +1,10 @@
-//! What people remember, asked of a node in this process.
+//! Tests of `find` against an in-process node.
 
 use crate::cli::tests::is_documented;
 use crate::codes;
 use crate::testing::Node;
 
-/// The kinds and ids of what is found.
+/// Returns the kind and id of each result.
 fn found(node: &Node, words: &[&str]) -> Vec<(String, String)> {
     let json = node.run(&[&["find"], words, &["-o", "json"]].concat()).ok().json();
     is_documented(&json);
@@ -14,7 +14,7 @@ fn found(node: &Node, words: &[&str]) -> Vec<(String, String)> {
 }
 
 #[test]
-fn agents_queues_and_codes_are_found_by_a_part_of_their_name() {
+fn agents_queues_and_codes_match_by_substring() {
     codes::list_by(|| vec!["E-DISK", "stale-revision"]);
     let node = Node::at_work();
     let hit = |kind: &str, id: &str| vec![(kind.to_owned(), id.to_owned())];

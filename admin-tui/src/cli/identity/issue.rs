@@ -26,18 +26,18 @@ use crate::options::Options;
 use crate::output::{Facts, Printed, incomplete, plain, time};
 use crate::terminal::Terminal;
 
-/// Pause before a node is asked again that does not know the new certificate yet.
+/// The delay before retrying a node that has not applied the new certificate yet.
 const NOT_HEARD_YET: Duration = Duration::from_millis(100);
 
 /// An identity that was written to a file.
 #[derive(Clone, Debug, Serialize)]
 struct Issued {
     principal: String,
-    /// Hexadecimal.
+    /// The serial number, in hex.
     serial: String,
     expires_ms: u64,
     file: String,
-    /// The roles that it gives.
+    /// The roles that the identity grants.
     roles: Vec<&'static str>,
 }
 
@@ -63,8 +63,8 @@ struct Made {
     issued: Issued,
 }
 
-/// Requests a certificate and writes the identity. The key stays beside it until everything is
-/// done.
+/// Requests a certificate and writes the identity. The pending key file stays next to it until the
+/// whole operation completes.
 fn make(
     conversation: &Conversation,
     args: &NewArgs,
@@ -100,7 +100,8 @@ fn make(
     Ok(Made { key, certificate, identity, issued })
 }
 
-/// After a refusal the key is deleted. After any other error it is kept for another attempt.
+/// Converts an issuance error. The pending key is deleted after a definite rejection, and otherwise
+/// kept for a retry.
 fn not_issued(key: NewKey, error: &ClientError) -> Failure {
     let failure = Failure::from_error(error);
     let is_over = match error {
@@ -124,8 +125,8 @@ fn not_issued(key: NewKey, error: &ClientError) -> Failure {
         ),
         _ => tr!("run the same command again: it continues with the key in {pending}", pending),
     };
-    // Not in `Failure::request`: the console would look it up and call the command done, while the
-    // identity is still to be written.
+    // Do not set `Failure::request`: the console would look it up and report success although the
+    // identity has not been written.
     let remedy = match failure.code {
         ErrorCode::OutcomeUnknown => traced(&remedy, request_id(key.request_id())),
         _ => remedy,
@@ -133,7 +134,7 @@ fn not_issued(key: NewKey, error: &ClientError) -> Failure {
     Failure { remedy, ..failure }
 }
 
-/// A remedy, with the command that shows whether the request was carried out.
+/// Appends to `remedy` the command that shows whether the request was executed.
 fn traced(remedy: &str, request: RequestId) -> String {
     let trail = tr!(
         "`quorumcall audit list --request {request}` names it once it is done",
@@ -149,15 +150,16 @@ pub(super) fn issue(
 ) -> Result<Answer, Failure> {
     let conversation = Conversation::open(options)?;
     let planned = ToIssue::of(&conversation, &args.new)?;
-    // Only for plans. A real run continues an interrupted one, which may have written the file
-    // already.
+    // Check only in a dry run. A real run may be resuming an interrupted run that already wrote the
+    // file.
     let is_taken =
         args.dry_run && proto::files::would_overwrite(&args.new.out) && !args.new.replace;
     let proposal = Proposal {
         text: planned.table(),
         report: New::Planned(planned),
         obstacle: is_taken.then(|| NewKeyError::Exists { path: args.new.out.clone() }.into()),
-        // The identity can be revoked, and gives only the roles that its name has.
+        // No confirmation: the identity can be revoked, and grants only the roles its principal
+        // already has.
         ask: Ask::Nothing,
         needs_reason: false,
     };
@@ -173,7 +175,7 @@ pub(super) fn issue(
     Ok(keep_stdout_for_data(&args.new.out, answer, terminal))
 }
 
-/// The answer, before and after an identity is issued.
+/// The command's output: the plan, or the issued identity.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum New {
@@ -190,7 +192,7 @@ impl Printed for New {
     }
 }
 
-/// Tells the operator what else has to be done.
+/// Prints any follow-up steps for the operator.
 fn advise(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
     if key.is_ed25519() {
         terminal.say(&tr!(
@@ -213,9 +215,9 @@ fn advise(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
 #[derive(Debug, Serialize)]
 struct ToIssue {
     principal: String,
-    /// The roles that it gives.
+    /// The roles that the identity would grant.
     roles: Vec<&'static str>,
-    /// Listed certificates of the name. They stay valid.
+    /// The principal's existing listed certificates, which stay valid.
     certificates: Vec<Listed>,
     days: u32,
     file: String,
@@ -255,7 +257,7 @@ impl Printed for ToIssue {
     }
 }
 
-// -- Rotation -------------------------------------------------------------------------------------
+// -- Rotation. ------------------------------------------------------------------------------------
 
 #[derive(Clone, Debug, Serialize)]
 struct RotationPlan {
@@ -264,7 +266,7 @@ struct RotationPlan {
     revision: u64,
     /// Listed certificates that will be revoked.
     certificates: Vec<Listed>,
-    /// Whether unlisted certificates will be revoked, too, if they are valid now.
+    /// Whether unlisted certificates are currently valid, and so will be revoked too.
     unlisted: bool,
     file: String,
 }
@@ -285,13 +287,13 @@ impl RotationPlan {
     }
 }
 
-/// A plan, with its outcome.
+/// A rotation plan and its outcome.
 #[derive(Debug, Serialize)]
 struct Report {
     plan: RotationPlan,
-    /// The new identity. Null: none was issued.
+    /// The new identity, if one was issued.
     issued: Option<Issued>,
-    /// The outcome for the other certificates.
+    /// The outcome of revoking the other certificates.
     outcome: Outcome,
 }
 
@@ -303,8 +305,8 @@ impl Printed for Report {
     }
 }
 
-/// Issues a new certificate, then revokes the others. An interruption leaves two valid
-/// certificates, not none.
+/// Issues a new certificate and then revokes the others, so that an interruption never leaves the
+/// principal without a valid certificate.
 pub(super) fn rotate(
     options: &Options,
     args: &IdentityRotateArgs,
@@ -373,8 +375,8 @@ fn not_retired(key: &NewKey, issued: &Issued, failure: Failure, request: Request
     }
 }
 
-/// Checks that only planned certificates will be revoked: nothing but the new one was added since.
-/// Returns the revision to expect.
+/// Checks that no certificate other than the new one was added since the plan was made, and returns
+/// the revision to expect.
 fn as_planned(
     conversation: &Conversation,
     args: &IdentityRotateArgs,
@@ -397,8 +399,10 @@ fn as_planned(
     ))
 }
 
-/// Revokes all other certificates. For the operator's own identity, the command uses the new one:
-/// with the old one the operator would not get the answer.
+/// Revokes all other certificates.
+///
+/// When operators rotate their own identity, the command is sent with the new certificate, since
+/// revoking the old one would cut off the reply.
 fn retire_others(
     conversation: &Conversation,
     options: &Options,

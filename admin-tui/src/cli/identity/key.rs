@@ -1,4 +1,4 @@
-//! `quorumcall identity key`: keys of programs that speak HTTP.
+//! `quorumcall identity key`: API keys for HTTP clients.
 
 use acd::command::IdentityCommand;
 use acd::ids::PrincipalId;
@@ -21,7 +21,7 @@ use crate::output::{Freshness, Printed, print};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// Digits of the hash that identify a key for people.
+/// The number of hash digits in a key's short id.
 const ID_DIGITS: usize = 12;
 
 /// What to do with keys of programs.
@@ -60,7 +60,7 @@ pub struct KeyRevokeArgs {
     pub consent: Consent,
 }
 
-/// The id of a program's key, for people.
+/// Returns the short id of an API key.
 pub(in crate::cli) fn key_id(key: &PublicKey) -> &str {
     let digits = key.as_str().split(' ').next_back().unwrap_or_default();
     digits.get(..ID_DIGITS).unwrap_or(digits)
@@ -69,7 +69,7 @@ pub(in crate::cli) fn key_id(key: &PublicKey) -> &str {
 #[derive(Debug, Serialize)]
 struct ProgramMark {
     id: String,
-    /// The key with its secret, only when it has just been made.
+    /// The secret key, present only when it has just been created.
     #[serde(skip_serializing_if = "Option::is_none")]
     key: Option<String>,
 }
@@ -128,7 +128,7 @@ impl KeyVerb {
     }
 }
 
-/// The keys of programs, without those of people.
+/// Lists the API keys, excluding SSH keys.
 fn programs(
     conversation: &Conversation,
     read: ReadArgs,
@@ -215,7 +215,7 @@ mod tests {
     use crate::testing::{Node, principal};
 
     #[test]
-    fn a_key_is_shown_once_listed_by_its_id_and_revoked() {
+    fn api_key_is_shown_once_listed_and_revoked() {
         let node = Node::start();
         let (roles, site, expected) = (Roles::of(&[Role::Ingress]), None, None);
         let put =

@@ -1,4 +1,4 @@
-//! Lists, adds and revokes the keys with which people and programs sign in.
+//! Shared code for listing, adding and revoking SSH keys and API keys.
 
 use std::io;
 
@@ -41,13 +41,14 @@ pub struct GrantArgs {
 }
 
 impl GrantArgs {
-    /// The end of a key that is added now. It uses the cluster's clock, because that of this machine may be wrong.
+    /// Returns the expiry of a key added at `now_ms`, which should be cluster time since the local
+    /// clock may be wrong.
     pub(super) fn end(&self, now_ms: u64) -> Option<LogTime> {
         self.days.map(|days| LogTime(now_ms + u64::from(days) * DAY_MS))
     }
 }
 
-/// The id by which people tell keys of one kind apart.
+/// The human-readable identifier of one kind of key.
 pub(super) trait Mark: Serialize {
     const HEADING: &'static str;
     /// The command line that lists the keys.
@@ -55,7 +56,7 @@ pub(super) trait Mark: Serialize {
 
     fn text(&self) -> &str;
 
-    /// The whole key, only when it has just been made. It is not shown again.
+    /// Returns the secret key if it has just been created. It is never shown again.
     fn secret(&self) -> Option<&str> {
         None
     }
@@ -68,7 +69,7 @@ pub(super) struct KeyRow<M> {
     #[serde(flatten)]
     pub mark: M,
     pub added_ms: u64,
-    /// Null: it is valid until it is revoked.
+    /// `None` if the key is valid until revoked.
     pub expires_ms: Option<u64>,
 }
 
@@ -85,7 +86,7 @@ impl<M: Mark> KeyRow<M> {
     }
 }
 
-/// All keys, sorted by owner.
+/// Lists all keys, sorted by owner.
 pub(super) fn list(
     conversation: &Conversation,
     read: ReadArgs,
@@ -110,7 +111,7 @@ pub(super) fn list(
 
 #[derive(Debug, Serialize)]
 struct KeyPlan<M> {
-    /// Whether the key is added, not revoked.
+    /// `true` when adding the key, `false` when revoking it.
     #[serde(skip)]
     adds: bool,
     #[serde(flatten)]
@@ -142,11 +143,10 @@ impl<M: Mark> Plan for KeyPlan<M> {
     }
 }
 
-/// The answer, before and after a key is changed. Scripts expect the fields of the key beside the
-/// outcome.
+/// The output of a key change. Scripts expect the key's fields at the same level as the outcome.
 #[derive(Debug, Serialize)]
 struct KeyReport<M> {
-    /// added, revoked. Null: the key was not changed, or that is unknown.
+    /// `added` or `revoked`. `None` if the key was not changed or the outcome is unknown.
     action: Option<&'static str>,
     #[serde(flatten)]
     plan: KeyPlan<M>,
@@ -161,7 +161,7 @@ impl<M: Mark> Printed for KeyReport<M> {
         let KeyRow { principal, name, mark, .. } = &self.plan.key;
         let (name, key) = (plain(name), mark.text());
         let text = match mark.secret() {
-            // The secret alone, for scripts that pass it to the program.
+            // Print only the secret, so that scripts can capture it.
             Some(secret) => secret.to_owned(),
             None if self.plan.adds => {
                 tr!("added: {name} of {principal}, {key}", name, principal, key)
@@ -172,8 +172,8 @@ impl<M: Mark> Printed for KeyReport<M> {
     }
 }
 
-/// Adds or changes a key. This needs no confirmation: the key can be revoked, and gives only the
-/// roles of its owner.
+/// Adds or updates a key. No confirmation is needed: the key can be revoked, and grants only its
+/// owner's roles.
 pub(super) fn add<M: Mark>(
     options: &Options,
     conversation: &Conversation,
@@ -189,8 +189,8 @@ pub(super) fn add<M: Mark>(
     change(flow, conversation, plan, Ask::Nothing, command, "added")
 }
 
-/// Revokes a key. Without a terminal it needs no `--yes`, because scripts are older than that
-/// option.
+/// Revokes a key. For compatibility with existing scripts, `--yes` is not required without a
+/// terminal.
 pub(super) fn revoke<M: Mark>(
     options: &Options,
     conversation: &Conversation,
@@ -213,7 +213,7 @@ pub(super) fn revoke<M: Mark>(
     change(flow, conversation, plan, ask, command, "revoked")
 }
 
-/// Carries a plan out. `done`: the word for the finished change.
+/// Executes a key plan. `done` is the action to report on success.
 fn change(
     flow: Flow<'_>,
     conversation: &Conversation,
@@ -234,7 +234,7 @@ fn change(
         report.outcome = sent.outcome();
         report.action = sent.answer.is_ok().then_some(done);
         match sent.failure(&report.plan) {
-            // Scripts take what is printed for the key.
+            // Print nothing on failure: scripts would take the output for the key.
             Some(failure) if report.plan.key.mark.secret().is_some() => Err(failure),
             failure => Ok(failure),
         }

@@ -34,36 +34,36 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure>
     print(&IdentityList { freshness, identities }, options.output)
 }
 
-/// A principal with its identities, past or present.
+/// A principal and its current and revoked credentials.
 #[derive(Debug, Serialize)]
 struct Row {
     principal: String,
     roles: Vec<&'static str>,
-    /// person, machine (ingress, gateway, wallboard), agent. Unknown: it has no role that tells.
+    /// `person`, `machine` (ingress, gateway or wallboard), `agent`, or `unknown` if no role
+    /// indicates the kind.
     kind: &'static str,
     certificates: Vec<Listed>,
-    /// Whether unlisted certificates are valid, too. They were made where the authority's key is
-    /// kept.
+    /// Whether unlisted certificates, which are signed directly with the CA key, are valid too.
     unlisted: bool,
-    /// When somebody else of this name was removed: of the unlisted ones, those that were signed before are not valid. Null:
-    /// nobody was.
+    /// When a previous principal of this name was removed, if ever. Unlisted certificates signed
+    /// before then are invalid.
     unlisted_since_ms: Option<u64>,
-    /// Whether none is valid.
+    /// Whether no certificate is valid.
     revoked: bool,
-    /// Revoked ones among the unlisted certificates, hexadecimal.
+    /// The serial numbers of revoked unlisted certificates, in hex.
     revoked_serials: Vec<String>,
     revision: u64,
-    /// Sessions that are open, the oldest first.
+    /// Open sessions, oldest first.
     sessions: Vec<Session>,
-    /// When the password was chosen. Null: there is none.
+    /// When the password was set. `None` if there is no password.
     password_ms: Option<u64>,
-    /// Until when a password can be chosen. Null: the person is not invited.
+    /// When the invitation to set a password expires. `None` if there is no invitation.
     invited_until_ms: Option<u64>,
-    /// What the principal is limited to. Null: to nothing.
+    /// The principal's scope. `None` if unrestricted.
     only: Option<Only>,
 }
 
-/// The part of the centre that somebody sees and steers.
+/// The part of the centre that a principal may view and manage.
 #[derive(Debug, Serialize)]
 struct Only {
     teams: Vec<String>,
@@ -71,10 +71,10 @@ struct Only {
     sites: Vec<String>,
 }
 
-/// A session of a person who is logged in without a certificate.
+/// The session of a user who logged in without a certificate.
 #[derive(Debug, Serialize)]
 struct Session {
-    /// How, and from where.
+    /// The authentication method and source address.
     way: String,
     began_ms: u64,
     expires_ms: u64,
@@ -127,7 +127,7 @@ impl Row {
 }
 
 impl Only {
-    /// All names. Which are teams, queues and cities is in the JSON.
+    /// Joins all names. Only the JSON output distinguishes teams, queues and sites.
     fn words(&self) -> String {
         let Self { teams, queues, sites } = self;
         let all: Vec<_> = teams.iter().chain(queues).chain(sites).map(String::as_str).collect();

@@ -31,7 +31,7 @@ use crate::output::{incomplete, time};
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, slug};
 
-/// Default validity of a certificate, in days.
+/// The default validity of a certificate, in days.
 const DAYS: &str = "365";
 
 /// What to do with identities of people and machines.
@@ -122,7 +122,7 @@ pub struct IdentityRevokeArgs {
     pub consent: Consent,
 }
 
-/// Digits of a serial number.
+/// The number of hex digits in a serial number.
 const SERIAL_DIGITS: usize = 32;
 
 fn parse_principal(text: &str) -> Result<PrincipalId, String> {
@@ -151,7 +151,7 @@ impl IdentityVerb {
         }
     }
 
-    /// Whether it writes an identity file.
+    /// Returns whether the command writes an identity file.
     pub(super) fn writes_a_file(&self) -> bool {
         matches!(self, Self::Issue(_) | Self::Rotate(_))
     }
@@ -174,10 +174,10 @@ impl IdentityVerb {
     }
 }
 
-/// A certificate that is listed.
+/// A certificate listed in the cluster state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 struct Listed {
-    /// Hexadecimal.
+    /// The serial number, in hex.
     serial: String,
     issued_ms: u64,
     expires_ms: u64,
@@ -192,7 +192,7 @@ impl Listed {
         }
     }
 
-    /// The text for people.
+    /// Returns a human-readable description.
     fn text(&self) -> String {
         let (issued, expires) = (time(self.issued_ms), time(self.expires_ms));
         tr!("{serial}, issued {issued}, expires {expires}", serial = self.serial, issued, expires)
@@ -203,7 +203,7 @@ fn serial_text(serial: &[u8]) -> String {
     data_encoding::HEXLOWER.encode(serial)
 }
 
-/// The identities of a principal, which may have none.
+/// Reads a principal's credentials, which may be empty.
 fn look_up(
     conversation: &Conversation,
     principal: &PrincipalId,
@@ -211,7 +211,7 @@ fn look_up(
     known(conversation, principal).map(|(_, row)| row)
 }
 
-/// The same, with how current it is.
+/// Like `look_up`, but also returns the freshness.
 fn known(
     conversation: &Conversation,
     principal: &PrincipalId,
@@ -232,7 +232,7 @@ fn roles(stored: &[i32]) -> Vec<&'static str> {
     stored.iter().map(role).collect()
 }
 
-/// Roles for people.
+/// Formats roles for display.
 fn role_words(roles: &[&'static str]) -> String {
     roles.iter().copied().map(fixed).collect::<Vec<_>>().join(", ")
 }

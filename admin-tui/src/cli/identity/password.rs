@@ -25,7 +25,7 @@ use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
 const LOOK_UP: &str = "quorumcall identity list";
-/// The least time for which an invitation is good: to open a link.
+/// The minimum validity of an invitation: long enough to open the link.
 const VALID_MIN: Millis = Millis::minutes(5);
 
 /// Arguments of `quorumcall identity invite`.
@@ -78,7 +78,7 @@ fn parse_address(text: &str) -> Result<String, String> {
     }
 }
 
-/// An invitation, before and after it is made.
+/// A planned or created invitation.
 #[derive(Debug, Serialize)]
 struct Invited {
     principal: String,
@@ -86,13 +86,14 @@ struct Invited {
     #[serde(skip)]
     valid: Millis,
     expires_ms: u64,
-    /// With the secret, which is not stored anywhere else. Null: nobody was invited.
+    /// The link, containing a secret that is stored nowhere else. `None` until the invitation is
+    /// created.
     link: Option<String>,
 }
 
 impl Printed for Invited {
     fn table(&self) -> String {
-        // The link alone, so that scripts can send it.
+        // Print only the link, so that scripts can capture it.
         if let Some(link) = &self.link {
             return format!("{link}\n");
         }
@@ -108,7 +109,7 @@ impl Printed for Invited {
     }
 }
 
-/// Lets a person choose a password. Only the hash of the link's secret goes to the cluster.
+/// Invites a user to set a password. Only the hash of the link's secret is sent to the cluster.
 pub(super) fn invite(
     options: &Options,
     args: &InviteArgs,
@@ -118,7 +119,7 @@ pub(super) fn invite(
     let conversation = Conversation::open(options)?;
     valid.learn_clock(&conversation)?;
     let (freshness, row) = known(&conversation, principal)?;
-    // By the cluster's clock, as that of this machine may be wrong.
+    // Use the cluster's clock, since the local clock may be wrong.
     let now = LogTime(Freshness::of(freshness)?.now_ms);
     let valid = valid.begin(now)?.length;
     let planned = Invited {
@@ -132,7 +133,7 @@ pub(super) fn invite(
         text: planned.table(),
         report: planned,
         obstacle: None,
-        // It has no effect until it is used, and can be withdrawn.
+        // No confirmation: an invitation has no effect until used, and can be withdrawn.
         ask: Ask::Nothing,
         needs_reason: false,
     };
@@ -160,9 +161,9 @@ pub(super) fn invite(
 #[derive(Clone, Debug, Serialize)]
 struct DeletionPlan {
     principal: String,
-    /// When it was chosen. Null: there is none.
+    /// When the password was set. `None` if there is no password.
     password_ms: Option<u64>,
-    /// Null: the person is not invited.
+    /// `None` if there is no invitation.
     invited_until_ms: Option<u64>,
 }
 
@@ -231,7 +232,7 @@ mod tests {
     use crate::testing::{Node, principal};
 
     #[test]
-    fn an_address_is_that_of_a_page_without_a_path() {
+    fn address_must_be_an_origin() {
         let address = "https://kyiv.desk.example";
         assert_eq!(parse_address("https://kyiv.desk.example/").as_deref(), Ok(address));
         assert!(parse_address("http://127.0.0.1:8080").is_ok());
@@ -241,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_invited_gets_a_link_and_their_password_can_be_deleted() {
+    fn invitation_yields_link_and_password_can_be_deleted() {
         let node = Node::start();
         let (roles, site, expected) = (Roles::of(&[Role::Viewer]), None, None);
         let put =

@@ -26,7 +26,7 @@ struct RevocationPlan {
     revision: u64,
     /// Listed certificates that will be revoked.
     certificates: Vec<Listed>,
-    /// The scope: all certificates, even unlisted ones, or the one with this serial number.
+    /// `all` for all certificates, including unlisted ones, or a single serial number.
     scope: String,
 }
 
@@ -126,8 +126,10 @@ pub(super) fn revoke(
     )
 }
 
-/// Finds a certificate by the first digits of its serial number. An unlisted one needs all digits:
-/// otherwise a truncated number would look revoked.
+/// Resolves a serial number from its prefix.
+///
+/// An unlisted certificate requires all digits. Otherwise a truncated number would appear to have
+/// been revoked.
 fn serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
     let listed: Vec<String> =
         row.certificates.iter().map(|certificate| Listed::of(certificate).serial).collect();
@@ -170,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_serial_number_that_was_cut_off_is_taken_for_one_that_is_listed_or_for_nothing() {
+    fn serial_prefix_matches_only_listed_certificates() {
         let listed = |serial: u128| Certificate {
             serial: serial.to_be_bytes().to_vec().into(),
             ..Certificate::default()

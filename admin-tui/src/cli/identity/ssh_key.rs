@@ -84,7 +84,7 @@ fn parse_key(text: &str) -> Result<Key, String> {
     Ok(Key { key, comment })
 }
 
-/// The fingerprint, as `ssh-keygen -l` shows it.
+/// Returns the fingerprint in the format of `ssh-keygen -l`.
 fn fingerprint(key: &str) -> String {
     let bytes = key.split(' ').nth(1).and_then(|key| BASE64.decode(key.as_bytes()).ok());
     let hash = digest(&SHA256, &bytes.unwrap_or_default());
@@ -208,7 +208,7 @@ fn revoke(
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let wanted = args.key.trim();
-    // A whole line with its comment is valid, too.
+    // Also accept a full line, including its comment.
     let start = wanted.split_whitespace().take(2).collect::<Vec<_>>().join(" ");
     let listed = list(conversation, ReadArgs { linearizable: true })?.ssh_keys;
     let is_meant = |row: &Row| row.mark.key == start || row.mark.fingerprint == wanted;
@@ -256,7 +256,7 @@ mod tests {
         node
     }
 
-    /// An operator who gives this answer to all questions.
+    /// A terminal that gives the same answer to every prompt.
     struct Person(&'static str, String);
 
     impl Terminal for Person {
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_added_listed_and_revoked_by_its_fingerprint() {
+    fn ssh_key_is_added_listed_and_revoked_by_fingerprint() {
         let node = node();
         let added = node.run(&[&ADD[..], &["--days", "30", "-o", "json"]].concat()).ok().json();
         is_documented(&added);
@@ -285,7 +285,7 @@ mod tests {
         assert!(ran.err.contains(".pub"), "{}", ran.err);
         let fingerprint = added["fingerprint"].as_str().expect("a text").to_owned();
         assert_eq!(fingerprint.len(), "SHA256:".len() + 43);
-        // Scripts do this without a terminal and without --yes.
+        // Scripts revoke without a terminal and without `--yes`.
         let revoke = ["identity", "ssh-key", "revoke", &fingerprint];
         let revoked = node.run(&revoke).ok();
         assert_eq!(revoked.out, format!("revoked: vera@laptop of vera, {fingerprint}\n"));
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_alone_changes_no_key() {
+    fn dry_run_changes_no_key() {
         let node = node();
         let planned = node.run(&[&ADD[..], &["--dry-run"]].concat()).ok().out;
         assert!(planned.contains("comes in as vera, until it is revoked"), "{planned}");
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_revokes_a_key_at_a_terminal_is_asked() {
+    fn interactive_revocation_asks_for_confirmation() {
         let node = node();
         node.run(&ADD).ok();
         let identity = node.identity(ADMIN, &[node.address]);

@@ -25,7 +25,7 @@ fn grant(node: &Node, who: &str, roles: &[Role]) {
 }
 
 fn out(node: &Node, name: &str) -> PathBuf {
-    // In the folder of the node, which is deleted with the node.
+    // Use the node's directory, which is deleted with the node.
     node.file(&format!("{name}.marker"), "").with_file_name(name)
 }
 
@@ -40,7 +40,7 @@ fn holder(node: &Node, who: &str) -> Holder {
 }
 
 #[test]
-fn an_identity_is_written_for_its_owner_only_with_a_key_that_nobody_else_has() {
+fn identity_file_is_private_and_has_own_key() {
     let node = Node::start();
     grant(&node, "vera", &[Role::Viewer]);
     let file = out(&node, "vera.identity");
@@ -64,7 +64,7 @@ fn an_identity_is_written_for_its_owner_only_with_a_key_that_nobody_else_has() {
 }
 
 #[test]
-fn a_new_identity_names_all_nodes_though_that_of_its_maker_names_one() {
+fn new_identity_lists_all_nodes() {
     let node = Node::start();
     let own = node.address.to_string();
     let at = |(site, address): (&str, &str)| api::NodeStatus {
@@ -84,7 +84,7 @@ fn a_new_identity_names_all_nodes_though_that_of_its_maker_names_one() {
 }
 
 #[test]
-fn no_file_is_overwritten_unless_that_is_asked_for() {
+fn existing_file_is_overwritten_only_with_replace() {
     let node = Node::start();
     let file = node.file("there", "something");
     assert_eq!(issue(&node, "vera", &file, &[]).error(), "E-PRECONDITION");
@@ -97,7 +97,7 @@ fn no_file_is_overwritten_unless_that_is_asked_for() {
 }
 
 #[test]
-fn whoever_was_interrupted_goes_on_with_the_same_key() {
+fn interrupted_issue_resumes_with_same_key() {
     let node = Node::start();
     let file = out(&node, "vera.identity");
     node.inside().fault = Fault::UnsureOfAll;
@@ -115,7 +115,7 @@ fn whoever_was_interrupted_goes_on_with_the_same_key() {
 }
 
 #[test]
-fn nodes_of_the_first_release_sign_as_well() {
+fn issue_falls_back_to_ed25519_for_first_release() {
     let node = Node::start();
     let kind = |file: &std::path::Path| {
         node::identity::Identity::load(file).expect("an identity").key_kind()
@@ -131,7 +131,7 @@ fn nodes_of_the_first_release_sign_as_well() {
 }
 
 #[test]
-fn what_is_refused_leaves_no_key_behind() {
+fn rejected_issue_leaves_no_key_behind() {
     let node = Node::start();
     let file = out(&node, "none.identity");
     let refused = issue(&node, "node-1", &file, &[]);
@@ -146,7 +146,7 @@ fn what_is_refused_leaves_no_key_behind() {
 }
 
 #[test]
-fn a_rotated_identity_is_the_only_one_that_is_good() {
+fn rotation_revokes_all_other_certificates() {
     let node = Node::start();
     for name in ["one", "two"] {
         issue(&node, "vera", &out(&node, name), &[]).ok();
@@ -165,7 +165,7 @@ fn a_rotated_identity_is_the_only_one_that_is_good() {
     assert_eq!(json["issued"]["serial"], format!("{:032x}", certificates[0].serial));
     assert_eq!(json["outcome"]["outcome"], "done");
     assert!(holder(&node, "vera").unlisted.is_none());
-    // The operator's own identity, in the file that is in use.
+    // Rotate the operator's own identity, replacing the file in use.
     let own = node.identity(ADMIN, &[node.address]);
     let path = own.display().to_string();
     let rotate = ["identity", "rotate", ADMIN, "--out", &path, "--replace"];
@@ -177,7 +177,7 @@ fn a_rotated_identity_is_the_only_one_that_is_good() {
 }
 
 #[test]
-fn a_rotation_of_which_nobody_knows_the_end_is_looked_up_by_its_request() {
+fn unknown_rotation_outcome_names_its_request() {
     let node = Node::start();
     node.inside().fault = Fault::SignsOnly;
     let file = out(&node, "vera.identity");
@@ -189,7 +189,7 @@ fn a_rotation_of_which_nobody_knows_the_end_is_looked_up_by_its_request() {
 }
 
 #[test]
-fn a_revocation_is_planned_and_agreed_to() {
+fn revocation_is_planned_and_confirmed() {
     let node = Node::start();
     grant(&node, "vera", &[Role::Viewer]);
     for name in ["one", "two"] {
@@ -225,7 +225,7 @@ fn a_revocation_is_planned_and_agreed_to() {
 }
 
 #[test]
-fn the_list_says_who_is_logged_in_how_and_until_when() {
+fn list_shows_sessions_with_origin_and_expiry() {
     let node = Node::start();
     for number in 1..3 {
         let expires = node.inside().now().plus(Millis::hours(1));

@@ -1,7 +1,7 @@
-//! `quorumcall node address`: a node moves to another address.
+//! `quorumcall node address`: changes a node's address.
 //!
-//! The command records the address. The leader tells the other nodes to dial it as soon as the node answers there, so the
-//! order of this command and the restart of the node does not matter.
+//! The command only records the address. The leader switches the other nodes over once the node
+//! responds there, so the command and the node's restart can happen in either order.
 
 use std::io::Write;
 
@@ -40,16 +40,16 @@ pub struct NodeAddressArgs {
     pub consent: Consent,
 }
 
-/// The plan for a node that moves.
+/// The plan for an address change.
 #[derive(Clone, Debug, Serialize)]
 struct MovePlan {
     node: u64,
     site: String,
-    /// Where the other nodes reach it now.
+    /// The current address.
     address: String,
-    /// Where they are to reach it.
+    /// The new address.
     then: String,
-    /// The revision of the members.
+    /// The membership revision.
     revision: u64,
 }
 
@@ -62,7 +62,8 @@ impl MovePlan {
         Ok(Self { node, site, address, then, revision })
     }
 
-    /// The obstacle: another node has this address. The state does not know those of the founders.
+    /// Fails if another node has the new address. Checked here because the state does not hold the
+    /// addresses of bootstrap nodes.
     fn taken(&self, cluster: &api::ClusterStatus) -> Option<Failure> {
         let has_it = |row: &&api::NodeStatus| {
             row.node != self.node && !row.leaving && row.address == self.then
@@ -150,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_does_not_move_to_where_another_one_is() {
+    fn address_of_another_node_is_rejected() {
         let node = |node, address: &str| api::NodeStatus {
             node,
             address: address.to_owned(),

@@ -1,5 +1,5 @@
-//! `quorumcall node island`: a person begins, ends or forbids what gateways decide by themselves: that a city which is cut off serves its
-//! own callers.
+//! `quorumcall node island`: manually starts, ends or forbids island mode, which gateways otherwise
+//! control automatically.
 
 use std::io::Write;
 
@@ -51,33 +51,34 @@ pub struct IslandArgs {
     pub consent: Consent,
 }
 
-/// A node that runs an island, or is to do so.
+/// The plan for starting or ending an island on a node.
 #[derive(Clone, Debug, Serialize)]
 struct IslandPlan {
     node: u64,
     site: String,
-    /// Whether it is to begin, and not to end.
+    /// `true` when starting the island, `false` when ending it.
     begins: bool,
-    /// Whether it is to end also if it has not begun.
+    /// Whether to forbid island mode even if it has not started.
     #[serde(skip)]
     forbids: bool,
-    /// Time since the node heard a majority. Null: it has not since it was started.
+    /// The time since the node last confirmed a quorum. `None` if it has not done so since it
+    /// started.
     heard_ms: Option<u64>,
-    /// The island that is there now. Null: none.
+    /// The node's current island, if any.
     island: Option<IslandRow>,
-    /// Why the node would refuse a gateway. Empty: it would not.
+    /// Why the node would reject a gateway's request for an island. Empty if it would accept.
     #[serde(skip)]
     refuses: String,
     #[serde(skip)]
     endpoint: String,
 }
 
-/// The plan, and what came of it.
+/// The plan and its outcome.
 #[derive(Debug, Serialize)]
 struct Deed {
     plan: IslandPlan,
     outcome: Outcome,
-    /// The island afterwards. Null: nothing was done.
+    /// The island after the command. `None` if nothing was done.
     island: Option<IslandRow>,
 }
 
@@ -130,7 +131,8 @@ impl IslandVerb {
                     _ => client.begin_island(endpoint, why).await,
                 };
                 match done.map_err(refused)? {
-                    // Its end is what bars the next one: that is on the disk, and reaches the audit trail.
+                    // Only an ended island blocks the next one: the end is persisted and reaches
+                    // the audit log.
                     api::IslandStatus { island: Some(begun), .. } if forbids && epoch.is_none() => {
                         client.end_island(endpoint, begun.epoch, why).await.map_err(half_forbidden)
                     }
@@ -143,7 +145,7 @@ impl IslandVerb {
     }
 }
 
-/// The failure of a call to a node that must not do it, in its words.
+/// Converts an error, passing on the node's own message if a precondition failed.
 fn refused(error: ClientError) -> Failure {
     match error {
         ClientError::Failed { code: Code::FailedPrecondition, message } => Failure::new(
@@ -156,14 +158,15 @@ fn refused(error: ClientError) -> Failure {
     }
 }
 
-/// The failure to end an island that was begun only for that.
+/// The error for when `forbid` started an island but could not end it.
 fn half_forbidden(error: ClientError) -> Failure {
     let Failure { code, why, .. } = error.into();
     Failure::new(code, tr!("an island has begun, and may serve"), why, tr!("run the command again"))
 }
 
 impl IslandPlan {
-    /// The node that was named; or else the one that has an island, or hears no majority and would begin one.
+    /// Chooses the named node, or else prefers one that has an island, then one without a quorum
+    /// that would start an island.
     fn choose(
         nodes: Vec<(String, api::GetIslandResponse)>,
         begins: bool,
@@ -200,7 +203,7 @@ impl IslandPlan {
         self.heard_ms.is_some_and(|ago| ago <= CURRENT_MS_MAX)
     }
 
-    /// Whether an island is forbidden that does not serve yet.
+    /// Returns whether the plan forbids an island that is not serving yet.
     fn is_ahead(&self) -> bool {
         self.forbids && self.island.as_ref().is_none_or(|island| island.state != "serves")
     }
@@ -209,7 +212,6 @@ impl IslandPlan {
         node_at(self.node, Some(&self.site))
     }
 
-    /// What it takes.
     fn precondition(&self) -> Precondition {
         let node = self.name();
         if !self.begins && !self.is_ahead() {

@@ -1,11 +1,11 @@
-//! `quorumcall node wait`: between two restarts of a rolling upgrade.
+//! `quorumcall node wait`: waits between two restarts of a rolling upgrade.
 //!
-//! A lag says little, as it is never 0 for long while there is work. So the command notes which entries are committed when
-//! it begins, and waits until the node has applied them, by a report that it has made since. The same must hold for so many
-//! voters that one more may stop.
+//! Replication lag is rarely zero under load, so the command instead records the commit index when
+//! it starts, and waits for a fresh report that the node has applied it. The same must hold for
+//! enough voters that one more can stop.
 //!
-//! Catching up is not enough. The quorum is safe only once pending promotions and demotions are done, and callers only once
-//! the restarted node's site is back in service.
+//! Catching up is not enough. The quorum is safe only once pending promotions and demotions are
+//! done, and callers only once the restarted node's site is back in service.
 
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -20,7 +20,7 @@ use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
 
-/// Time between two reads. Nodes report once a second.
+/// The polling interval. Nodes report once a second.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 /// Whether the global `--timeout` was given. Its default limits a single request, and is too short for a whole wait.
@@ -49,12 +49,14 @@ impl Args for ExplicitTimeout {
     }
 }
 
-/// Waits until the next machine may be restarted, and says what is missing. `node`: the one that was restarted. None: no
-/// node may lack anything.
+/// Waits until it is safe to restart the next machine, printing what is still outstanding.
+///
+/// `node` is the restarted node, or `None` to wait for all nodes. Retries while no node responds.
 ///
 /// # Errors
 ///
-/// There is no such node, nobody may be asked, or `limit` has passed. While no node answers, it goes on.
+/// Fails if the node does not exist, a request fails with a non-transient error, or `limit`
+/// elapses.
 pub(super) fn until_next_may_restart(
     options: &Options,
     node: Option<u64>,
@@ -164,16 +166,16 @@ fn voters(nodes: &[NodeRow]) -> usize {
     nodes.iter().filter(|row| row.votes()).count()
 }
 
-/// What a node must have applied, and how long ago it may have said so.
+/// The log index that nodes must have applied, and the maximum age of their reports.
 struct Look {
     wanted: u64,
     since: Duration,
 }
 
 impl Look {
-    /// Whether a node has reported since the command began.
+    /// Returns whether the node has reported since the command started.
     fn has_reported(&self, row: &NodeRow) -> bool {
-        // The node that answers does not hear itself.
+        // The responding node has no heartbeat age for itself.
         row.heard_ms.is_none_or(|ago| Duration::from_millis(ago) < self.since)
     }
 
@@ -183,7 +185,7 @@ impl Look {
             && row.applied.is_some_and(|applied| applied >= self.wanted)
     }
 
-    /// What a node lacks. None: nothing.
+    /// Returns why the node is not ready, or `None` if it is.
     fn lacks(&self, row: &NodeRow) -> Option<String> {
         let node = row.id;
         if !answers(row) {
@@ -197,7 +199,7 @@ impl Look {
         (!self.has_caught_up(row)).then(words)
     }
 
-    /// What is missing before another machine may be restarted. None: nothing is.
+    /// Returns what prevents restarting another machine, or `None` if nothing does.
     fn missing(&self, nodes: &[NodeRow], node: Option<u64>) -> Result<Option<String>, Failure> {
         // A retired node without a vote may never come back, and nothing depends on it.
         let is_awaited =
@@ -257,10 +259,10 @@ mod tests {
     }
 
     #[test]
-    fn the_next_machine_may_restart_when_this_one_and_enough_others_have_caught_up() {
+    fn restart_waits_for_node_and_enough_voters() {
         let look = Look { wanted: 100, since: Duration::from_secs(2) };
         let missing = |all: &[(u64, u64)]| look.missing(&nodes(all), Some(3)).expect("it is there");
-        // The work goes on, so nobody has applied everything.
+        // Under load, no node has applied everything.
         assert_eq!(missing(&[(130, 10), (121, 900), (104, 700)]), None);
         let silent = missing(&[(130, 10), (121, 900), (104, 3_500)]);
         assert_eq!(silent.as_deref(), Some("node 3 does not answer"));
@@ -270,11 +272,11 @@ mod tests {
         assert_eq!(behind.as_deref(), Some("node 3 has applied 60 of 100"));
         let frozen = missing(&[(130, 10), (90, 900), (104, 700)]).expect("one voter is behind");
         assert!(frozen.ends_with("not caught up: node 2 (city-2)"), "{frozen}");
-        // Of five, one may stay away.
+        // With five voters, one may lag.
         assert_eq!(missing(&[(130, 10), (90, 900), (104, 700), (101, 1), (101, 1)]), None);
         let nobody = look.missing(&nodes(&[]), Some(3)).expect_err("nobody");
         assert_eq!(nobody.code, ErrorCode::NotFound);
-        // If nobody says which one was restarted, all count.
+        // If no node is named, all must catch up.
         let of_all =
             |all: &[(u64, u64)]| look.missing(&nodes(all), None).expect("no node is meant");
         assert_eq!(of_all(&[(130, 10), (121, 900), (104, 700)]), None);

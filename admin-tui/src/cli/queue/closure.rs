@@ -1,4 +1,4 @@
-//! `quorumcall queue close` and `quorumcall queue reopen`: closures by hand, independent of opening
+//! `quorumcall queue close` and `quorumcall queue reopen`: manual closures, independent of opening
 //! hours.
 
 use std::io::Write;
@@ -59,7 +59,8 @@ struct Closing {
     flush: bool,
 }
 
-/// `closing`: until when, and whether it turns those away who wait. None: it is reopened.
+/// Closes or reopens a queue. `closing` holds the end of the closure and whether to flush waiting
+/// contacts; `None` reopens the queue.
 pub(super) fn steer(
     options: &Options,
     args: &QueuePlanArgs,
@@ -74,7 +75,7 @@ pub(super) fn steer(
     }
     let (freshness, row) = read_queue(&conversation, true, queue)?;
     let now = LogTime(freshness.now_ms);
-    // The plan says if it has passed.
+    // An end in the past is reported as a failed precondition.
     let closing =
         closing.map(|(length, flush)| Closing { until: length.end(now).unwrap_or(now), flush });
     let (id, at) = (queue.clone(), Some(Revision(row.revision)));
@@ -104,20 +105,20 @@ pub(super) fn steer(
 struct QueuePlan {
     freshness: Freshness,
     queue: String,
-    /// close, reopen.
+    /// `close` or `reopen`.
     action: &'static str,
-    /// The revision that the plan is made from.
+    /// The queue's revision when the plan was made.
     revision: u64,
-    /// Time when the queue opens by itself. Null: at once.
+    /// When the queue reopens automatically. `None` when reopening now.
     until_ms: Option<u64>,
-    /// Whether waiting contacts are turned away.
+    /// Whether waiting contacts are flushed.
     flush: bool,
     preconditions: Vec<Precondition>,
     consequences: Vec<String>,
     impact: Impact,
 }
 
-/// The present state of the queue.
+/// The current state of the queue.
 #[derive(Debug, Serialize)]
 struct Impact {
     open: bool,
@@ -157,7 +158,7 @@ impl QueuePlan {
                 let later = Precondition { holds: ahead_of_now, text };
                 let until = tr!("closed until {time}", time = time(closing.until.0));
                 let mut then = vec![until];
-                // If no node can tell, the queue's setting says what is meant.
+                // Without a preview, fall back to the queue's configured treatment.
                 let told = forecast.map(|told| told.newcomers(&config.id));
                 let told = told.filter(|told| !told.is_empty());
                 then.extend(told.unwrap_or_else(|| vec![newcomers_words(closed.as_ref())]));
@@ -187,7 +188,7 @@ impl QueuePlan {
                     if let Some(told) = forecast {
                         then.extend(told.newcomers_kept_out(&config.id));
                         then.extend(told.newcomers_beside(&config.id));
-                        // Callbacks that have waited for it.
+                        // Callbacks that were waiting for the queue to open.
                         then.extend(offered_words(told.offered()));
                     }
                     then.extend(uncertain(forecast));
@@ -218,24 +219,25 @@ impl QueuePlan {
 }
 
 impl QueueRow {
-    /// When it takes contacts again. None: it is open, or no node tells it.
+    /// Returns when the queue reopens. `None` if it is open or the time is not reported.
     pub(crate) fn opens(&self) -> Option<u64> {
-        // Nodes of earlier releases know only until when somebody has closed it.
+        // Nodes of earlier releases report only the end of a manual closure.
         self.opens_ms.or(self.closed_until_ms).filter(|_| !self.open)
     }
 
-    /// The same if somebody has closed it. None: it is open, or closed as its opening hours say.
+    /// Like `opens`, but `None` unless the queue was closed manually.
     pub(crate) fn shut_until(&self) -> Option<u64> {
         self.opens().filter(|_| self.closed_until_ms.is_some())
     }
 
-    /// What its setting means for those who come while it is closed.
+    /// Describes the treatment of contacts that arrive while the queue is closed.
     pub(crate) fn newcomers(&self) -> String {
         newcomers_words(self.closed.as_ref())
     }
 }
 
-/// What becomes of those who are in the queue, in the words of the page of supervisors.
+/// Describes the effect on contacts already in the queue, in the same wording as the supervisor web
+/// app.
 fn present(queue: &str, forecast: &Forecast) -> Vec<String> {
     let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.staying(queue));
     let mut all = Vec::new();

@@ -102,22 +102,23 @@ fn show(options: &Options, args: &QueueShowArgs) -> Result<String, Failure> {
 #[derive(Debug, Serialize)]
 pub(crate) struct QueueRow {
     pub id: String,
-    /// The end of a closure by hand.
+    /// The end of a manual closure.
     pub closed_until_ms: Option<u64>,
-    /// Contacts with an agent.
+    /// The number of contacts with an agent.
     pub connected: u32,
-    /// The longest present wait.
+    /// The longest current wait.
     pub oldest_wait_ms: Option<u64>,
-    /// The expected wait of a new contact, by both estimators.
+    /// The estimated wait for a new contact, from both estimators.
     pub expected_wait: ExpectedWait,
     pub target: Target,
     pub metrics: QueueMetrics,
-    /// Metrics of calls that agents made to customers. Null: none yet.
+    /// Metrics of outbound calls, if there were any.
     pub outgoing: Option<OutgoingMetrics>,
-    /// What becomes of those who come while it is closed. `queue show` has it in the configuration.
+    /// The treatment of contacts that arrive while the queue is closed. `queue show` prints it in
+    /// the configuration.
     #[serde(skip)]
     closed: Option<Overflow>,
-    /// When it takes contacts again: see [`opens`](Self::opens).
+    /// When the queue reopens; see [`opens`](Self::opens).
     #[serde(skip)]
     opens_ms: Option<u64>,
     #[serde(flatten)]
@@ -126,9 +127,10 @@ pub(crate) struct QueueRow {
 
 #[derive(Debug, Serialize)]
 pub(crate) struct ExpectedWait {
-    /// By the head-of-line delay. Null: no contact waits.
+    /// The estimate from the head-of-line delay. `None` if no contact is waiting.
     pub head_of_line_ms: Option<u64>,
-    /// By the queue length. Null: no agent is ready, or nothing was handled today.
+    /// The estimate from the queue length. `None` if no agent is ready or nothing was handled
+    /// today.
     pub queue_length_ms: Option<u64>,
 }
 
@@ -176,7 +178,8 @@ impl QueueRow {
         })
     }
 
-    /// Contacts that wait, also those whose ingress is lost: they keep their places. Cities count them, too.
+    /// Returns the number of waiting contacts including stranded ones, which keep their position.
+    /// Site totals count them too.
     pub(crate) fn all_waiting(&self) -> u32 {
         self.waiting.saturating_add(self.stranded)
     }
@@ -190,7 +193,7 @@ impl QueueRow {
     }
 }
 
-/// A duration. Empty if unknown.
+/// Formats a duration, or returns an empty string for `None`.
 fn duration_or_nothing(ms: Option<u64>) -> String {
     ms.map(duration).unwrap_or_default()
 }
@@ -207,7 +210,7 @@ impl Printed for QueueList {
             left("QUEUE"),
             left("NAME"),
             left("OPEN").for_programs(),
-            // With the end of a closure.
+            // Includes the end of a closure.
             left("OPEN").for_people(),
             right("WAITING"),
             right("OLDEST"),
@@ -252,7 +255,7 @@ impl Printed for QueueList {
 struct QueueShown {
     freshness: Freshness,
     queue: QueueRow,
-    /// The configuration, in the form of centre.toml, with durations in milliseconds.
+    /// The configuration in `centre.toml` form, with durations in milliseconds.
     config: Written,
 }
 
@@ -335,7 +338,7 @@ impl Printed for QueueShown {
     }
 }
 
-/// An average of the day, in ms.
+/// Formats a daily average given in milliseconds.
 fn average(ratio: acd::metrics::Ratio) -> String {
     match ratio.scaled(1) {
         Some(ms) => tr!("{time} on average", time = duration(ms)),
@@ -343,7 +346,8 @@ fn average(ratio: acd::metrics::Ratio) -> String {
     }
 }
 
-/// A configuration, under a heading. Its fields have the names of the file in every language.
+/// Formats a configuration under a heading. Field names are those of the file and are not
+/// translated.
 pub(super) fn configuration(config: &Written) -> String {
     let fields = Language::English.within(|| {
         let mut fields = Facts::default();
@@ -363,7 +367,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_configuration_has_the_names_of_the_file_in_every_language() {
+    fn configuration_field_names_are_not_translated() {
         let (id, name) = (QueueId::new("billing"), Label::new("Billing"));
         let config = QueueConfig::new(id.expect("a slug"), name.expect("a label"));
         let written = Written::of(&WholeQueue::from(config).into()).expect("it can be written");

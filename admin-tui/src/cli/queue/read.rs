@@ -8,7 +8,7 @@ use crate::conversation::Conversation;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::Freshness;
 
-/// A queue, and the age of what is told of it.
+/// Reads a queue's status and its freshness.
 pub(in crate::cli) fn read_queue(
     conversation: &Conversation,
     linearizable: bool,

@@ -29,10 +29,10 @@ use crate::values::{
     parse_site,
 };
 
-/// Contacts per page, at least and at most. For a small page, a node looks at few contacts: rare ones would take many
-/// requests.
+/// The minimum and maximum page size. A node scans few contacts for a small page, so rare matches
+/// would need many requests.
 const PAGE_SIZES: (u32, u32) = (100, 1_000);
-/// The days within which a customer comes again, as in `report queues --repeats`.
+/// The default repeat-contact window in days, as in `report queues --repeats`.
 const REPEAT_DAYS: u32 = 7;
 /// Arguments of `quorumcall report contacts`.
 #[derive(Debug, Args)]
@@ -94,7 +94,8 @@ pub(super) fn run(
     args.file.give(options, &records, || records.sheet(), warning.as_deref(), terminal)
 }
 
-/// Reads the contacts that the arguments ask for. People also find a customer by the end of the number.
+/// Reads the contacts that match `args`. If `is_for_people`, a customer also matches by the last
+/// digits of the number.
 pub(in crate::cli) fn read(
     conversation: &Conversation,
     args: &ContactsArgs,
@@ -135,27 +136,27 @@ pub(in crate::cli) fn read(
     Ok(records)
 }
 
-/// Closed contacts, the oldest first.
+/// Closed contacts, oldest first.
 #[derive(Serialize)]
 pub(in crate::cli) struct Records {
     pub freshness: Freshness,
-    /// Whether the nodes that answered may lack some.
+    /// Whether the responding nodes may be missing contacts.
     pub incomplete: bool,
-    /// Those of that time which were closed before this are deleted. Null: none are.
+    /// Contacts in the range that closed before this time have been deleted. `None` if none have.
     deleted_before_ms: Option<u64>,
-    /// Whether there may be earlier ones than were asked for.
+    /// Whether earlier matches may have been cut off by the limit.
     more: bool,
     pub contacts: Vec<Recorded>,
-    /// Those that are not over yet, if the request asks for them.
+    /// Live contacts, if requested.
     #[serde(skip)]
     pub live: Vec<api::ContactStatus>,
-    /// What was taken for the end of numbers, as no customer is known by it.
+    /// The query, if it matched no customer and was treated as a number suffix.
     #[serde(skip)]
     ending: Option<String>,
     /// Whether this is the list of customers to call back.
     #[serde(skip)]
     to_call_back: bool,
-    /// Whether it tells the interval of each contact.
+    /// Whether each contact's interval is shown.
     #[serde(skip)]
     has_intervals: bool,
     #[serde(skip)]
@@ -165,17 +166,17 @@ pub(in crate::cli) struct Records {
 /// A closed contact.
 #[derive(Debug, Serialize)]
 pub(in crate::cli) struct Recorded {
-    /// Start of the interval in which it was closed.
+    /// The start of the interval in which the contact closed.
     #[serde(skip_serializing_if = "Option::is_none")]
     from_ms: Option<u64>,
     contact: String,
-    /// The customer's id. Null: the front end sent none.
+    /// The customer's id, if the ingress sent one.
     customer: Option<String>,
-    /// The number for calling the customer back. Null: the front end sent none.
+    /// The callback number, if the ingress sent one.
     number: Option<String>,
     #[serde(flatten)]
     record: Record,
-    /// Facts that became known later.
+    /// Later amendments to the record.
     amendments: Vec<Amendment>,
 }
 
@@ -189,7 +190,7 @@ impl Recorded {
         };
         let number = if record.contact.channel.0 == "outgoing" { "to" } else { "from" };
         let customer = named("customer").or_else(|| named(number));
-        // The number that the customer entered has priority over the one they called from.
+        // A number that the customer entered takes precedence over the caller id.
         let number = named("callback").or_else(|| named(number));
         let amendments = stored.amendments.iter().filter_map(Amendment::of).collect();
         Ok(Self { from_ms: None, contact, customer, number, record, amendments })
@@ -199,7 +200,7 @@ impl Recorded {
         self.record.contact.recording.is_some()
     }
 
-    /// The wait in its last queue.
+    /// Returns the time waited in the last queue.
     fn waited_ms(&self) -> u64 {
         let contact = &self.record.contact;
         let until = contact.answered_ms.unwrap_or(contact.closed_ms);
@@ -219,14 +220,14 @@ impl Recorded {
         }
     }
 
-    /// The customer's rating.
+    /// Returns the customer satisfaction score.
     fn csat(&self) -> Option<u32> {
         self.amendments.iter().rev().find_map(|amendment| amendment.csat)
     }
 }
 
 impl Records {
-    /// The last `last` matching contacts.
+    /// Reads the `last` most recent matching contacts.
     pub(in crate::cli) fn read(
         conversation: &Conversation,
         request: api::ListRecordsRequest,
@@ -285,7 +286,7 @@ impl Records {
         }
     }
 
-    /// The contacts as a list of what was found, those first that are not over.
+    /// Converts the contacts to search results, live contacts first.
     pub(in crate::cli) fn found(mut self) -> Found {
         let (warning, now_ms) = (self.warning(), self.freshness.now_ms);
         let live = mem::take(&mut self.live).into_iter().map(|live| Live::of(live, now_ms).hit());
@@ -294,7 +295,7 @@ impl Records {
         Found { freshness, incomplete, more, found, warning, clock: clock.of_people() }
     }
 
-    /// Notes in which interval each contact was closed.
+    /// Assigns each contact to the interval in which it closed.
     fn divide(&mut self, length: Millis) -> Result<(), Failure> {
         self.has_intervals = true;
         for recorded in &mut self.contacts {
@@ -304,7 +305,7 @@ impl Records {
         Ok(())
     }
 
-    /// The gaps of the list, a line each.
+    /// Returns warnings about what the list may be missing, one per line.
     pub(in crate::cli) fn warning(&self) -> Option<String> {
         let deleted = |before| {
             tr!(
@@ -388,12 +389,12 @@ impl Records {
 }
 
 impl Records {
-    /// The start of a contact's interval. Empty: the list does not tell it.
+    /// Formats the start of a contact's interval. Empty if intervals are not shown.
     fn interval(&self, recorded: &Recorded) -> String {
         recorded.from_ms.map_or_else(String::new, |from| self.clock.text(from))
     }
 
-    /// The customers to call back, with their numbers.
+    /// Formats the table of customers to call back.
     fn calls(&self) -> String {
         let mut table = Table::new([
             left("FROM").only_if(self.has_intervals),

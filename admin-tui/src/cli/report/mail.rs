@@ -1,7 +1,7 @@
-//! `quorumcall report mail`: sends files by mail, with the `sendmail` that each mail system has.
+//! `quorumcall report mail`: sends files through the local `sendmail`.
 //!
-//! The message is written here, because `lettre`, even with its builder alone, brings 25 more
-//! crates, most of them for international domain names.
+//! The message is built by hand because `lettre`, even with only its builder, adds 25 crates,
+//! mostly for internationalised domain names.
 
 use std::io::Read;
 use std::io::{self, Write};
@@ -14,14 +14,14 @@ use language::tr;
 
 use crate::failure::{ErrorCode, Failure};
 
-/// Largest size of all files together. Most mail systems take 25 MB, and the encoding needs a
-/// quarter of that.
+/// The maximum total size of the attachments. Most mail systems accept 25 MB, of which Base64
+/// overhead takes a quarter.
 const FILES_BYTES_MAX: u64 = 18_000_000;
-/// Characters of encoded data in a line (RFC 2045, section 6.8).
+/// The length of a line of encoded data (RFC 2045, section 6.8).
 const LINE: usize = 76;
-/// Bytes of an encoded word in a header, before they are encoded (RFC 2047, section 2).
+/// The maximum size of a header's encoded word, in bytes before encoding (RFC 2047, section 2).
 const WORD: usize = 42;
-/// The separator between parts. Encoded data never contains it.
+/// The MIME boundary, which cannot occur in Base64 data.
 const BOUNDARY: &str = "=_quorumcall_report";
 
 /// Arguments of `quorumcall report mail`.
@@ -93,7 +93,7 @@ fn name_of(path: &Path) -> String {
     path.file_name().map_or_else(String::new, |name| name.to_string_lossy().into_owned())
 }
 
-/// The message for `sendmail -t`, which reads the recipients from it and adds the sender and the
+/// Builds the message for `sendmail -t`, which reads the recipients from it and adds the sender and
 /// date.
 fn message(recipients: &[String], subject: &str, files: &[(String, Vec<u8>)]) -> String {
     let list: String = files.iter().map(|(name, _)| format!("{name}\n")).collect();
@@ -121,14 +121,14 @@ fn part(message: &mut String, kind: &str, place: &str, bytes: &[u8]) {
         "--{BOUNDARY}\nContent-Type: {kind}\nContent-Disposition: {place}\n\
          Content-Transfer-Encoding: base64\n\n"
     ));
-    // The bytes that fill a line.
+    // Each chunk encodes to one full line.
     for line in bytes.chunks(LINE / 4 * 3) {
         message.push_str(&BASE64.encode(line));
         message.push('\n');
     }
 }
 
-/// Header text in any script (RFC 2047).
+/// Encodes non-ASCII header text (RFC 2047).
 fn encoded_words(text: &str) -> String {
     if text.is_ascii() {
         return text.into();
@@ -146,7 +146,7 @@ fn encoded_words(text: &str) -> String {
     words.collect::<Vec<_>>().join("\n ")
 }
 
-/// A file name in any script (RFC 2231).
+/// Encodes a `filename` parameter (RFC 2231).
 fn file_name(name: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
     if name.bytes().all(is_plain) {
@@ -176,7 +176,7 @@ fn send(program: &Path, message: &str) -> Result<(), Failure> {
         .stdout(Stdio::null())
         .spawn()
         .map_err(not_run)?;
-    // `sendmail` reads to the end of its input. If it stops earlier, it prints the reason itself.
+    // `sendmail` normally reads all its input. If it stops early, it prints the reason itself.
     let written =
         child.stdin.take().map_or(Ok(()), |mut stdin| stdin.write_all(message.as_bytes()));
     let status = child.wait().map_err(not_run)?;
@@ -206,7 +206,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_cannot_bring_others_or_headers_along() {
+    fn addresses_and_subjects_cannot_inject_headers() {
         assert!(parse_address("noc+reports@example.com").is_ok());
         for wrong in ["noc", "@example.com", "a@b c@d", "a@b\nBcc: c@d", "A <a@b>", "a@b;c@d"] {
             assert!(parse_address(wrong).is_err(), "{wrong}");
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn names_and_subjects_in_any_script_arrive() {
+    fn non_ascii_names_and_subjects_are_encoded() {
         assert_eq!(encoded_words("Reports"), "Reports");
         let told = encoded_words("Звіти контакт-центру за вчорашній день");
         let words = told.split("\n ").map(|word| {
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn sendmail_gets_the_message_with_its_files() {
+    fn sendmail_receives_message_with_attachments() {
         let folder = tempfile::tempdir().unwrap();
         let (program, got) = (folder.path().join("sendmail"), folder.path().join("got"));
         let script =

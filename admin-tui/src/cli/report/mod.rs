@@ -1,4 +1,4 @@
-//! `quorumcall report`: counters and single contacts, on the screen or in a file for spreadsheets.
+//! `quorumcall report`: statistics and contact records, printed or exported for spreadsheets.
 
 mod contacts;
 mod mail;
@@ -55,7 +55,7 @@ impl ReportVerb {
         if matches!(self, Self::Mail(_)) { Effect::None } else { Effect::Reads }
     }
 
-    /// Whether it reads or writes files, apart from standard output.
+    /// Returns whether the command reads or writes files other than standard output.
     pub(super) fn touches_files(&self) -> bool {
         let file = match self {
             Self::Queues(args) => &args.numbers.file,
@@ -94,16 +94,17 @@ pub struct TimeArgs {
     pub to: Option<Moment>,
 }
 
-/// A moment in the cluster's time.
+/// A point in cluster time, as given on the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
     /// This long ago.
     Ago(Millis),
-    /// A date and time in UTC. Times with an offset, such as `2026-10-25T03:30+02`, are turned into it.
+    /// A date and time in UTC. Times with an offset, such as `2026-10-25T03:30+02`, are converted
+    /// to this.
     At(DateTime),
-    /// A date and time in the time zone of the centre.
+    /// A date and time in the centre's time zone.
     There(DateTime),
-    /// The beginning of a day in that time zone, this many days ago.
+    /// The start of the day this many days ago, in the centre's time zone.
     Day(i8),
 }
 
@@ -111,7 +112,7 @@ fn parse_moment(text: &str) -> Result<Moment, String> {
     if let Ok(ago) = parse_span(text) {
         return Ok(Moment::Ago(ago));
     }
-    // Read as a time of the centre, it would lose its offset.
+    // Try this first: parsing as a local time would silently drop the offset.
     if let Ok(at) = text.parse::<Timestamp>() {
         return Ok(Moment::At(TimeZone::UTC.to_datetime(at)));
     }
@@ -124,7 +125,7 @@ fn parse_moment(text: &str) -> Result<Moment, String> {
     }
 }
 
-/// The time of the centre: its clock and its time zone.
+/// The centre's current time and time zone.
 #[derive(Debug)]
 pub(super) struct Clock {
     pub now_ms: u64,
@@ -132,7 +133,7 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    /// The time so long ago.
+    /// Returns the time `length` ago.
     pub(super) fn before(&self, length: Millis) -> u64 {
         self.now_ms.saturating_sub(length.0)
     }
@@ -150,7 +151,7 @@ impl Clock {
         Ok(Self { now_ms: answer.freshness.map_or(0, |freshness| freshness.now_ms), zone })
     }
 
-    /// The same on the clock by which this person reads and writes times. Reports keep the days of the centre.
+    /// Switches to the user's chosen time zone, if any. Reports keep using the centre's days.
     pub(super) fn of_people(self) -> Self {
         Self { zone: chosen_zone().unwrap_or(self.zone), ..self }
     }
@@ -168,16 +169,16 @@ impl Clock {
             }
         };
         let then = then.to_zoned(zone.clone()).map(|then| then.timestamp().as_millisecond());
-        // Log time does not reach back before 1970.
+        // Log time starts in 1970.
         then.map_or(0, |ms| u64::try_from(ms).unwrap_or(0))
     }
 
-    /// Start and end, in ms of log time. None: up to now.
+    /// Returns the start and end in milliseconds of log time. An end of `None` means now.
     pub(super) fn range(&self, time: &TimeArgs) -> (u64, Option<u64>) {
         (self.ms(time.from), time.to.map(|to| self.ms(to)))
     }
 
-    /// A time for people. Of an hour that comes twice, because the clocks go back, the offset tells which one it is.
+    /// Formats a timestamp. The UTC offset is added in the ambiguous hour at the end of DST.
     pub(super) fn text(&self, ms: u64) -> String {
         let at = i64::try_from(ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
         let zone = self.zone.rules();
@@ -193,7 +194,7 @@ impl Clock {
         at.map_or_else(String::new, text)
     }
 
-    /// The start of the interval of this length that a time is in, as reports have it.
+    /// Returns the start of the reporting interval of the given length that contains `ms`.
     fn interval(&self, ms: u64, length: Millis) -> Result<u64, Failure> {
         let at = LogTime(ms)..LogTime(ms.saturating_add(1));
         let starts = match length {
@@ -206,13 +207,13 @@ impl Clock {
         Ok(starts.last().map_or(ms, |start| start.0))
     }
 
-    /// Names the time zone of the times.
+    /// Returns a footer line that names the time zone.
     pub(super) fn line(&self) -> String {
         tr!("times of {zone}", zone = self.zone) + "\n"
     }
 }
 
-/// The length of intervals.
+/// Parses the length of a reporting interval.
 fn parse_interval(text: &str) -> Result<Millis, String> {
     let interval = match text {
         "day" => Millis::days(1),
@@ -252,13 +253,13 @@ fn parse_file(text: &str) -> Result<PathBuf, String> {
 }
 
 impl FileArgs {
-    /// Whether a file is wanted, and not standard output.
+    /// Returns whether the output goes to a file rather than standard output.
     pub(super) fn is_on_disk(&self) -> bool {
         self.file.as_ref().is_some_and(|file| file.as_os_str() != "-")
     }
 
-    /// Prints the answer, or writes its sheet to a file and says the warning that a table would have. Returns the text
-    /// to print.
+    /// Formats `answer`, or writes `sheet` to the requested file and prints `warning` on the
+    /// terminal. Returns the text to print.
     pub(super) fn give(
         &self,
         options: &Options,
@@ -273,7 +274,7 @@ impl FileArgs {
         }
     }
 
-    /// None: no file is wanted.
+    /// Writes the sheet. Returns `None` if no file was requested.
     fn write(
         &self,
         sheet: impl FnOnce() -> Sheet,
@@ -314,7 +315,8 @@ impl FileArgs {
             return String::from_utf8(bytes).map(Some).map_err(|error| failed(error.to_string()));
         }
         let mut new = OpenOptions::new();
-        // Customers' numbers are in it. What its group may do is up to the umask, as of the service that makes reports.
+        // The file contains customer numbers, so deny access to others. Group access is left to the
+        // umask, such as that of the reporting service.
         let is_stream = proto::files::is_stream(file);
         let new = new.write(true).create(true).append(is_stream).truncate(!is_stream).mode(0o660);
         let written = new.open(file).and_then(|mut file| file.write_all(&bytes));
@@ -338,7 +340,7 @@ mod tests {
     }
 
     #[test]
-    fn a_moment_is_written_in_three_ways_and_is_of_the_centre() {
+    fn moments_parse_in_centre_time_zone() {
         let clock = kyiv(604_800_001);
         let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
         assert_eq!(ms("2026-12-21T12:00:00Z"), 1_797_854_400_000);
@@ -346,7 +348,7 @@ mod tests {
         assert_eq!(ms("2026-12-21"), 1_797_804_000_000, "two hours before that of UTC");
         assert_eq!(ms("7d"), 1);
         assert_eq!(clock.text(1_797_854_400_000), "2026-12-21 14:00");
-        let now_ms = 1_797_890_400_000; // Midnight in Kyiv, and the day before in UTC.
+        let now_ms = 1_797_890_400_000; // Midnight in Kyiv; still the previous day in UTC.
         let clock = Clock { now_ms, ..clock };
         let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
         assert_eq!((ms("today"), ms("yesterday")), (now_ms, now_ms - 86_400_000));
@@ -357,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn an_hour_that_comes_twice_is_told_and_asked_for_with_its_offset() {
+    fn ambiguous_hour_round_trips_with_offset() {
         let clock = kyiv(1_797_890_400_000);
         let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
         let (first, second) = (1_792_888_200_000, 1_792_891_800_000);
@@ -379,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn intervals_go_by_the_clock_of_the_centre_also_when_it_is_changed() {
+    fn intervals_follow_centre_clock_across_dst() {
         let clock = kyiv(0);
         let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
         for (at, length, start) in [
@@ -388,7 +390,7 @@ mod tests {
             ("2026-10-25T03:44+02", "30m", "2026-10-25T03:30+02"),
             ("2026-10-25T13:00", "6h", "2026-10-25T12:00"),
             ("2026-10-25T05:00", "6h", "2026-10-25"),
-            // The hour from three o'clock on comes twice, or is missing.
+            // The hour from 03:00 is repeated or skipped.
             ("2026-10-25T05:00", "3h", "2026-10-25T03:00+03"),
             ("2026-10-25T03:10+02", "45m", "2026-10-25T03:00+02"),
             ("2026-03-29T04:10", "45m", "2026-03-29T04:00"),

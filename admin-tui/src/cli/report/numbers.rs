@@ -97,7 +97,7 @@ pub(super) fn run(
     args.file.give(options, &report, sheet, report.warning(), terminal)
 }
 
-/// The command line that lists the contacts behind a number of a report.
+/// Returns the command line that lists the contacts behind a figure in the report.
 fn contacts_behind(
     subject: api::ReportSubject,
     args: &NumbersArgs,
@@ -119,22 +119,22 @@ fn contacts_behind(
 #[derive(Debug, Serialize)]
 struct Report {
     freshness: Freshness,
-    /// Whether the node that answered may lack records of that time.
+    /// Whether the responding node may be missing records for the period.
     incomplete: bool,
     rows: Vec<Row>,
     #[serde(skip)]
     of_agents: bool,
     #[serde(skip)]
     has_intervals: bool,
-    /// Distance to the compared time, in days.
+    /// The offset of the comparison period, in days.
     #[serde(skip)]
     compared_with: Option<u32>,
     #[serde(skip)]
     repeat_days: Option<u32>,
-    /// Whether the table shows the calls of agents to customers.
+    /// Whether the table shows outbound calls.
     #[serde(skip)]
     of_calls: bool,
-    /// The command line that lists the contacts behind a number.
+    /// The command line that lists the contacts behind a figure.
     #[serde(skip)]
     behind: String,
     #[serde(skip)]
@@ -250,8 +250,8 @@ impl Report {
         self.rows_of(columns, cells).text("nobody was there in that time")
     }
 
-    /// A table of rows. If an earlier time is compared, its numbers follow in brackets. The first
-    /// two cells identify the row.
+    /// Builds the table. The first two cells identify a row; the others are followed by the
+    /// comparison period's figure in brackets, if there is one.
     fn rows_of<const N: usize>(
         &self,
         columns: [Column; N],
@@ -277,7 +277,7 @@ impl Report {
         if self.has_intervals { self.clock.text(row.from_ms) } else { tr!("all of it").into() }
     }
 
-    /// The sheet for spreadsheets, with all counters.
+    /// Builds the spreadsheet, with all counters.
     fn sheet(&self, from_ms: u64) -> Sheet {
         let mut numbers = row::of_contacts();
         if self.of_agents {
@@ -286,7 +286,7 @@ impl Report {
         if self.repeat_days.is_some() {
             numbers.extend(row::of_repeats());
         }
-        // Columns of later releases come last, so that the others keep their places in files.
+        // Append newer columns, so that existing ones keep their positions.
         let groups = [numbers, row::of_service_levels(), row::of_calls()];
         let mut columns = vec![Heading::new("from", Kind::Time), Heading::new("id", Kind::Text)];
         for group in &groups {

@@ -1,4 +1,4 @@
-//! A row of a report, and its columns in spreadsheets.
+//! Report rows and their spreadsheet columns.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -10,11 +10,11 @@ use language::{Language, text};
 
 use crate::output::{Cell, Heading, Kind, OutgoingCounters, duration, share};
 
-/// Most reasons for not being ready that get their own column. A centre has about ten, but agents
-/// can write new ones.
+/// The maximum number of not-ready reasons with their own column. A centre has about ten, but
+/// agents can enter free text.
 const REASON_COLUMNS_MAX: usize = 50;
 
-/// Reasons for not being ready, with the duration of each.
+/// Formats the not-ready reasons with the duration of each.
 pub(super) fn reasons(row: &Row) -> String {
     let reason = |(reason, ms): (&String, &u64)| {
         let reason = match reason.as_str() {
@@ -26,12 +26,12 @@ pub(super) fn reasons(row: &Row) -> String {
     row.not_ready_ms.iter().map(reason).collect::<Vec<_>>().join(", ")
 }
 
-/// The sums of repeated contacts.
+/// Returns the repeat-contact totals.
 pub(super) fn repeats(row: &Row) -> RepeatSums {
     row.repeats.map(|repeats| *repeats.sums()).unwrap_or_default()
 }
 
-/// A column of numbers: its heading, and its cells.
+/// A spreadsheet column: its heading and a function that computes its cells.
 pub(super) struct Column {
     pub heading: Heading,
     cell: Box<dyn Fn(&Row) -> Cell>,
@@ -47,7 +47,7 @@ impl Column {
     }
 }
 
-/// Columns for all counters of contacts.
+/// Returns the columns for contact counters.
 pub(super) fn of_contacts() -> Vec<Column> {
     let count = |name: &str, count: fn(&QueueSums) -> u32| {
         Column::new(name, Kind::Count, move |row| Cell::Count(count(row.contacts.sums()).into()))
@@ -86,7 +86,7 @@ pub(super) fn of_contacts() -> Vec<Column> {
     ]
 }
 
-/// Columns for the service levels that `service_level` is not.
+/// Returns the columns for the alternative service level formulas.
 pub(super) fn of_service_levels() -> Vec<Column> {
     let level = |name: &str, level: fn(ServiceLevel) -> Ratio| {
         Column::new(name, Kind::Share, move |row| {
@@ -101,7 +101,7 @@ pub(super) fn of_service_levels() -> Vec<Column> {
     ]
 }
 
-/// Columns for the calls that agents made to customers.
+/// Returns the columns for outbound calls.
 pub(super) fn of_calls() -> Vec<Column> {
     let count = |name: &str, count: fn(&OutgoingCounters) -> u32| {
         Column::new(name, Kind::Count, move |row| Cell::Count(count(&row.outgoing).into()))
@@ -117,7 +117,7 @@ pub(super) fn of_calls() -> Vec<Column> {
     ]
 }
 
-/// Columns for the time of agents.
+/// Returns the columns for agents' time.
 pub(super) fn of_agents(rows: &[Row]) -> Vec<Column> {
     let mut columns = vec![
         Column::new("ready_s", Kind::Duration, |row| Cell::Duration(row.ready_ms)),
@@ -125,7 +125,7 @@ pub(super) fn of_agents(rows: &[Row]) -> Vec<Column> {
             Cell::Duration(row.not_ready_ms.values().sum())
         }),
         Column::new("unreachable_s", Kind::Duration, |row| Cell::Duration(row.unreachable_ms)),
-        // Files are the same in every language.
+        // Files are not localised.
         Column::new("not_ready_for", Kind::Text, |row| {
             Cell::Text(Language::English.within(|| reasons(row)))
         }),
@@ -143,7 +143,7 @@ pub(super) fn of_agents(rows: &[Row]) -> Vec<Column> {
     columns
 }
 
-/// Columns for repeated contacts.
+/// Returns the columns for repeat contacts and first-contact resolution.
 pub(super) fn of_repeats() -> Vec<Column> {
     let count = |name: &str, count: fn(&RepeatSums) -> u32| {
         Column::new(name, Kind::Count, move |row| Cell::Count(count(&repeats(row)).into()))
@@ -160,7 +160,7 @@ pub(super) fn of_repeats() -> Vec<Column> {
     ]
 }
 
-/// Reasons that get a column, sorted by name: those with the longest total time.
+/// Returns the not-ready reasons with the longest total time, sorted by name.
 fn main_reasons(rows: &[Row]) -> Vec<String> {
     let mut sums = BTreeMap::<&String, u64>::new();
     for (reason, ms) in rows.iter().flat_map(|row| &row.not_ready_ms) {
@@ -181,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_reason_of_a_break_has_its_column_but_not_more_than_fit() {
+    fn not_ready_reasons_get_columns_up_to_limit() {
         let agent = |reasons: Vec<(String, u64)>| {
             let time = |(reason, ms): (String, u64)| api::NotReadyTime { reason, ms };
             let not_ready = reasons.into_iter().map(time).collect();
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_the_same_in_every_language() {
+    fn files_are_not_localised() {
         let not_ready = vec![api::NotReadyTime { reason: "lunch".into(), ms: 1_800_000 }];
         let rows = [Row::of(api::ReportRow { not_ready, ..api::ReportRow::default() }, true)];
         let columns = of_agents(&rows);

@@ -1,4 +1,4 @@
-//! The impact of the loss of a site, as a node reports it.
+//! The impact of losing a site, as reported by a node.
 
 use acd::ids::SiteId;
 use acd::metrics::Ratio;
@@ -14,48 +14,49 @@ use crate::failure::Failure;
 use crate::labels;
 use crate::output::{AgentCounts, Facts, Freshness, Table, incomplete, left, percent, right};
 
-/// What a plan compares the present with.
+/// The scenario that a plan compares with the current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::cli) enum Compared {
-    /// Nobody works at the site any more.
+    /// The site's agents stop working.
     Without,
-    /// The agents there are offered contacts again.
+    /// The site's agents receive offers again.
     With,
 }
 
-/// The present state of a site, and the impact of its loss.
+/// The current state of a site, and the impact of losing it.
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::cli) struct Impact {
-    /// active, suspect, lost, returning, draining, drained.
+    /// `active`, `suspect`, `lost`, `returning`, `draining` or `drained`.
     pub state: &'static str,
-    /// Whether the leader has heard nothing from the site for a moment.
+    /// Whether the site has stopped responding to the leader.
     pub silent: bool,
-    /// For a site that returns: the time when it goes into service by itself. Null: by hand, or not
-    /// at all.
+    /// When a returning site goes back into service. `None` if it returns manually or is not
+    /// returning.
     pub returns_ms: Option<u64>,
-    /// Time that a site is held back after a loss. Null: until an operator returns it.
+    /// The hold-down time after a loss. `None` if an operator must return the site.
     pub return_after_ms: Option<u64>,
-    /// A running drain, or one whose cordon still stands.
+    /// The drain, while it is running or its cordon is in place.
     pub drain: Option<Drain>,
-    /// The revision of the site, for plans.
+    /// The site's revision, for optimistic concurrency in plans.
     pub revision: u64,
     /// Agents with sessions at the site.
     pub agents: AgentCounts,
-    /// Contacts that ring at agents there or are being connected to them.
+    /// Contacts being offered or connected to the site's agents.
     pub offered: u32,
-    /// Conversations of agents there.
+    /// Conversations of the site's agents.
     pub talking: u32,
-    /// Contacts that agents there wrap up.
+    /// Contacts in wrap-up with the site's agents.
     pub wrapping_up: u32,
-    /// Contacts that wait with their media there.
+    /// Waiting contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts whose front end is connected to this site only.
+    /// Contacts whose ingress is connected only to this site.
     pub cut_off: u32,
-    /// The work as a share of the capacity of agents who are ready. Null: some of it has no agent.
+    /// The workload as a fraction of the ready agents' capacity. `None` if some work has no
+    /// eligible agent.
     pub load_now: Option<f64>,
-    /// The same without the agents of this site.
+    /// The load without this site's agents.
     pub load_then: Option<f64>,
-    /// The same with them, as after the site's return.
+    /// The load with this site's agents, as after its return.
     pub load_back: Option<f64>,
     /// Queues that the loss would affect.
     pub queues: Vec<QueueImpact>,
@@ -67,33 +68,33 @@ pub(in crate::cli) struct Impact {
 pub(in crate::cli) struct QueueImpact {
     pub queue: String,
     pub waiting: u32,
-    /// Contacts with agents of all sites.
+    /// Contacts being handled at any site.
     pub handled: u32,
-    /// Contacts with agents of this site.
+    /// Contacts being handled at this site.
     pub handled_there: u32,
-    /// Agents with sessions at this site who serve it.
+    /// The queue's agents with sessions at this site.
     pub agents_there: AgentCounts,
-    /// Agents who would remain.
+    /// The queue's agents at other sites.
     pub agents_elsewhere: AgentCounts,
-    /// As for the whole centre.
+    /// The queue's current load, defined as for the whole centre.
     pub load_now: Option<f64>,
-    /// As for the whole centre.
+    /// The queue's load without this site's agents.
     pub load_then: Option<f64>,
-    /// As for the whole centre.
+    /// The queue's load with this site's agents.
     pub load_back: Option<f64>,
 }
 
-/// The quorum without the nodes of the site.
+/// The state of the quorum without the site's nodes.
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::cli) struct Quorum {
     pub voters: u32,
     /// Voters needed for a quorum.
     pub needed: u32,
-    /// Voters at other sites that answer.
+    /// Reachable voters at other sites.
     pub answer_elsewhere: u32,
-    /// Whether they are enough.
+    /// Whether those voters form a quorum.
     pub kept: bool,
-    /// The leader, as the answering node knows it.
+    /// The leader, according to the responding node.
     pub leader: Option<u64>,
     pub leader_site: Option<String>,
     pub voter_sites: Vec<String>,
@@ -112,7 +113,7 @@ pub(in crate::cli) struct Progress {
     leader_site: Option<String>,
 }
 
-/// Reads the impact, with its age.
+/// Reads the impact and its freshness.
 pub(in crate::cli) fn read(
     conversation: &Conversation,
     site: &SiteId,
@@ -194,7 +195,7 @@ impl Impact {
         Ok((freshness, impact))
     }
 
-    /// The progress of a drain.
+    /// Returns the progress of a drain.
     pub(in crate::cli) fn progress(&self) -> Progress {
         Progress {
             offered: self.offered,
@@ -206,7 +207,7 @@ impl Impact {
         }
     }
 
-    /// Adds the present state to `facts`, and the load afterwards.
+    /// Adds the current state and the resulting load to `facts`.
     pub(in crate::cli) fn tell(&self, facts: &mut Facts, compared: Compared) {
         let then = match compared {
             Compared::Without => self.load_then,
@@ -230,7 +231,7 @@ impl Impact {
             .fact("leader", self.progress().leader_words());
     }
 
-    /// The consequence for the agents there.
+    /// Describes the effect of the loss on the site's agents.
     pub(in crate::cli) fn unreachable_words(&self) -> String {
         let agents = self.agents.logged_in();
         tr!(
@@ -240,7 +241,8 @@ impl Impact {
         )
     }
 
-    /// What its return brings. None: nobody there waits for it.
+    /// Describes the available agents that the site's return adds. Returns `None` if there are
+    /// none.
     pub(in crate::cli) fn brought_back_words(&self) -> Option<String> {
         let free = self.agents.out_of_service;
         (free > 0).then(|| {
@@ -252,7 +254,7 @@ impl Impact {
         })
     }
 
-    /// The queues that the change would affect.
+    /// Formats the table of affected queues.
     pub(in crate::cli) fn table(&self, compared: Compared) -> String {
         let agents_left = match compared {
             Compared::Without => right("LEFT"),
@@ -326,8 +328,7 @@ impl QueueImpact {
 }
 
 impl QueueImpact {
-    /// Whether the remaining agents could not do its work: there is too much of it, or none of them
-    /// serves the queue.
+    /// Returns whether the queue would be overloaded or left without agents.
     pub(in crate::cli) fn falls_short(&self) -> bool {
         super::overload::exceeds_capacity(self.load_then)
             || (self.agents_there.logged_in() > 0 && self.agents_elsewhere.logged_in() == 0)
@@ -335,7 +336,7 @@ impl QueueImpact {
 }
 
 impl Quorum {
-    /// The remaining quorum, in words.
+    /// Describes the remaining quorum.
     pub(in crate::cli) fn words(&self) -> String {
         let Self { voters, needed, answer_elsewhere: answer, kept, .. } = self;
         match kept {
@@ -354,7 +355,7 @@ impl Quorum {
         }
     }
 
-    /// A warning about drained sites that must stay switched on. None: there are none.
+    /// Returns a warning if the nodes of drained sites must stay running.
     pub(in crate::cli) fn drained_too(&self) -> Option<String> {
         let drained = self.drained_needed.join(", ");
         (!drained.is_empty()).then(|| {
@@ -366,8 +367,8 @@ impl Quorum {
         })
     }
 
-    /// The reason why one of two cities cannot continue without the other. None: there are more
-    /// cities.
+    /// Explains why automatic failover is impossible with voters at exactly two sites. Returns
+    /// `None` otherwise.
     pub(in crate::cli) fn two_cities(&self) -> Option<String> {
         let [one, other] = &self.voter_sites[..] else {
             return None;
@@ -384,7 +385,7 @@ impl Quorum {
 }
 
 impl Progress {
-    /// The remaining work, in words.
+    /// Describes the remaining work.
     pub(in crate::cli) fn words(&self) -> String {
         let Self { offered, talking, wrapping_up, waiting, .. } = self;
         tr!(
@@ -407,12 +408,12 @@ impl Progress {
     }
 }
 
-/// Thousandths as a fraction, exact to three decimals.
+/// Converts thousandths to a fraction.
 fn fraction(per_mille: u64) -> f64 {
     per_mille as f64 / 1_000.0
 }
 
-/// A load, in words.
+/// Formats a load as a percentage.
 pub(in crate::cli) fn load(load: Option<f64>) -> String {
     let share = |load: f64| Ratio::new((load * 1_000.0).round() as u64, 1_000);
     load.map_or_else(|| tr!("NOBODY").into(), |load| percent(share(load)))

@@ -1,8 +1,8 @@
-//! `quorumcall site`: shows cities, drains them, moves their work, and returns them to service.
+//! `quorumcall site`: shows, drains, fails over and returns sites.
 //!
 //! ```text
-//! read (linearizable) → plan: preconditions, impact, consequences → consent → command, with the
-//!                       revision the plan was made from → outcome → (--wait) until it is drained
+//! read (linearizable) → plan: preconditions, impact, consequences → confirmation → command, with
+//!                       the plan's expected revision → outcome → (--wait) until drained
 //! ```
 
 mod impact;
@@ -33,9 +33,9 @@ use plan::Action;
 
 pub(super) use impact::{Compared, Impact, load, read as read_impact};
 
-/// Time that offers may still ring during a planned failover: as long as people need to answer.
+/// How long offers may keep ringing during a planned failover: enough for agents to answer.
 const FAILOVER_DEADLINE: Millis = Millis::seconds(30);
-/// Default duration of the cordon around a drained site: a shift.
+/// The default duration of a drained site's cordon: one shift.
 const EXPIRY: Millis = Millis::hours(8);
 
 /// What to do with sites.
@@ -182,9 +182,9 @@ impl Printed for SiteList {
 struct SiteShown {
     freshness: Freshness,
     site: SiteRow,
-    /// The remaining work. Null: the site has no drain.
+    /// The remaining work. `None` if the site has no drain.
     progress: Option<Progress>,
-    /// What it does alone while it is cut off. Null: nothing, or no node there answers.
+    /// The site's island. `None` if it has none or none of its nodes responds.
     island: Option<IslandRow>,
 }
 

@@ -1,4 +1,4 @@
-//! The plan for a site: its preconditions and consequences.
+//! The plan for a site operation, with its preconditions and consequences.
 
 use acd::command::{Command, SiteCommand};
 use acd::ids::{Revision, SiteId};
@@ -17,29 +17,29 @@ use crate::output::{Facts, Freshness, duration, plain};
 pub(super) enum Action {
     /// The site gets no new work, and finishes what it has.
     Drain { deadline: Millis, expiry: Millis, callback: bool, force: bool },
-    /// Ends a drain before its time.
+    /// Cancels a drain.
     CancelDrain,
-    /// A drain with a short deadline, before the city is switched off.
+    /// A drain with a short deadline, before the site is shut down.
     Failover { deadline: Millis, expiry: Millis },
-    /// Treats the city as lost.
+    /// Declares the site lost.
     DeclareLost,
-    /// Returns the city to service.
+    /// Returns the site to service.
     Return,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct SitePlan {
-    /// The age of the data.
+    /// The freshness of the data.
     pub freshness: Freshness,
     pub site: String,
-    /// drain, cancel-drain, failover, failover-unplanned, return.
+    /// `drain`, `cancel-drain`, `failover`, `failover-unplanned` or `return`.
     pub action: &'static str,
-    /// The revision that the plan is made from.
+    /// The site's revision when the plan was made.
     pub revision: u64,
     pub preconditions: Vec<Precondition>,
-    /// The consequences, in words.
+    /// Descriptions of the consequences.
     pub consequences: Vec<String>,
-    /// The present state of the site.
+    /// The site's current state and the impact of losing it.
     pub impact: Impact,
 }
 
@@ -54,7 +54,7 @@ impl Action {
         }
     }
 
-    /// Its description, as something to do.
+    /// Returns the verb phrase for the confirmation prompt.
     pub(super) fn deed(self) -> &'static str {
         match self {
             Self::Drain { .. } => tr!("drain it"),
@@ -65,12 +65,12 @@ impl Action {
         }
     }
 
-    /// Whether the audit trail needs a reason.
+    /// Returns whether the audit log requires a reason.
     pub(super) fn needs_reason(self) -> bool {
         self != Self::CancelDrain
     }
 
-    /// The same with another deadline, if it has one.
+    /// Replaces the deadline, if the action has one.
     pub(super) fn with_deadline(self, deadline: Millis) -> Self {
         match self {
             Self::Drain { expiry, callback, force, .. } => {
@@ -100,9 +100,11 @@ impl Action {
 }
 
 impl SitePlan {
-    /// Plans the change from the present state. `leaves_callbacks`: other cities call the customers
-    /// whom the connector of this one was calling back, as soon as the city is declared lost. `forecast`: what the change
-    /// does at once; of a drain, what its deadline does.
+    /// Plans the change from the current state.
+    ///
+    /// `leaves_callbacks` is whether declaring the site lost lets other sites take over its
+    /// connector's callbacks in progress. `forecast` previews the immediate effects or, for a
+    /// drain, those of its deadline.
     pub(super) fn new(
         site: &SiteId,
         action: Action,
@@ -122,7 +124,7 @@ impl SitePlan {
         }
     }
 
-    /// The change, in the middle of a sentence: `drain of kyiv`.
+    /// Names the change as a noun phrase, such as `drain of kyiv`.
     fn change(&self) -> String {
         let site = &self.site;
         match self.action {
@@ -225,14 +227,14 @@ fn preconditions(action: Action, impact: &Impact, leaves_callbacks: bool) -> Vec
             vec![can_drain(), works(deadline <= expiry, text)]
         }
         Action::Failover { .. } => vec![can_drain(), quorum()],
-        // It would change nothing.
+        // Declaring it lost again would change nothing.
         Action::DeclareLost if state == "lost" && !leaves_callbacks => {
             vec![works(false, tr!("it is lost already").into())]
         }
         Action::DeclareLost => {
             let is_silent = impact.silent || state == "lost";
-            // A site that answers is back within a second, and the leader may stay there. Its drain
-            // goes on then.
+            // A reachable site would return within a second, and the leader may stay there. Allow
+            // this only if a drain keeps the site out of service.
             let has_drain = matches!(state, "draining" | "drained");
             let heard = match is_silent {
                 true => tr!("its nodes do not answer"),
@@ -381,7 +383,7 @@ fn drained(impact: &Impact, leads: bool, deadline: Millis, expiry: Millis) -> Ve
     all
 }
 
-/// Warnings about work that remaining agents cannot do.
+/// Returns warnings about work that the remaining agents cannot handle.
 fn left_alone(impact: &Impact) -> Vec<String> {
     let nobody = impact.queues.iter().filter(|queue| queue.agents_elsewhere.logged_in() == 0);
     let nobody: Vec<_> = nobody.map(|queue| queue.queue.as_str()).collect();

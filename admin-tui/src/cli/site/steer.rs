@@ -1,4 +1,4 @@
-//! Carries out the plan for a site.
+//! Executes site operations.
 
 use std::io::Write;
 
@@ -23,19 +23,19 @@ use crate::options::Options;
 use crate::output::{Printed, plain};
 use crate::terminal::Terminal;
 
-/// The version of the rules since which other cities call the customers whom the connector of a city that is declared
-/// lost was calling back. So it can be declared lost also if it is lost already.
+/// The feature level from which other sites take over the callbacks of a site that is declared
+/// lost. From this level, a site that is already lost can therefore still be declared lost.
 const CALLBACKS_LEFT_SINCE: u32 = 3;
 
-/// The shortest deadline.
+/// The shortest possible deadline.
 const MOMENT: Millis = Millis(1);
 
-/// A plan, with its outcome.
+/// A plan and its outcome.
 #[derive(Debug, Serialize)]
 struct Report {
     plan: SitePlan,
     outcome: Outcome,
-    /// The present state of the site, if known.
+    /// The site's current state, if known.
     state: Option<&'static str>,
 }
 
@@ -47,7 +47,7 @@ impl Printed for Report {
     }
 }
 
-/// Plans, confirms and carries out a change. `wait`: until the site is drained.
+/// Plans, confirms and executes a change. If `wait` is set, waits until the site is drained.
 pub(super) fn steer(
     options: &Options,
     args: &SitePlanArgs,
@@ -61,7 +61,7 @@ pub(super) fn steer(
     let (freshness, found) = impact::read(&conversation, site, true)?;
     let leaves_callbacks = action == Action::DeclareLost
         && cluster_now(&conversation)?.version >= CALLBACKS_LEFT_SINCE;
-    // The deadline of a drain brings what it would bring now: nobody knows the calls until then.
+    // Preview the deadline as if it were now, since future calls are unknown.
     let command = action.with_deadline(MOMENT).command(site.clone(), found.revision);
     let forecast = Forecast::after(&conversation, [&command], MOMENT);
     let plan = SitePlan::new(site, action, freshness, found, leaves_callbacks, forecast.as_ref());
@@ -81,7 +81,7 @@ pub(super) fn steer(
         let mut failure = sent.failure(&report.plan);
         match &mut failure {
             Some(failure) if failure.code == ErrorCode::StalePlan => {
-                // The plan is out of date even if this read fails.
+                // Best effort: the plan is stale even if this read fails.
                 if let Ok((_, now)) = impact::read(&conversation, site, true) {
                     failure.why = plain(&changes(&report.plan.impact, &now)).into_owned();
                 }
@@ -92,7 +92,7 @@ pub(super) fn steer(
                 Ok(()) => report.state = Some("drained"),
                 Err(ended) => failure = Some(ended),
             },
-            // The change was made. If this read fails, the answer has no state.
+            // The change succeeded, so a failed read only omits the state.
             None => {
                 let now = impact::read(&conversation, site, true);
                 report.state = now.ok().map(|(_, now)| now.state);
@@ -102,7 +102,7 @@ pub(super) fn steer(
     })
 }
 
-/// The differences between the plan and the present state.
+/// Describes what changed since the plan was made.
 fn changes(then: &Impact, now: &Impact) -> String {
     let mut all =
         vec![tr!("revision {before} → {now}", before = then.revision, now = now.revision)];

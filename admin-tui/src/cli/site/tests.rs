@@ -1,4 +1,4 @@
-//! Changes of sites, against a node in this process.
+//! Tests of site operations against an in-process node.
 
 use std::io;
 
@@ -24,14 +24,14 @@ use super::*;
 use crate::cli::tests::is_documented;
 use crate::testing::{ADMIN, Fault, Inside, Node, Ran, previewed, principal};
 
-/// A terminal, with or without an operator.
+/// A scripted terminal, attended or not.
 struct Person<F> {
     attended: bool,
-    /// The operator's answers, the next one first.
+    /// The operator's remaining answers, in order.
     answers: Vec<&'static str>,
-    /// Everything that the operator was shown.
+    /// Everything shown to the operator.
     seen: String,
-    /// Runs while the operator reads.
+    /// Runs while the operator reads the prompt.
     meanwhile: F,
 }
 
@@ -61,7 +61,7 @@ impl<F: FnMut()> Terminal for Person<F> {
     fn progress(&mut self, _: usize, _: usize) {}
 }
 
-/// Runs a command at a terminal. Returns standard output, too.
+/// Runs a command on `terminal`, and returns its standard output and result.
 fn run_at(
     node: &Node,
     args: &[&str],
@@ -90,7 +90,7 @@ fn kyiv<T>(inside: &Inside, see: impl FnOnce(&acd::site::Site) -> T) -> T {
     see(inside.centre.site(&SiteId::new("kyiv").expect("a slug")).expect("there"))
 }
 
-/// The leader hears nothing from Kyiv.
+/// Marks Kyiv as suspect.
 fn hush(node: &Node) {
     let site = SiteId::new("kyiv").expect("a slug");
     let suspect = Submission::new(principal("node-1"), SiteCommand::Suspect { site }.into());
@@ -103,7 +103,7 @@ fn sent(node: &Node) -> Vec<Command> {
 
 const NOW: Option<Revision> = Some(Revision(1));
 
-/// Offers a mail to an agent in Kyiv.
+/// Offers an e-mail to an agent in Kyiv.
 fn ring(node: &Node) {
     let mut inside = node.inside();
     let mut must = |who: &str, command: Command| {
@@ -155,7 +155,7 @@ fn ring(node: &Node) {
 }
 
 #[test]
-fn plans_warn_whenever_the_resulting_load_exceeds_capacity() {
+fn plans_warn_when_resulting_load_exceeds_capacity() {
     let node = Node::start();
     for (now, then, queue, warning) in [
         (1_222, 2_037, 900, Some("load 203.7 %\n")),
@@ -182,7 +182,7 @@ fn plans_warn_whenever_the_resulting_load_exceeds_capacity() {
 }
 
 #[test]
-fn a_drain_is_planned_carried_out_and_told() {
+fn drain_is_planned_executed_and_reported() {
     let node = Node::start();
     let ran = drained(&node, &["--deadline", "5m"]).ok();
     let plan = ran.out.find("plan: drain kyiv").expect("the plan comes first");
@@ -220,7 +220,7 @@ fn a_drain_is_planned_carried_out_and_told() {
 }
 
 #[test]
-fn a_plan_alone_changes_nothing() {
+fn dry_run_changes_nothing() {
     let node = Node::start();
     hush(&node);
     for args in [
@@ -241,12 +241,12 @@ fn a_plan_alone_changes_nothing() {
         is_documented(&json);
     }
     assert_eq!(sent(&node), []);
-    // Each reads the state and a forecast. Declaring a city lost also depends on the version of the rules.
+    // Each plan reads the state and a preview. Declaring a site lost also reads the feature level.
     assert_eq!(node.inside().linearizable, 18, "a plan is made from what is true now");
 }
 
 #[test]
-fn a_plan_is_in_the_language_of_the_reader() {
+fn plan_is_localised() {
     let node = Node::start();
     let plan = || node.run(&["site", "drain", "kyiv", "--dry-run"]).ok().out;
     let ukrainian = Language::Ukrainian.within(plan);
@@ -255,7 +255,7 @@ fn a_plan_is_in_the_language_of_the_reader() {
 }
 
 #[test]
-fn nothing_is_done_without_consent_and_a_reason() {
+fn change_requires_confirmation_and_reason() {
     let node = Node::start();
     let no_reason = node.run(&["site", "drain", "kyiv", "--yes"]);
     assert_eq!(no_reason.error(), "E-NEEDS-REASON");
@@ -287,7 +287,7 @@ fn nothing_is_done_without_consent_and_a_reason() {
 }
 
 #[test]
-fn a_plan_that_somebody_overtook_is_stale_and_told_with_what_changed() {
+fn stale_plan_reports_what_changed() {
     let node = Node::start();
     let drain = SiteCommand::Drain {
         site: acd::ids::SiteId::new("kyiv").expect("a slug"),
@@ -304,7 +304,7 @@ fn a_plan_that_somebody_overtook_is_stale_and_told_with_what_changed() {
         refused,
         ..stored::AuditRecord::default()
     };
-    // The refusal of this one is the last act.
+    // The last audit entry is this command's own rejection.
     let acts = [act("petro", None), act("olena", Some(stored::Refusal::default()))];
     let entry = |record| api::AuditEntry { record: Some(record), ..api::AuditEntry::default() };
     node.inside().boards.audit = acts.map(entry).into();
@@ -321,7 +321,7 @@ fn a_plan_that_somebody_overtook_is_stale_and_told_with_what_changed() {
     assert!(failure.remedy.starts_with("look again: "), "{failure}");
     assert_eq!(sent(&node).len(), 2, "and it is not tried once more");
 
-    // The expected revision of an earlier plan.
+    // Pass the expected revision of an earlier plan.
     let late = node.run(&["site", "return", "kyiv", "--expected", "1", "--yes", "--reason", "x"]);
     assert_eq!(late.error(), "E-STALE-PLAN");
     assert!(late.err.contains("at revision 2, not 1"), "{}", late.err);
@@ -331,7 +331,7 @@ fn a_plan_that_somebody_overtook_is_stale_and_told_with_what_changed() {
 }
 
 #[test]
-fn a_city_without_which_there_is_no_quorum_is_not_given_up() {
+fn failover_is_blocked_if_quorum_would_be_lost() {
     let node = Node::start();
     let quorum = proto::api::v1::QuorumLeft {
         voters: 3,
@@ -352,12 +352,12 @@ fn a_city_without_which_there_is_no_quorum_is_not_given_up() {
         assert!(ran.out.contains("NO  quorum LOST without it"), "{}", ran.out);
     }
     assert_eq!(sent(&node), []);
-    // A drain keeps the nodes.
+    // A drain leaves the nodes running, so it is allowed.
     drained(&node, &[]).ok();
 }
 
 #[test]
-fn who_has_callers_called_back_is_told_how_many_that_would_be_now() {
+fn drain_plan_counts_callbacks() {
     let node = Node::start();
     node.inside().boards.preview = Some(previewed(Ok(Fate {
         queue: "billing".into(),
@@ -374,7 +374,7 @@ fn who_has_callers_called_back_is_told_how_many_that_would_be_now() {
 }
 
 #[test]
-fn who_returns_a_city_is_told_how_many_customers_are_offered_at_once() {
+fn return_plan_counts_immediate_offers() {
     let node = Node::start();
     drained(&node, &[]).ok();
     node.inside().boards.preview = Some(previewed(Ok(Fate {
@@ -388,7 +388,7 @@ fn who_returns_a_city_is_told_how_many_customers_are_offered_at_once() {
 }
 
 #[test]
-fn the_plan_of_a_return_tells_what_it_brings() {
+fn return_plan_shows_added_capacity() {
     let node = Node::start();
     drained(&node, &[]).ok();
     {
@@ -412,7 +412,7 @@ fn the_plan_of_a_return_tells_what_it_brings() {
 }
 
 #[test]
-fn who_drains_a_second_city_is_told_that_the_first_must_stay_on() {
+fn second_drain_warns_that_first_site_must_stay_up() {
     let node = Node::start();
     if let Some(quorum) = &mut node.inside().boards.impact.quorum {
         quorum.drained_needed = vec!["lviv".into()];
@@ -422,7 +422,7 @@ fn who_drains_a_second_city_is_told_that_the_first_must_stay_on() {
 }
 
 #[test]
-fn a_city_is_given_up_and_comes_back() {
+fn site_is_declared_lost_and_returns() {
     let node = Node::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
     let ran = node.run(&give_up);
@@ -440,7 +440,7 @@ fn a_city_is_given_up_and_comes_back() {
     assert!(lost.out.contains("5 contacts lose their front end"), "{}", lost.out);
     assert!(!lost.out.contains("ASTERISK"), "these rules leave no callbacks: {}", lost.out);
     assert_eq!(state(&node), "lost");
-    // Somebody has been there, and knows that its Asterisk is off.
+    // An operator has confirmed that the site's Asterisk is off.
     let again = |version| {
         let cluster = proto::api::v1::ClusterStatus { version, ..Default::default() };
         node.inside().boards.cluster = Some(cluster);
@@ -465,7 +465,7 @@ fn a_city_is_given_up_and_comes_back() {
 }
 
 #[test]
-fn a_city_whose_asterisk_is_gone_is_declared_lost_once_it_is_drained() {
+fn drained_site_can_be_declared_lost() {
     let node = Node::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
     assert_eq!(node.run(&give_up).error(), "E-PRECONDITION", "its nodes have work");
@@ -476,7 +476,7 @@ fn a_city_whose_asterisk_is_gone_is_declared_lost_once_it_is_drained() {
 }
 
 #[test]
-fn an_outcome_nobody_knows_is_looked_up_and_told_with_its_request() {
+fn unknown_outcome_is_looked_up_or_names_its_request() {
     let node = Node::start();
     node.inside().fault = Fault::Unsure;
     let ran = drained(&node, &["--timeout", "300ms", "-o", "json"]);
@@ -487,7 +487,7 @@ fn an_outcome_nobody_knows_is_looked_up_and_told_with_its_request() {
     assert!(request.len() == 32 && ran.err.contains(request), "{}", ran.err);
     assert_eq!(state(&node), "active");
 
-    // The change was made, but the answering node did not know.
+    // The change is committed, but the responding node does not know that.
     node.inside().fault = Fault::UnsureOfAll;
     let known = drained(&node, &["--timeout", "300ms", "-o", "json"]).ok().json();
     assert_eq!(known["outcome"]["outcome"], "done");
@@ -496,7 +496,7 @@ fn an_outcome_nobody_knows_is_looked_up_and_told_with_its_request() {
 }
 
 #[test]
-fn who_waits_is_told_how_far_it_has_come() {
+fn wait_reports_drain_progress() {
     let node = Node::start();
     ring(&node);
     let wait = ["drain", "kyiv", "--reason", "works", "--yes", "--wait", "-o", "json"];

@@ -1,4 +1,4 @@
-//! Follows a drain. The drain belongs to the cluster and continues without this program.
+//! Follows a drain. The drain runs in the cluster and continues if this process exits.
 
 use std::time::Duration;
 
@@ -15,14 +15,14 @@ use crate::output::{plain, time};
 use crate::stop::Stop;
 use crate::terminal::Terminal;
 
-/// Time between two reads.
+/// The polling interval.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Waits until a site is drained, and reports the progress.
+/// Waits until a site is drained, reporting progress.
 ///
 /// # Errors
 ///
-/// The drain ended in another way, or the operator pressed Ctrl-C.
+/// Fails if the drain ends before the site is drained, or on Ctrl-C.
 pub(super) fn until_drained(
     conversation: &Conversation,
     site: &SiteId,
@@ -79,7 +79,7 @@ fn draining(now: &Impact) -> String {
     let left = now.progress().words();
     match &now.drain {
         Some(drain) if !drain.deadline_passed => {
-            // Without the remaining time, which would print a new line each second.
+            // Omit the remaining time, which would print a new line every second.
             let deadline = tr!("deadline {time}", time = time(drain.deadline_ms));
             format!("{left}; {deadline}")
         }

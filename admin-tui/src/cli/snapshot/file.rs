@@ -1,4 +1,4 @@
-//! Reads a backup: checks all of it, and restores the state in it.
+//! Reads a backup, verifying all of it and rebuilding its state in memory.
 
 use std::cell::Cell;
 use std::fs::File;
@@ -19,19 +19,19 @@ use super::secret;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{Facts, Printed, time};
 
-/// The content of a backup.
+/// A summary of a backup's contents.
 #[derive(Debug, Serialize)]
 pub(super) struct Summary {
     file: String,
     bytes: u64,
     name: String,
-    /// The cluster's id: hexadecimal digits.
+    /// The cluster's id, in hex.
     id: String,
-    /// Time of the backup: ms since 1970.
+    /// When the backup was taken, in milliseconds since the Unix epoch.
     taken_ms: u64,
-    /// The node that made it.
+    /// The node that took the backup.
     node: u64,
-    /// The last log entry that it contains.
+    /// The index of the last log entry included.
     index: u64,
     term: u64,
     /// The log time of the state.
@@ -43,13 +43,13 @@ pub(super) struct Summary {
     queues: usize,
     sites: usize,
     nodes: usize,
-    /// Files of records.
+    /// The number of record files.
     segments: u64,
-    /// Bytes of these files.
+    /// The total size of the record files, in bytes.
     record_bytes: u64,
-    /// Whether it contains the authority's key, sealed.
+    /// Whether the backup contains the sealed CA key.
     authority: bool,
-    /// Whether nobody can read it without its passphrase.
+    /// Whether the whole backup is encrypted.
     encrypted: bool,
 }
 
@@ -130,7 +130,8 @@ impl Read for Counted {
     }
 }
 
-/// Reads and checks a whole backup in one pass. `passphrase`: gives that of an encrypted one.
+/// Reads and verifies a whole backup in one pass. `passphrase` is called only if the backup is
+/// encrypted.
 pub(super) fn read(
     path: &Path,
     file: File,
@@ -196,7 +197,7 @@ impl<'a> Verifier<'a> {
         })
     }
 
-    /// `bytes` and `encrypted` describe the file as it is stored.
+    /// Completes the verification. `bytes` and `encrypted` describe the file as stored.
     pub(super) fn finish(self, bytes: u64, encrypted: bool) -> Result<Summary, Failure> {
         let Self { path, reader, restorer, head, authority } = self;
         let bad = |why: &str| damaged(path, why);
@@ -237,13 +238,13 @@ fn damaged_state(path: &Path, why: &str) -> Failure {
 }
 
 impl Summary {
-    /// Whether it contains the authority's key.
+    /// Returns whether the backup contains the CA key.
     pub(super) fn has_authority(&self) -> bool {
         self.authority
     }
 }
 
-/// The reason why a backup cannot be read.
+/// Why a backup cannot be read.
 enum Unread {
     Backup(BadBackup),
     State(String),
@@ -255,7 +256,7 @@ impl From<BadBackup> for Unread {
     }
 }
 
-/// The failure for a file that is not a backup, or is damaged.
+/// The error for a file that is damaged or not a backup.
 pub(super) fn damaged(path: &Path, why: &str) -> Failure {
     Failure::new(
         ErrorCode::BackupDamaged,

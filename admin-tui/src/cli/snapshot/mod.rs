@@ -40,15 +40,15 @@ pub enum SnapshotVerb {
 impl SnapshotVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            // The backup adds an entry to the audit trail.
+            // Taking a backup adds an audit entry.
             Self::Save(_) => Effect::Changes,
             Self::Inspect(_) => Effect::None,
-            // The cluster starts again from the backup.
+            // The cluster restarts from the backup.
             Self::Restore(_) => Effect::Changes,
         }
     }
 
-    /// The arguments that name files to read.
+    /// Returns the arguments that name input files.
     pub(super) fn inputs(&self) -> impl Iterator<Item = &PathBuf> {
         let inputs = match self {
             Self::Save(args) => vec![args.passphrase_file.as_ref()],

@@ -1,4 +1,4 @@
-//! `quorumcall snapshot restore`: starts the daemon, which creates the folder of a node.
+//! `quorumcall snapshot restore`: runs the daemon to create a node's data directory from a backup.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -68,7 +68,7 @@ fn parse_admin(text: &str) -> Result<PrincipalId, String> {
     PrincipalId::new(text).map_err(|why| why.to_string())
 }
 
-/// The list of erased customers. The person who has typed the command is asked for it if none is given.
+/// Returns the path of the erasure list, prompting an interactive user if none was given.
 fn list_of_erased(
     given: Option<&PathBuf>,
     terminal: &mut dyn Terminal,
@@ -108,7 +108,8 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     let unreadable = |error| Failure::unreadable(&args.file, &error);
     let mut backup = file::open(&args.file)?;
     let (mut inherited, mut backup_path) = (Inherited::default(), args.file.clone());
-    // Also a file on standard input is copied: under `runuser`, the daemon may lack the permission to reopen it.
+    // Copy even a regular file on standard input: under `runuser`, the daemon may lack permission
+    // to reopen it.
     let is_device = backup.metadata().map_err(unreadable)?.file_type().is_char_device();
     if files::is_stream(&args.file) && !is_device {
         backup = files::temporary_copy(backup).map_err(unreadable)?;
@@ -150,13 +151,13 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
         command.arg("--new-authority");
     }
     match &passphrase {
-        // Not as an argument or in the environment, where others may see it.
+        // Use a pipe, since other users may see arguments and the environment.
         Some(_) => command.args(["--passphrase-file", "-"]).stdin(Stdio::piped()),
         None => command.stdin(Stdio::null()),
     };
     let mut child = command.spawn().map_err(system)?;
     if let (Some(mut input), Some(passphrase)) = (child.stdin.take(), passphrase) {
-        // If the daemon has already ended, it has printed the reason.
+        // If the daemon has already exited, it has printed the reason.
         let _ = writeln!(input, "{passphrase}");
     }
     let status = child.wait().map_err(system)?;
@@ -173,7 +174,7 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
 mod tests {
     use super::*;
 
-    /// Somebody who gives this answer. None: nobody is there.
+    /// A terminal that gives this answer, or is unattended if `None`.
     struct Person(Option<&'static str>);
 
     impl Terminal for Person {

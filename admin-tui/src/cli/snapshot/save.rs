@@ -22,7 +22,7 @@ use crate::output::print;
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// Time between two progress messages.
+/// The interval between progress messages.
 const SAY_EVERY: Duration = Duration::from_secs(2);
 
 /// Where a backup goes.
@@ -65,7 +65,7 @@ pub(super) fn run(
             tr!("add --encrypt, or leave out --passphrase-file"),
         ));
     }
-    // Before the operator types a passphrase in vain.
+    // Check this before prompting for a passphrase.
     if files::would_overwrite(path) && !force {
         return Err(Failure::new(
             ErrorCode::FileExists,
@@ -125,7 +125,7 @@ pub(super) fn run(
     let summary = match verifier {
         Some(verifier) => verifier.finish(bytes, *encrypt)?,
         None => {
-            // Checks the file on the disk, not the received bytes.
+            // Verify the file on disk rather than the received bytes.
             terminal.say(tr!("checks what was written"));
             file::read(path, part.read_back()?, || Ok(passphrase.clone().unwrap_or_default()))?
         }
@@ -140,11 +140,12 @@ pub(super) fn run(
     Ok(keep_stdout_for_data(path, print(&summary, options.output)?.into(), terminal))
 }
 
-/// The file on its way, which is encrypted or not.
+/// The backup being written, with optional encryption.
 struct To {
     part: Part,
     encrypter: Option<Encrypter>,
-    /// The encryption header, held back until there is data: a failed request leaves a pipe empty.
+    /// The encryption header, held back until data arrives so that a failed request writes nothing
+    /// to a pipe.
     header: Vec<u8>,
     /// Bytes written so far.
     bytes: u64,
@@ -193,7 +194,7 @@ impl To {
     }
 }
 
-/// The received part of the backup.
+/// Validates the incoming backup stream and reports progress.
 struct Came<'a> {
     path: &'a Path,
     reader: Reader,

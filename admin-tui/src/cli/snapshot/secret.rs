@@ -1,4 +1,4 @@
-//! The passphrase that seals the authority's key, or encrypts a whole backup.
+//! The passphrase that seals the CA key or encrypts a whole backup.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -21,7 +21,7 @@ fn refused(why: String) -> Failure {
     )
 }
 
-/// The failure for a backup that another passphrase encrypts.
+/// The error for a wrong passphrase.
 pub(super) fn wrong(path: &Path) -> Failure {
     Failure::new(
         ErrorCode::Passphrase,
@@ -40,17 +40,18 @@ fn interrupted() -> Failure {
     )
 }
 
-/// The variable with the name of a passphrase file, for unattended jobs.
+/// The environment variable that names a passphrase file, for unattended jobs.
 const VARIABLE: &str = "QUORUMCALL_PASSPHRASE_FILE";
 
-/// What a passphrase is for.
+/// What a passphrase protects.
 #[derive(Clone, Copy)]
 pub(super) enum Opens {
     Key,
     Backup,
 }
 
-/// The passphrase that opens something: from the file that is given, or that the environment names, or else from the operator.
+/// Obtains an existing passphrase from `file`, the file named in the environment, or a prompt, in
+/// that order.
 pub(super) fn to_open(
     what: Opens,
     file: Option<&Path>,
@@ -65,7 +66,7 @@ pub(super) fn to_open(
     }
 }
 
-/// The first line of the file that the environment names, if any.
+/// Reads the passphrase from the file named in the environment, if any.
 pub(super) fn from_environment() -> Result<Option<String>, Failure> {
     match std::env::var_os(VARIABLE).filter(|name| !name.is_empty()) {
         None => Ok(None),
@@ -73,7 +74,7 @@ pub(super) fn from_environment() -> Result<Option<String>, Failure> {
     }
 }
 
-/// The first line of a file.
+/// Reads the passphrase from the first line of a file.
 pub(super) fn from_file(path: &Path) -> Result<String, Failure> {
     match files::open(path).and_then(read_line) {
         Ok(line) => proper(line),
@@ -87,17 +88,18 @@ fn wrong_encoding() -> Failure {
     Failure { remedy: tr!("save it as UTF-8").into(), ..refused(why.into()) }
 }
 
-/// The normalised passphrase for a new backup. Rejects one that nobody could type from a copy on paper.
+/// Normalises the passphrase for a new backup. Rejects control characters, which could not be
+/// retyped from a paper copy.
 pub(super) fn for_new_backup(entered: &str) -> Result<String, Failure> {
     let passphrase = normalise(entered);
-    // UTF-16 without a byte-order mark, and UTF-32, are read as control characters.
+    // UTF-32, and UTF-16 without a byte-order mark, decode as control characters.
     match passphrase.chars().any(|c| c.is_control() && c != '\t') {
         true => Err(wrong_encoding()),
         false => proper(passphrase),
     }
 }
 
-/// Asks the operator. It asks twice if a typing error would go unnoticed.
+/// Prompts for a passphrase. Set `twice` where a typo would go unnoticed.
 pub(super) fn from_person(
     terminal: &mut dyn Terminal,
     what: Opens,

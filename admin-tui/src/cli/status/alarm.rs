@@ -1,9 +1,9 @@
-//! Alarms in the status of a cluster.
+//! Alarms in the cluster status.
 
 pub(in crate::cli) use client::live::Alarm as AlarmRow;
 use language::tr;
 
-/// The number of alarms, in a line. None: there are none.
+/// Summarises the alarm counts in one line. Returns `None` if there are no alarms.
 pub(super) fn summary(alarms: &[AlarmRow]) -> Option<String> {
     let shelved = alarms.iter().filter(|alarm| alarm.shelved_until_ms.is_some()).count();
     let is_urgent = |alarm: &&AlarmRow| alarm.shelved_until_ms.is_none() && alarm.critical;

@@ -1,4 +1,4 @@
-//! Cities that are cut off from the majority and serve their own callers, and what they hand back.
+//! The status of islands (partitioned sites that serve their own callers) and their merges.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -14,66 +14,67 @@ use serde::Serialize;
 use super::AlarmRow;
 use crate::output::time;
 
-/// Time limit for the answers of the nodes. Those on the other side of a broken line say nothing.
+/// The timeout for island queries. Nodes on the other side of a partition never respond.
 pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(1);
-/// Begins the ids of the alarms about such cities.
+/// The id prefix of island alarms.
 const ALARM: &str = "island:";
 
-/// An island: a city that is cut off and serves its own callers, or has done so and hands them back.
+/// An island that is serving callers or being merged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct IslandRow {
-    /// Its random number, hexadecimal.
+    /// The island's random epoch, in hex.
     pub epoch: String,
     pub site: String,
-    /// The node that runs it.
+    /// The node that runs the island.
     pub node: u64,
-    /// serves, ended: it takes nothing more, and the cluster does not have all of it yet.
+    /// `serves`; `ended` if the island accepts no more commands but is not fully merged; or
+    /// `given-back` once it is.
     pub state: &'static str,
-    /// The time at which it began.
+    /// When the island started.
     pub began_ms: u64,
-    /// Contacts that go on there.
+    /// Live contacts on the island.
     pub contacts: u32,
-    /// Agents who are logged in there.
+    /// Agents logged in on the island.
     pub agents: u32,
-    /// Contacts, over or not, that the cluster does not have yet.
+    /// Contacts, live or closed, that have not been merged yet.
     pub to_give_back: u32,
-    /// The person who ended it. Null: nobody did.
+    /// The operator who ended the island, if any.
     pub ended_by: Option<String>,
-    /// The same number, for calls to it.
+    /// The epoch as a number, for requests to the island.
     #[serde(skip)]
     pub number: u64,
 }
 
-/// What an island has handed back.
+/// The result of merging an island.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct GivenBackRow {
-    /// Its random number, hexadecimal.
+    /// The island's random epoch, in hex.
     pub epoch: String,
-    /// The time at which it began.
+    /// When the island started.
     pub began_ms: u64,
-    /// The time at which the last part of it came.
+    /// When the most recent part was merged.
     pub at_ms: u64,
-    /// Whether the cluster has all of it.
+    /// Whether the merge is complete.
     pub whole: bool,
-    /// Contacts that were over there.
+    /// Contacts that closed on the island.
     pub closed: u32,
-    /// Contacts that went on in the cluster.
+    /// Contacts that continued in the cluster.
     pub live: u32,
     #[serde(skip)]
     pub site: String,
 }
 
-/// All that the nodes that answer know of islands.
+/// The islands known to the responding nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Islands {
-    /// Those that serve or hand back, by city.
+    /// Islands that are serving or being merged, sorted by site.
     pub now: Vec<IslandRow>,
-    /// The last ones that the cluster has whole, the latest first.
+    /// Recent completed merges, newest first.
     pub past: Vec<GivenBackRow>,
 }
 
 impl Islands {
-    /// Asks all nodes at once.
+    /// Queries all nodes concurrently.
     pub(crate) async fn read(client: &Client) -> Self {
         let answers = client.islands(ANSWER_WITHIN).await;
         Self::of(answers.into_iter().map(|(_, answer)| answer))
@@ -90,14 +91,14 @@ impl Islands {
         now.sort_by(|a, b| (&a.site, a.began_ms).cmp(&(&b.site, b.began_ms)));
         let mut past: Vec<_> = past.into_values().collect();
         past.sort_by_key(|row| Reverse(row.at_ms));
-        // A node that has just handed it back may not know so yet.
+        // The node that ran an island may not know yet that the merge has completed.
         now.retain(|island| !past.iter().any(|row| row.epoch == island.epoch));
         Self { now, past }
     }
 }
 
 impl IslandRow {
-    /// None: the node does not say which island it is.
+    /// Returns `None` if the status does not identify the island.
     pub(crate) fn of(node: u64, status: api::IslandStatus) -> Option<Self> {
         let state = match status.state() {
             State::Serves => "serves",
@@ -121,7 +122,7 @@ impl IslandRow {
         })
     }
 
-    /// What goes on there: `12 calls, 5 agents; 31 to hand back`.
+    /// Summarises the island's activity, such as `12 calls, 5 agents; 31 to hand back`.
     pub(crate) fn progress(&self) -> String {
         let left = tr!("{count} to hand back", count = self.to_give_back);
         if self.state != "serves" {
@@ -158,7 +159,7 @@ fn hex(epoch: u64) -> String {
     format!("{epoch:016x}")
 }
 
-/// What alarms say of cities that may be islands, but for those that are known to be.
+/// Returns the texts of island alarms for sites that are not in `known`.
 pub(super) fn supposed(alarms: &[AlarmRow], known: &[IslandRow]) -> Vec<String> {
     let is_new = |alarm: &&AlarmRow| {
         let site = alarm.id.strip_prefix(ALARM);
@@ -167,7 +168,7 @@ pub(super) fn supposed(alarms: &[AlarmRow], known: &[IslandRow]) -> Vec<String> 
     alarms.iter().filter(is_new).map(|alarm| received(&alarm.text).into_owned()).collect()
 }
 
-/// Whether an alarm is about a city that may be an island.
+/// Returns whether an alarm concerns a site that may be in island mode.
 pub(crate) fn is_about_island(alarm: &str) -> bool {
     alarm.starts_with(ALARM)
 }
@@ -199,12 +200,12 @@ mod tests {
     }
 
     #[test]
-    fn an_island_is_told_in_a_line_until_the_cluster_has_it_whole() {
+    fn island_is_listed_until_fully_merged() {
         let islands = Islands::of([answer(1, 0xfeed, false)].into_iter());
         let words = "ISLAND of kyiv since 1970-01-01 00:00:01Z: 1 call, 5 agents; 31 to hand back";
         assert_eq!(islands.now.iter().map(IslandRow::words).collect::<Vec<_>>(), [words]);
         assert_eq!((&*islands.now[0].epoch, islands.past.len()), ("000000000000feed", 0));
-        // Another node knows more.
+        // Another node already knows that the merge is complete.
         let mut other = answer(2, 0xfeed, true);
         other.island = None;
         let islands = Islands::of([answer(1, 0xfeed, false), other].into_iter());

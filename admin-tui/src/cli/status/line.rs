@@ -1,4 +1,4 @@
-//! The lines between sites.
+//! The links between sites.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,25 +15,28 @@ use crate::output::{Freshness, duration};
 const WORKS: &str = "works";
 const BROKEN: &str = "broken";
 
-/// Pairs of sites in a summary, which take three rows of a usual terminal. The rest is counted.
+/// The maximum number of site pairs in a summary, about three rows of a standard terminal. The rest
+/// are only counted.
 const PAIRS_MAX: usize = 10;
 
-/// The line from a site to another one, as the nodes of the first one see it.
+/// The link from one site to another, as seen by the first site's nodes.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct LineRow {
     pub from: String,
     pub to: String,
-    /// works, broken, unknown.
+    /// `works`, `broken` or `unknown`.
     pub state: &'static str,
-    /// The shortest round trip between their nodes. Null: the line is broken or unknown.
+    /// The shortest round trip between the sites' nodes. `None` if the link is down or unknown.
     pub round_trip_us: Option<u64>,
-    /// Time since the nodes reported it. Null: they did not.
+    /// The age of the report. `None` if there is none.
     pub age_ms: Option<u64>,
 }
 
 impl LineRow {
-    /// The lines from each site with nodes to each other one. `is_shortened`: the node has left out lines between other
-    /// sites, which are then left out here, too.
+    /// Returns the links between all pairs of sites that have nodes.
+    ///
+    /// If `is_shortened`, the node omitted some links between other sites, and those are omitted
+    /// here too.
     pub(crate) fn all(
         told: Vec<api::LineStatus>,
         is_shortened: bool,
@@ -57,7 +60,8 @@ impl LineRow {
                 }
                 let (state, round_trip_us, age_ms) = match told.get(&ends) {
                     Some(known) => *known,
-                    // A node that reports lines leaves out one that has just gone silent.
+                    // Fall back only if no links are reported at all: a node that reports links
+                    // omits one that has just stopped responding.
                     None if told.is_empty() && ends.0 == freshness.site => seen(&ends.1, nodes),
                     None => (UNKNOWN, None, None),
                 };
@@ -68,12 +72,12 @@ impl LineRow {
         lines
     }
 
-    /// Whether nobody at the one end reaches the other end.
+    /// Returns whether no node at `from` can reach `to`.
     pub(crate) fn is_broken(&self) -> bool {
         self.state == BROKEN
     }
 
-    /// The lines for people, one for both directions. The worst ones come first.
+    /// Combines both directions of each link for display, worst first.
     pub(crate) fn pairs(lines: &[Self]) -> Vec<Pair> {
         let by_ends: BTreeMap<_, _> =
             lines.iter().map(|line| ((&line.from, &line.to), line)).collect();
@@ -87,7 +91,7 @@ impl LineRow {
         pairs
     }
 
-    /// The worst lines for people, and how many more there are. None: there is no other site.
+    /// Summarises the worst links and counts the rest. Returns `None` if there is only one site.
     pub(super) fn summary(lines: &[Self]) -> Option<String> {
         let pairs = Self::pairs(lines);
         let more = pairs.len().saturating_sub(PAIRS_MAX);
@@ -98,8 +102,8 @@ impl LineRow {
     }
 }
 
-/// The line to a site, as the answering node sees it: its state, the round trip and the age. Nodes
-/// of earlier releases report no lines.
+/// Derives the state, round trip and age of the link to `site` from the node rows. Used for nodes
+/// of earlier releases, which report no links.
 fn seen(site: &str, nodes: &[NodeRow]) -> (&'static str, Option<u64>, Option<u64>) {
     let there = || nodes.iter().filter(|node| node.site == site);
     let heard = there().filter(|node| !node.is_silent());
@@ -110,21 +114,22 @@ fn seen(site: &str, nodes: &[NodeRow]) -> (&'static str, Option<u64>, Option<u64
     }
 }
 
-/// The state of a line in both directions. The worst comes first.
+/// The combined state of both directions of a link, ordered worst first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Both {
     Broken,
     OneWay,
     Unknown,
-    /// With its round trip, as far as it is known.
+    /// The link is up, with its round trip if known.
     Works(Reverse<Option<u64>>),
 }
 
-/// The line between two sites, for people.
+/// The link between two sites, for display.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Pair {
     state: Both,
-    /// `kyiv – 9ms – lviv`, `kyiv × lviv`. An arrow: only the first site reports that it works.
+    /// `kyiv – 9ms – lviv` or `kyiv × lviv`. An arrow means that only the first site reports the
+    /// link as up.
     pub(crate) words: String,
 }
 
@@ -154,7 +159,7 @@ impl Pair {
         Self { state, words }
     }
 
-    /// Whether it is broken in at least one direction.
+    /// Returns whether the link is down in at least one direction.
     pub(crate) fn is_broken(&self) -> bool {
         self.state <= Both::OneWay
     }
@@ -164,7 +169,7 @@ impl Pair {
 mod tests {
     use super::*;
 
-    /// What node 1 in kyiv tells of a line: from, to, and the round trip in ms.
+    /// A link reported by node 1 in Kyiv: from, to, and the round trip in milliseconds.
     type Told<'a> = (&'a str, &'a str, Option<u64>);
 
     fn lines(told: &[Told<'_>], is_shortened: bool) -> Vec<LineRow> {
@@ -204,19 +209,19 @@ mod tests {
     ];
 
     #[test]
-    fn a_broken_line_between_two_other_cities_comes_first() {
+    fn broken_link_between_other_sites_sorts_first() {
         let told = [&OF_KYIV[..], &[("lviv", "odesa", None), ("odesa", "lviv", None)]].concat();
         assert_eq!(words(&told), ["lviv × odesa", "kyiv – 12ms – odesa", "kyiv – 9ms – lviv"]);
     }
 
     #[test]
-    fn a_line_that_is_broken_in_one_direction_says_in_which() {
+    fn one_way_failure_names_its_direction() {
         let told = [&OF_KYIV[..], &[("lviv", "odesa", Some(7)), ("odesa", "lviv", None)]].concat();
         assert_eq!(words(&told)[0], "odesa cannot reach lviv");
     }
 
     #[test]
-    fn of_many_cities_a_line_that_nobody_told_of_is_not_shown_as_unknown() {
+    fn omitted_links_are_not_shown_as_unknown() {
         let summary = |told: &[Told<'_>]| LineRow::summary(&lines(told, true)).expect("lines");
         assert_eq!(summary(&OF_KYIV), "kyiv – 12ms – odesa, kyiv – 9ms – lviv");
         let told = [&OF_KYIV[..], &[("lviv", "odesa", None)]].concat();
@@ -225,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_summary_has_the_worst_lines_and_counts_the_rest() {
+    fn summary_shows_worst_links_and_counts_rest() {
         let line = |(from, to): (u64, u64)| LineRow {
             from: format!("city-{from}"),
             to: format!("city-{to}"),
@@ -242,17 +247,17 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_has_just_gone_silent_does_not_count_as_good() {
-        // Kyiv heard Lviv a moment ago, and does not tell of that line any more.
+    fn newly_unresponsive_link_is_not_shown_as_healthy() {
+        // Kyiv reached Lviv a moment ago, but no longer reports that link.
         assert_eq!(words(&OF_KYIV[1..]).last().expect("a line"), "lviv – 10ms → kyiv");
     }
 
     #[test]
-    fn what_is_not_known_does_not_count_as_good() {
+    fn unknown_link_is_not_shown_as_healthy() {
         // Lviv and Odesa run an earlier release.
         let told = [OF_KYIV[0], OF_KYIV[2]];
         assert_eq!(words(&told), ["lviv ? odesa", "kyiv – 12ms → odesa", "kyiv – 9ms → lviv"]);
-        // So does Kyiv, which has not heard of Odesa for a minute.
+        // Kyiv runs it too, and has not reached Odesa for a minute.
         assert_eq!(words(&[]), ["kyiv × odesa", "lviv ? odesa", "kyiv – 9ms → lviv"]);
     }
 }

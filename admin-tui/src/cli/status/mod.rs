@@ -1,5 +1,5 @@
-//! The cluster, its nodes, its sites and its alarms, as a node reports them. `cluster status` shows
-//! all of it, and other commands a part.
+//! The status of the cluster, its nodes, sites and alarms, as reported by a node. `cluster status`
+//! shows all of it; other commands show parts.
 
 mod alarm;
 mod island;
@@ -29,23 +29,24 @@ pub(super) use survival::losses;
 pub(crate) use survival::missing_majority;
 pub(super) use upgrade::{Held, Progress, named};
 
-/// States of a site in which it should not have the leader. The leader moves as soon as another
-/// node can lead.
+/// Site states in which a site should not host the leader. Leadership moves as soon as another node
+/// can take it.
 const DRAINED: [&str; 2] = ["draining", "drained"];
 
-/// The cluster as plans need it: with all that is committed by now.
+/// Reads the cluster status linearizably, for use in plans.
 pub(super) fn cluster_now(conversation: &Conversation) -> Result<api::ClusterStatus, Failure> {
     let cluster = conversation.read(api::GetClusterRequest { linearizable: true })?.cluster;
     cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))
 }
 
-/// Islands, as the nodes know them that answer. An island itself knows of none.
+/// Queries the reachable nodes for islands. Addresses the member nodes, since an island itself
+/// reports none.
 fn islands(options: &Options) -> Result<Islands, Failure> {
     let conversation = Conversation::open(&options.for_members())?;
     conversation.ask(|client| async move { Ok::<_, Failure>(Islands::read(&client).await) })
 }
 
-/// A node, for people: `node 3 (lviv)`. None: its site is not known, or said elsewhere.
+/// Formats a node as `node 3 (lviv)`, or `node 3` if `site` is `None`.
 pub(super) fn node_at(node: u64, site: Option<&str>) -> String {
     match site {
         Some(site) => tr!("node {node} ({site})", node, site),
@@ -58,9 +59,9 @@ pub(super) fn node_at(node: u64, site: Option<&str>) -> String {
 struct Drilled {
     id: u64,
     site: String,
-    /// The latest end of the failure.
+    /// The scheduled end of the failure.
     until_ms: u64,
-    /// Whether it was ended early.
+    /// Whether the drill was aborted.
     aborted: bool,
 }
 
@@ -92,17 +93,17 @@ pub(in crate::cli) struct Status {
     freshness: Freshness,
     name: String,
     id: String,
-    /// The version of the rules in force, under the first name of this field.
+    /// An alias of `rules`, kept for compatibility.
     version: u32,
-    /// The version of the rules in force.
+    /// The active feature level.
     pub(in crate::cli) rules: u32,
-    /// The progress of the upgrade to the next version.
+    /// The progress of the upgrade to the next feature level.
     pub(in crate::cli) upgrade: Progress,
     replay: bool,
-    /// Whether there is a leader that hears a majority. Without one, nothing is changed and no
-    /// contact is routed.
+    /// Whether there is a leader with a quorum. Without one, nothing is committed and no contact is
+    /// routed.
     decides: bool,
-    /// Null: no node leads a majority, even if an isolated node remembers a leader.
+    /// `None` if no leader has a quorum, even if an isolated node still remembers one.
     pub(in crate::cli) leader: Option<u64>,
     pub(in crate::cli) term: u64,
     state_hash: String,
@@ -111,13 +112,13 @@ pub(in crate::cli) struct Status {
     queues: u64,
     members_revision: u64,
     survival: Survival,
-    /// The running drill. Null: there is none.
+    /// The running drill, if any.
     drill: Option<Drilled>,
     pub(in crate::cli) alarms: Vec<AlarmRow>,
     pub(in crate::cli) nodes: Vec<NodeRow>,
     pub(in crate::cli) sites: Vec<SiteRow>,
     lines: Vec<LineRow>,
-    /// Cities that are cut off and serve their own callers, as far as nodes there answer.
+    /// The islands reported by reachable nodes.
     pub(in crate::cli) islands: Vec<IslandRow>,
 }
 
@@ -133,7 +134,8 @@ impl Status {
         Self::of(conversation.read(api::GetClusterRequest { linearizable })?)
     }
 
-    /// The same, with islands. All nodes are asked for them: one may still be handed back when all cities are in service.
+    /// Like `read`, but also queries all nodes for islands, since a merge may still be running when
+    /// all sites are in service.
     pub(in crate::cli) fn read_with_islands(
         options: &Options,
         read: ReadArgs,
@@ -197,7 +199,7 @@ impl Status {
         })
     }
 
-    /// The failure of a cluster that decides nothing. None: it decides.
+    /// Returns a failure if the cluster has no quorum.
     pub(in crate::cli) fn undecided(&self) -> Option<Failure> {
         (!self.decides).then(|| {
             Failure::new(
@@ -215,7 +217,7 @@ impl Status {
         })
     }
 
-    /// The age of the data.
+    /// Returns the freshness of the data.
     pub(in crate::cli) fn freshness(&self) -> &Freshness {
         &self.freshness
     }

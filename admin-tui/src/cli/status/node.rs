@@ -1,4 +1,4 @@
-//! The row of a node.
+//! The status row of a node.
 
 use acd::ids::{NodeId, SiteId};
 use acd::members::{Seat, spread_replacing};
@@ -12,58 +12,60 @@ use super::node_at;
 use crate::labels;
 use crate::output::{Freshness, Table, duration, left, percent, plain, right, time};
 
-/// Time without a message after which a node is silent. On a fast network, a site is lost after the
-/// same time.
+/// The time without a message after which a node is shown as unreachable. On a fast network, a site
+/// is declared lost after the same time.
 const SILENT_MS_MIN: u64 = 3_000;
 
-/// A member of the cluster, as the answering node sees it.
+/// A cluster member, as seen by the responding node.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct NodeRow {
     pub id: u64,
     pub site: String,
-    /// The address for other nodes.
+    /// The peer address.
     pub address: String,
-    /// The present role: voter, witness or learner.
+    /// The current role: `voter`, `witness` or `learner`.
     pub role: &'static str,
-    /// The intended role: voter, learner, witness. Unknown while the cluster is founded.
+    /// The intended role: `voter`, `learner` or `witness`. Unknown during bootstrap.
     pub wished: &'static str,
-    /// Whether it is being retired.
+    /// Whether the node is being retired.
     pub leaving: bool,
-    /// leading, following, leaderless, silent, halted, joining (the leader has not found it yet),
-    /// went-back (its disk lost a part of the log, which it gets again), unknown.
+    /// `leading`, `following`, `leaderless`, `silent`, `halted`, `joining` (not yet reached by the
+    /// leader), `went-back` (refetching the log after a disk rollback) or `unknown`.
     pub state: &'static str,
-    /// The last index that it reported as applied.
+    /// The last applied index that the node reported.
     pub applied: Option<u64>,
-    /// Committed entries that it had not applied at that time.
+    /// The number of committed entries beyond `applied`.
     pub lag: Option<u64>,
-    /// Time since that report.
+    /// The age of the node's last report.
     pub heard_ms: Option<u64>,
     pub round_trip_us: Option<u64>,
-    /// The difference of its wall clock to that of the answering node.
+    /// The offset of the node's wall clock from the responding node's.
     pub clock_offset_ms: Option<i64>,
-    /// The difference of its wall clock to the median of all, whichever node answers. Of two clocks nobody can tell which one
-    /// is wrong.
+    /// The offset of the node's wall clock from the median of all clocks, independent of which node
+    /// responds. With only two clocks there is no median, and this equals `clock_offset_ms`.
     #[serde(skip)]
     pub clock_error_ms: Option<i64>,
-    /// It may vote, and there is no room for its vote: it takes the place of one that is lost.
+    /// Whether the node is eligible to vote but has no seat, and so stands by to replace a lost
+    /// voter.
     #[serde(skip)]
     pub is_spare: bool,
-    /// The latest version of the rules that its program reported to know.
+    /// The highest feature level that the node's binary supports.
     pub rules_known: Option<u32>,
-    /// The version of its program. Null: it did not report one.
+    /// The version of the node's binary, if reported.
     pub program: Option<String>,
-    /// Free space on the disk with its log. Null: not reported.
+    /// The free space on the log's disk, if reported.
     pub disk_free_bytes: Option<u64>,
     pub disk_size_bytes: Option<u64>,
-    /// The end of its certificate. Null: not reported.
+    /// The expiry of the node's certificate, if reported.
     pub certificate_until_ms: Option<u64>,
-    /// The time of the records that it still has to fetch from others. Null: it has all.
+    /// The start of the time range of records that the node has yet to fetch from peers. `None` if
+    /// it has all records.
     pub records_missing_from_ms: Option<u64>,
     pub records_missing_to_ms: Option<u64>,
 }
 
 impl NodeRow {
-    /// The rows of all members.
+    /// Builds the rows of all members.
     pub(crate) fn all(stored: Vec<api::NodeStatus>, freshness: &Freshness) -> Vec<Self> {
         let mut rows: Vec<_> = stored.into_iter().map(|node| Self::of(node, freshness)).collect();
         let offset = |row: &Self| match row.id == freshness.node {
@@ -83,7 +85,7 @@ impl NodeRow {
         rows
     }
 
-    /// The nodes that the leader chooses to vote.
+    /// Returns the voters that the leader would choose.
     fn voters(rows: &[Self]) -> Vec<NodeId> {
         let may_vote = rows.iter().filter(|row| row.may_vote());
         let places = may_vote.filter_map(|row| Some((row, SiteId::new(&row.site).ok()?)));
@@ -97,7 +99,7 @@ impl NodeRow {
         spread_replacing(&seats.collect::<Vec<_>>(), &vacated.iter().collect::<Vec<_>>())
     }
 
-    /// Whether it is meant to vote, if there is room.
+    /// Returns whether the node is eligible to vote.
     fn may_vote(&self) -> bool {
         matches!(self.wished, "voter" | "witness") && !self.leaving
     }
@@ -126,7 +128,7 @@ impl NodeRow {
             went_back,
         } = stored;
         let meant = stored::NodeRole::try_from(role).unwrap_or_default();
-        // The answering node receives no messages from itself.
+        // The responding node receives no heartbeats from itself.
         let answers = id == freshness.node;
         let state = match heard_ms {
             _ if answers && freshness.halted.is_some() => "halted",
@@ -134,7 +136,7 @@ impl NodeRow {
             Some(ms) if !answers && ms >= SILENT_MS_MIN => "silent",
             None if !answers && applied.is_none() => "unknown",
             _ if went_back => "went-back",
-            // A node without a majority may still remember it as the leader.
+            // A node without a quorum may still remember this node as the leader.
             _ if !freshness.hears_a_leader() => "leaderless",
             _ if leads => "leading",
             _ => "following",
@@ -208,7 +210,8 @@ impl NodeRow {
         table.text("no nodes")
     }
 
-    /// A line for each node that still fetches records from others, the latest first, and how far it is.
+    /// Returns a progress line for each node that is still fetching records from peers, which it
+    /// does newest first.
     pub(in crate::cli) fn fetching(nodes: &[Self]) -> String {
         let line = |row: &Self| {
             let (from, to) = row.records_missing_from_ms.zip(row.records_missing_to_ms)?;
@@ -229,7 +232,8 @@ impl NodeRow {
         nodes.iter().filter_map(line).collect()
     }
 
-    /// The present role, and the intended one if it differs. A node without room for its vote is spare.
+    /// Formats the current role, and the intended role if it differs. An eligible voter without a
+    /// seat is shown as a spare.
     pub(crate) fn role_text(&self) -> String {
         let votes_as_meant = self.role == self.wished || self.wished == labels::UNKNOWN;
         let role = fixed(self.role);
@@ -245,12 +249,12 @@ impl NodeRow {
         matches!(self.role, "voter" | "witness")
     }
 
-    /// Whether it counts as lost for decisions.
+    /// Returns whether the node does not count towards the quorum.
     pub(crate) fn is_lost(&self) -> bool {
         self.is_silent() || self.state == "went-back"
     }
 
-    /// Whether it is silent, so that its program is unknown.
+    /// Returns whether the node is unreachable, in which case its version is unknown.
     pub(crate) fn is_silent(&self) -> bool {
         matches!(self.state, "silent" | "unknown")
     }
@@ -259,13 +263,13 @@ impl NodeRow {
         self.program.as_deref().map(|program| plain(program).into_owned()).unwrap_or_default()
     }
 
-    /// The free share of its disk.
+    /// Formats the percentage of free disk space.
     pub(crate) fn disk_text(&self) -> String {
         let room = self.disk_free_bytes.zip(self.disk_size_bytes);
         room.map(|(free, size)| percent(Ratio::new(free, size))).unwrap_or_default()
     }
 
-    /// The remaining validity of its certificate.
+    /// Formats the remaining validity of the certificate.
     pub(in crate::cli) fn certificate_text(&self, now_ms: u64) -> String {
         let left = |until: u64| match until.saturating_sub(now_ms) {
             0 => tr!("over").into(),
@@ -288,7 +292,7 @@ impl NodeRow {
     }
 }
 
-/// A round trip: `0.35ms`.
+/// Formats a round trip, such as `0.35ms`.
 pub(super) fn round_trip(us: u64) -> String {
     let hundredths = format!("{:02}", us % 1_000 / 10);
     tr!("{whole}.{hundredths}ms", whole = us / 1_000, hundredths)
@@ -310,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_what_was_heard_of_it() {
+    fn node_state_follows_last_report() {
         let heard = |heard_ms| api::NodeStatus {
             node: 2,
             member: true,
@@ -323,14 +327,14 @@ mod tests {
         assert_eq!((following.state, following.role), ("following", "voter"));
         assert_eq!((following.applied, following.lag), (Some(80), Some(25)));
         assert_eq!(row(api::NodeStatus { leads: true, ..heard(200) }).state, "leading");
-        // An isolated node may still remember it as the leader.
+        // An isolated node may still remember this node as the leader.
         assert_eq!(row(api::NodeStatus { leads: true, ..heard(3_000) }).state, "silent");
         let unknown = row(api::NodeStatus { node: 3, member: true, ..api::NodeStatus::default() });
         assert_eq!((unknown.state, unknown.role, unknown.lag), ("unknown", "learner", None));
     }
 
     #[test]
-    fn clocks_are_compared_with_the_median_and_nodes_without_room_to_vote_are_spare() {
+    fn clock_error_uses_median_and_extra_voters_are_spares() {
         let node = |node, site: &str, voter, clock_offset_ms| api::NodeStatus {
             node,
             site: site.into(),
@@ -340,7 +344,7 @@ mod tests {
             clock_offset_ms,
             ..api::NodeStatus::default()
         };
-        // Node 1 answers, and its clock is the wrong one.
+        // Node 1 responds, and has the wrong clock.
         let mut nodes = vec![
             node(1, "kyiv", true, None),
             node(2, "lviv", true, Some(180_003)),
@@ -367,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_tells_how_much_room_and_time_it_has_left() {
+    fn node_shows_free_disk_and_certificate_validity() {
         let now_ms = 1_000;
         let node = row(api::NodeStatus {
             disk_free: 250,
@@ -386,7 +390,7 @@ mod tests {
     }
 
     #[test]
-    fn the_node_that_answers_knows_itself() {
+    fn responding_node_reports_its_own_state() {
         let own = row(api::NodeStatus {
             node: 1,
             member: true,

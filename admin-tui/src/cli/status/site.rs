@@ -1,4 +1,4 @@
-//! The row of a site.
+//! The status row of a site.
 
 use acd::metrics::Ratio;
 use language::{fixed, tr};
@@ -14,37 +14,37 @@ use crate::output::{
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct SiteRow {
     pub id: String,
-    /// Whether the leader has heard nothing from the site for a moment. Without a leader, this
-    /// applies to the answering node.
+    /// Whether the site has stopped responding to the leader or, without a leader, to the
+    /// responding node.
     pub silent: bool,
-    /// For a site that returns: the time when it goes into service by itself. Null: by hand, or not
-    /// at all.
+    /// When a returning site goes back into service. `None` if it returns manually or is not
+    /// returning.
     pub returns_ms: Option<u64>,
-    /// A running drain, or one whose cordon still stands.
+    /// The drain, while it is running or its cordon is in place.
     pub drain: Option<Drain>,
-    /// The site's priority for having the leader: 0 to 100.
+    /// The site's priority for hosting the leader, from 0 to 100.
     pub leader_priority: u32,
-    /// The revision of the site, for plans.
+    /// The site's revision, for optimistic concurrency in plans.
     pub revision: u64,
     pub nodes: Vec<u64>,
-    /// The number of nodes there that do not answer.
+    /// The number of unreachable nodes at the site.
     #[serde(skip)]
     pub silent_nodes: usize,
-    /// Agents with a session there.
+    /// Agents with a session at the site.
     pub agents: u64,
-    /// Agents by state. Offline agents count at the site that they belong to.
+    /// Agents by state. Offline agents count at their home site.
     pub agents_by_state: AgentCounts,
-    /// The busy ones by what they do. Null: the node is of an earlier release.
+    /// Busy agents by activity. `None` if the node runs an earlier release.
     pub busy_agents: Option<BusyCounts>,
-    /// Contacts and offers of agents who work there.
+    /// Contacts and offers held by the site's agents.
     pub engaged: u32,
-    /// Sites whose agents have its contacts, the one with the most first. Null: the site is in service, or the node is
-    /// of an earlier release.
+    /// The sites whose agents handle this site's contacts, busiest first. `None` if the site is in
+    /// service or the node runs an earlier release.
     pub carried_by: Option<Vec<Carrier>>,
-    /// Handling / (handling + available) of the day.
+    /// Today's occupancy: handling / (handling + available).
     pub occupancy: Option<f64>,
-    /// Sites whose phones this site could not reach. For a moment, their agents get no callers from
-    /// here.
+    /// Sites whose phones this site failed to reach. Their agents temporarily get no callers from
+    /// this site.
     pub unreachable: Vec<Unreachable>,
     pub metrics: QueueMetrics,
     #[serde(skip)]
@@ -53,15 +53,15 @@ pub(crate) struct SiteRow {
     pub now: client::live::Site,
 }
 
-/// A site whose phones another one cannot reach.
+/// A site whose phones are unreachable from another site.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Unreachable {
     pub site: String,
-    /// Time of the next attempt.
+    /// When the next attempt is made.
     pub until_ms: u64,
 }
 
-/// A site whose agents have contacts of a site, which may be the same.
+/// A site whose agents handle contacts of a given site, possibly itself.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Carrier {
     pub site: String,
@@ -70,13 +70,13 @@ pub(crate) struct Carrier {
 
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Drain {
-    /// Time when offers that still ring there are taken back.
+    /// When offers still ringing at the site are withdrawn.
     pub deadline_ms: u64,
-    /// Time when the cordon is lifted by itself.
+    /// When the cordon is lifted automatically.
     pub expiry_ms: u64,
-    /// Whether calls and chats that wait there at the deadline are called back instead.
+    /// Whether calls and chats still waiting at the deadline become callbacks.
     callback: bool,
-    /// Whether conversations are cut at the deadline.
+    /// Whether conversations are disconnected at the deadline.
     force: bool,
     /// Whether the deadline has passed.
     pub deadline_passed: bool,
@@ -113,12 +113,12 @@ impl Drain {
 crate::cli::live::flattened!(SiteRow, Site);
 
 impl SiteRow {
-    /// `nodes`: all members, as the answering node hears them.
+    /// Builds the row. `nodes` are all members, as seen by the responding node.
     pub(crate) fn of(stored: api::SiteStatus, nodes: &[NodeRow], freshness: &Freshness) -> Self {
         let mut row = Self::told(stored);
         let own: Vec<_> = nodes.iter().filter(|node| node.site == row.id).collect();
         row.silent_nodes = own.iter().filter(|node| node.is_silent()).count();
-        // Without a leader, the state of silent cities is not updated.
+        // Without a leader, the cluster state does not mark unreachable sites.
         row.silent |=
             !freshness.hears_a_leader() && !own.is_empty() && row.silent_nodes == own.len();
         row
@@ -176,23 +176,25 @@ impl SiteRow {
         }
     }
 
-    /// Whether it gets contacts.
+    /// Returns whether the site receives contacts.
     pub(crate) fn serves(&self) -> bool {
         self.state == "active" && !self.silent
     }
 
-    /// Whether its nodes were switched off as planned: it had been drained, and nobody there has a contact. That is no emergency.
+    /// Returns whether the site was shut down as planned: it is lost, but was drained and holds no
+    /// contacts. This is not an emergency.
     pub(crate) fn is_off_as_planned(&self) -> bool {
         self.state == "lost" && self.drain.is_some() && self.engaged == 0
     }
 
-    /// Whether it is silent, and its state does not say so.
+    /// Returns whether the site is unreachable although its state does not show it.
     fn hides_silence(&self) -> bool {
-        // `suspect` and `lost` imply silence.
+        // `suspect` and `lost` already imply that the site is unreachable.
         self.silent && !matches!(self.state, "suspect" | "lost")
     }
 
-    /// Its state, for people. A city is active before its first node, and after its last one.
+    /// Returns the human-readable state. A site without nodes is technically active, but is shown
+    /// as having no nodes.
     fn word(&self) -> &'static str {
         match self.nodes.is_empty() && self.state == "active" {
             true => tr!("no nodes"),
@@ -208,7 +210,8 @@ impl SiteRow {
         }
     }
 
-    /// The same in one word, for lists without room for two. A silent site may have changed its state.
+    /// Returns the state as a single word, for narrow lists. `silent` takes precedence, since the
+    /// recorded state may be out of date.
     pub(crate) fn state_word(&self) -> &'static str {
         if self.hides_silence() { tr!("silent") } else { self.word() }
     }
@@ -276,14 +279,14 @@ mod tests {
     }
 
     #[test]
-    fn agents_of_a_site_are_those_with_a_session_there() {
+    fn site_counts_agents_with_session_there() {
         let row = SiteRow::told(stored(State::Active(Active {})));
         assert_eq!((row.agents, row.agents_by_state.unreachable), (11, 4));
         assert_eq!((row.occupancy, row.state_text()), (Some(0.75), "active, silent".into()));
     }
 
     #[test]
-    fn a_city_without_nodes_is_not_called_active() {
+    fn site_without_nodes_is_not_shown_as_active() {
         let empty = api::SiteStatus {
             silent: false,
             nodes: Vec::new(),
@@ -294,14 +297,14 @@ mod tests {
     }
 
     #[test]
-    fn a_site_that_returns_says_when() {
+    fn returning_site_shows_return_time() {
         let until_ms = Some(5);
         let row = SiteRow::told(stored(State::Returning(Returning { until_ms })));
         assert_eq!((row.state, row.returns_ms), ("returning", Some(5)));
     }
 
     #[test]
-    fn a_drain_says_what_comes_next() {
+    fn drain_shows_upcoming_events() {
         let drain = Drain::of(stored::Drain {
             deadline_ms: 600_000,
             expiry_ms: 3_600_000,

@@ -1,4 +1,4 @@
-//! The losses that the cluster can survive.
+//! The cluster's fault tolerance: which site losses it can survive.
 
 use acd::ids::SiteId;
 use acd::members::survival;
@@ -10,19 +10,20 @@ use super::{NodeRow, node_at};
 
 #[derive(Debug, Serialize)]
 pub(super) struct Survival {
-    /// Whether it continues by itself without any one city, if all voters answer.
+    /// Whether the cluster survives the loss of any one site, assuming all voters are up.
     automatic: bool,
-    /// Cities without which the cluster cannot decide.
+    /// Sites without which there is no quorum.
     needed: Vec<String>,
-    /// The consequence, in words. Empty: the cluster survives the loss of any one city.
+    /// A description of the risk. Empty if the cluster survives the loss of any one site.
     why: String,
-    /// Voters that do not answer now.
+    /// Voters that are currently unreachable.
     silent: Vec<u64>,
-    /// Voters that answer, but have lost a part of the log and not caught up yet. They count as lost.
+    /// Reachable voters that lost part of the log and have not caught up yet. They do not count
+    /// towards the quorum.
     catching_up: Vec<u64>,
     #[serde(skip)]
     voters: usize,
-    /// Cities without which the voters that answer now could not decide.
+    /// Sites without which the currently available voters would have no quorum.
     needed_now: Vec<String>,
 }
 
@@ -50,12 +51,12 @@ impl Survival {
         }
     }
 
-    /// The number of voters that answer, and have the whole log.
+    /// Returns the number of reachable voters that have the whole log.
     fn answering(&self) -> usize {
         self.voters - self.silent.len() - self.catching_up.len()
     }
 
-    /// The number of voters that answer, if they are no majority.
+    /// Describes the shortfall if the available voters do not form a quorum.
     fn missing_majority(&self) -> Option<String> {
         let (answer, voters) = (self.answering(), self.voters);
         let needed = voters / 2 + 1;
@@ -64,7 +65,7 @@ impl Survival {
         })
     }
 
-    /// The reason why nothing is decided, as far as the answering node can tell.
+    /// Explains why nothing can be committed, as far as the responding node knows.
     pub(super) fn why_undecided(&self) -> String {
         self.missing_majority().unwrap_or_else(|| {
             let (answer, voters) = (self.answering(), self.voters);
@@ -72,7 +73,7 @@ impl Survival {
         })
     }
 
-    /// The cities that may be lost now, in words.
+    /// Describes which site losses the cluster can survive now.
     pub(super) fn words(&self, decides: bool) -> String {
         if !decides {
             return tr!("NOTHING IS DECIDED NOW: {why}", why = self.why_undecided());
@@ -95,12 +96,12 @@ impl Survival {
     }
 }
 
-/// The number of voters that answer, in words. None: they are a majority.
+/// Describes the shortfall if the available voters do not form a quorum.
 pub(crate) fn missing_majority(nodes: &[NodeRow]) -> Option<String> {
     Survival::of(nodes).missing_majority()
 }
 
-/// The losses that voters survive, for people. `why`: what [`survival`] says about them.
+/// Formats the fault tolerance for display. `why` is the explanation from [`survival`].
 pub(in crate::cli) fn losses(why: &str) -> String {
     match why {
         "" => tr!("any one city may be lost").into(),
@@ -127,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_city_may_be_lost_only_if_those_who_answer_now_bear_it() {
+    fn fault_tolerance_counts_only_reachable_voters() {
         let (well, gone) = (Some(100), Some(60_000));
         assert_eq!(
             losses(&[("kyiv", None), ("lviv", well), ("dnipro", well)]),
@@ -143,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_lost_a_part_of_the_log_counts_as_lost_until_it_has_caught_up() {
+    fn rolled_back_voter_counts_as_lost_until_caught_up() {
         let freshness = Freshness::of(Some(api::Freshness { node: 1, ..Default::default() }));
         let freshness = freshness.expect("an answer");
         let row = |(node, site): (u64, &str)| {

@@ -1,4 +1,4 @@
-//! The progress of the upgrade to the next version of the rules.
+//! The progress of the upgrade to the next feature level.
 
 use acd::ids::NodeId;
 use acd::rules::{Knows, Upgrade, upgrade};
@@ -8,31 +8,32 @@ use serde::Serialize;
 use super::{NodeRow, node_at};
 use crate::output::plain;
 
-/// A node that holds up an upgrade.
+/// A node that blocks an upgrade.
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::cli) struct Held {
     node: u64,
     site: String,
-    /// The latest version of the rules that its program knows. Null: it has been silent lately.
+    /// The highest feature level that the node supports. `None` if the node is unreachable.
     rules_known: Option<u32>,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::cli) struct Progress {
-    /// none (no program knows later rules), waits, ready, or unknown (the program of the answering
-    /// node does not report this).
+    /// `none` (no node supports a higher level), `waits`, `ready`, or `unknown` (the responding
+    /// node does not report feature levels).
     pub(in crate::cli) state: &'static str,
-    /// The version after the present one, if some program knows it.
+    /// The next feature level, if any node supports it.
     pub(in crate::cli) next: Option<u32>,
-    /// The nodes that hold it up, sorted by number.
+    /// The nodes that block the upgrade, sorted by id.
     pub(in crate::cli) waits_for: Vec<Held>,
 }
 
 impl Progress {
-    /// `rules`: the version in force. `answers`: the node that answered.
+    /// Computes the progress. `rules` is the active feature level and `answers` is the responding
+    /// node.
     pub(in crate::cli) fn of(rules: u32, nodes: &[NodeRow], answers: u64) -> Self {
         let nothing = |state| Self { state, next: None, waits_for: Vec::new() };
-        // A program that reports versions also reports its own.
+        // A node that reports feature levels at all reports its own.
         if !nodes.iter().any(|row| row.id == answers && row.rules_known.is_some()) {
             return nothing("unknown");
         }
@@ -56,7 +57,7 @@ impl Progress {
         }
     }
 
-    /// The version in force and the progress, for people.
+    /// Formats the active feature level and the upgrade's progress.
     pub(in crate::cli) fn after(&self, rules: u32) -> String {
         let now = tr!("version {rules}", rules);
         let then = match (self.next, self.state) {
@@ -76,7 +77,7 @@ impl Progress {
     }
 }
 
-/// The nodes that hold it up, for people.
+/// Formats the nodes that block an upgrade.
 pub(in crate::cli) fn named(nodes: &[Held]) -> String {
     let words = nodes.iter().map(|held| {
         let node = node_at(held.node, Some(&plain(&held.site)));

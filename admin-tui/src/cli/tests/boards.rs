@@ -1,4 +1,4 @@
-//! A node with something on every board.
+//! A test node with data for every kind of read.
 
 use acd::config::Object;
 use proto::api::v1 as api;
@@ -121,7 +121,7 @@ fn contact(id: &str, stage: &str) -> api::ContactStatus {
     }
 }
 
-/// The audit trail: a drain, and one that was refused.
+/// Returns an audit log with one successful and one rejected command.
 fn audit() -> Vec<api::AuditEntry> {
     use acd::command::{Command, SiteCommand};
     let site = acd::ids::SiteId::new("lviv").expect("a slug");
@@ -145,7 +145,7 @@ fn audit() -> Vec<api::AuditEntry> {
         .into()
 }
 
-/// A node with something on every board.
+/// Starts a node with data for every kind of read.
 pub(super) fn node() -> Node {
     let node = Node::start();
     let assignment = stored::Assignment { queue: "billing".into(), grade: 1 };

@@ -1,4 +1,4 @@
-//! Files of reports, read by the programs that people have for them.
+//! Checks exported reports with third-party readers.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 
 use crate::testing::Node;
 
-/// A file of each kind, with the options for it.
+/// A file of each format, with its options.
 const FILES: [(&str, &[&str]); 4] = [
     ("report.parquet", &[]),
     ("report.xlsx", &[]),
@@ -23,7 +23,7 @@ const NOON_MS: u64 = 1_801_476_000_000;
 
 type Row = Map<String, Value>;
 
-/// A node of a centre in Kyiv.
+/// Starts a node whose centre is in Kyiv's time zone.
 fn in_kyiv() -> Node {
     let node = Node::start();
     let cluster = api::ClusterStatus { time_zone: "Europe/Kyiv".into(), ..Default::default() };
@@ -31,8 +31,8 @@ fn in_kyiv() -> Node {
     node
 }
 
-/// Writes a report into each file, and returns the rows that openpyxl and DuckDB find there. None: they
-/// are not on this machine.
+/// Exports a report in each format, and returns the rows as read by openpyxl and DuckDB. Returns
+/// `None` if they are not installed.
 fn written(node: &Node, report: &str) -> Option<Vec<Vec<Row>>> {
     let libraries = test_support::cache().join("clients/python");
     let is_missing = |name: &&str| !libraries.join(name).exists();
@@ -56,8 +56,8 @@ fn written(node: &Node, report: &str) -> Option<Vec<Vec<Row>>> {
     Some(lines.map(|line| serde_json::from_str(line).expect("JSON")).collect())
 }
 
-/// The meaning of a field. In CSV, an apostrophe precedes what would be a formula, and an empty text is
-/// none.
+/// Normalises a field for comparison: strips the apostrophe that escapes formulas in CSV, and maps
+/// empty strings to null.
 fn meant(value: &Value) -> Value {
     match value {
         Value::Number(number) => json!(number.as_f64()),
@@ -79,7 +79,7 @@ fn assert_alike(files: &[Vec<Row>]) {
 }
 
 #[test]
-fn spreadsheets_and_analytic_engines_read_the_same_numbers() {
+fn all_export_formats_hold_same_numbers() {
     let node = in_kyiv();
     let contacts = stored::QueueCounters {
         offered: 41,
@@ -121,7 +121,7 @@ fn spreadsheets_and_analytic_engines_read_the_same_numbers() {
 }
 
 #[test]
-fn what_customers_are_called_is_text_and_never_a_formula_or_a_number() {
+fn customer_data_is_exported_as_text() {
     let node = in_kyiv();
     let attribute =
         |name: &str, value: &str| stored::Attribute { name: name.into(), value: value.into() };
@@ -157,7 +157,7 @@ fn what_customers_are_called_is_text_and_never_a_formula_or_a_number() {
 }
 
 #[test]
-fn other_users_of_the_machine_cannot_read_what_a_report_says_of_customers() {
+fn exported_file_is_not_world_readable() {
     let node = in_kyiv();
     let file = node.file("other.csv", "").with_file_name("contacts.csv");
     node.run(&["report", "contacts", "--file", &file.display().to_string()]).ok();

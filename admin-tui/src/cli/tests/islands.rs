@@ -1,4 +1,4 @@
-//! A city that is cut off and serves its own callers: what operators see of it, and what they decide.
+//! Tests of viewing and controlling island mode.
 
 use acd::command::{ClusterCommand, Command};
 use clap::Parser;
@@ -11,7 +11,7 @@ use super::is_documented;
 use crate::cli::Cli;
 use crate::testing::{ADMIN, Node};
 
-/// What node 1 in Kyiv tells that has heard no majority for a minute.
+/// Returns the status of node 1 in Kyiv after a minute without quorum.
 fn cut_off() -> api::GetIslandResponse {
     api::GetIslandResponse {
         node: 1,
@@ -52,7 +52,7 @@ fn lose_kyiv(node: &Node) {
 }
 
 #[test]
-fn an_island_is_seen_from_both_sides() {
+fn island_is_visible_from_both_sides() {
     let node = node();
     lose_kyiv(&node);
     let status = ["cluster", "status"];
@@ -73,7 +73,7 @@ fn an_island_is_seen_from_both_sides() {
 }
 
 #[test]
-fn live_commands_go_to_the_island_only_without_a_quorum() {
+fn live_commands_go_to_island_only_without_quorum() {
     let node = node();
     let epoch = |line: &[&str], heard_ms| {
         node.inside().boards.island =
@@ -92,7 +92,7 @@ fn live_commands_go_to_the_island_only_without_a_quorum() {
 }
 
 #[test]
-fn answers_of_an_island_say_so() {
+fn island_responses_are_marked() {
     let node = node();
     node.inside().freshness.island = true;
     let ran = node.run(&["alarm", "list"]);
@@ -103,7 +103,7 @@ fn answers_of_an_island_say_so() {
 }
 
 #[test]
-fn an_island_is_seen_until_the_cluster_has_all_of_it() {
+fn island_is_shown_until_fully_merged() {
     let node = node();
     let mut island = serving();
     island.set_state(api::island_status::State::Ended);
@@ -115,7 +115,7 @@ fn an_island_is_seen_until_the_cluster_has_all_of_it() {
 }
 
 #[test]
-fn a_person_begins_and_ends_an_island() {
+fn operator_starts_and_ends_island() {
     let node = node();
     let begin = ["node", "island", "begin"];
     assert_eq!(node.run(&begin).error(), "E-UNAVAILABLE", "a node of an earlier release");
@@ -154,7 +154,7 @@ fn a_person_begins_and_ends_an_island() {
 }
 
 #[test]
-fn a_person_forbids_an_island_before_it_begins() {
+fn operator_forbids_island_before_it_starts() {
     let node = node();
     let forbid = ["node", "island", "forbid", "--yes", "--reason", "the phones are dead, too"];
     node.inside().boards.island = Some(api::GetIslandResponse { heard_ms: Some(200), ..cut_off() });

@@ -1,4 +1,4 @@
-//! The choice of the node that answers, the clock that counts, and the permission to ask.
+//! Tests of node selection, membership, clock skew and authentication.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -14,7 +14,7 @@ use super::{is_documented, run_unattended};
 use crate::testing::{ADMIN, Fault, Node, run_as};
 
 #[test]
-fn another_node_is_asked_if_one_is_gone_or_hangs() {
+fn client_fails_over_from_dead_or_hung_node() {
     let first = node();
     let second = first.another();
     second.inside().boards.cluster = Some(cluster());
@@ -27,7 +27,8 @@ fn another_node_is_asked_if_one_is_gone_or_hangs() {
         first.inside().fault = fault;
         assert_eq!(answered(), 2, "{fault:?}");
     }
-    // Half a second, if this machine is not busy. Its share of the time would be two minutes.
+    // Failover takes about half a second. Without it, the hung node's share of the timeout would be
+    // two minutes.
     assert!(begun.elapsed() < Duration::from_secs(60), "{:?}", begun.elapsed());
     let identity = second.identity(ADMIN, &[first.address, second.address]);
     let endpoint = first.kill().to_string();
@@ -40,7 +41,7 @@ fn another_node_is_asked_if_one_is_gone_or_hangs() {
 }
 
 #[test]
-fn a_node_that_stopped_or_is_cut_off_is_believed_only_if_there_is_no_other() {
+fn halted_or_partitioned_node_is_last_resort() {
     let first = node();
     let second = first.another();
     second.inside().boards.cluster = Some(cluster());
@@ -77,14 +78,14 @@ fn a_node_that_stopped_or_is_cut_off_is_believed_only_if_there_is_no_other() {
 }
 
 #[test]
-fn without_a_majority_the_status_says_that_nothing_is_decided() {
+fn status_reports_missing_quorum() {
     let node = node();
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!(json["decides"], true);
     if let Some(cluster) = &mut node.inside().boards.cluster {
         cluster.nodes[1].heard_ms = Some(8_000);
     }
-    // The remaining node followed or led. In both cases it remembers a leader.
+    // Whether the remaining node was follower or leader, it still remembers a leader.
     for leader in [1, 2] {
         let known = node.inside().freshness.clone();
         node.inside().freshness =
@@ -112,7 +113,7 @@ fn without_a_majority_the_status_says_that_nothing_is_decided() {
     }
 }
 
-/// Three healthy voters in three active sites, after `change`.
+/// Returns three healthy voters in three active sites, modified by `change`.
 fn three_sites(change: impl FnOnce(&mut api::ClusterStatus)) -> api::ClusterStatus {
     let mut cluster = cluster();
     let (node, site) = (cluster.nodes[1].clone(), cluster.sites[0].clone());
@@ -129,7 +130,7 @@ fn three_sites(change: impl FnOnce(&mut api::ClusterStatus)) -> api::ClusterStat
 }
 
 #[test]
-fn wait_lasts_until_votes_are_settled_and_sites_are_in_service() {
+fn wait_lasts_until_votes_settle_and_sites_return() {
     use proto::stored::v1::SiteState;
     use proto::stored::v1::site_state::{Returning, State};
 
@@ -183,7 +184,7 @@ fn lost_retired_node_is_explained_and_not_awaited() {
 }
 
 #[test]
-fn replacement_token_follows_the_replaced_node() {
+fn replacement_token_inherits_site_and_role() {
     let node = node();
     node.inside().boards.cluster = Some(three_sites(|_| {}));
     let run = |more: &[&str]| node.run(&[&["cluster", "join-token", "--replaces"], more].concat());
@@ -203,13 +204,13 @@ fn replacement_token_follows_the_replaced_node() {
 }
 
 #[test]
-fn a_node_that_never_voted_is_removed_without_leave_for_fewer_voters() {
+fn non_voter_is_removed_without_fewer_flag() {
     let node = node();
     let fewer = |votes: bool| {
         if let Some(cluster) = &mut node.inside().boards.cluster {
             cluster.nodes[1].voter = votes;
         }
-        // The cluster behind this node has no members, and refuses.
+        // The cluster behind this node has no members, and rejects the command.
         node.run(&["node", "remove", "2", "--reason", "it never came", "--yes"]);
         match node.sent().last() {
             Some(Command::Site(SiteCommand::RetireNode { fewer, .. })) => *fewer,
@@ -220,7 +221,7 @@ fn a_node_that_never_voted_is_removed_without_leave_for_fewer_voters() {
 }
 
 #[test]
-fn whoever_waits_for_a_node_is_told_what_it_lacks_and_sees_it_when_it_has_caught_up() {
+fn wait_reports_progress_until_node_catches_up() {
     let node = node();
     let report = |applied: [u64; 2]| {
         let mut inside = node.inside();
@@ -241,7 +242,7 @@ fn whoever_waits_for_a_node_is_told_what_it_lacks_and_sees_it_when_it_has_caught
 }
 
 #[test]
-fn a_node_moves_to_an_address_that_no_other_one_has() {
+fn node_moves_only_to_unused_address() {
     let node = node();
     let site = SiteId::new("kyiv").expect("a slug");
     node.inside().configure(SiteCommand::AddNode { site }).expect("a node");
@@ -262,7 +263,7 @@ fn a_node_moves_to_an_address_that_no_other_one_has() {
 }
 
 #[test]
-fn a_token_of_a_cluster_that_only_its_own_machine_finds_comes_with_what_to_do_first() {
+fn join_token_for_loopback_cluster_includes_advice() {
     let node = node();
     let is_told = || {
         let (_, said) = run_unattended(&node, "cluster join-token --site lviv", || {});
@@ -276,7 +277,7 @@ fn a_token_of_a_cluster_that_only_its_own_machine_finds_comes_with_what_to_do_fi
 }
 
 #[test]
-fn a_node_that_still_fetches_older_records_is_named_with_how_far_it_is() {
+fn record_backfill_progress_is_shown() {
     const LATEST_MS: u64 = 1_801_476_000_000;
     let node = node();
     let tables = [&["node", "list"][..], &["node", "show", "2"], &["cluster", "status"]];
@@ -300,9 +301,9 @@ fn a_node_that_still_fetches_older_records_is_named_with_how_far_it_is() {
 }
 
 #[test]
-fn an_operator_whose_clock_is_wrong_is_understood() {
+fn commands_tolerate_skewed_operator_clock() {
     const MINUTE: i64 = 60_000;
-    // A slow clock, a fast one, and a cluster with the time of a replay.
+    // A slow clock, a fast clock, and a cluster running on replay time.
     for ahead_ms in [11 * MINUTE, -11 * MINUTE, -500 * 24 * 60 * MINUTE] {
         let node = Node::start_ahead(ahead_ms);
         let file = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n\n[[queue]]\nid = \"billing\"\nname = \"B\"\n";
@@ -323,7 +324,7 @@ fn an_operator_whose_clock_is_wrong_is_understood() {
 }
 
 #[test]
-fn a_certificate_is_dated_by_the_clusters_clock() {
+fn certificate_is_dated_by_cluster_clock() {
     const DAY: i64 = 86_400_000;
     for ahead_ms in [11 * 60_000, -500 * DAY] {
         let node = Node::start_ahead(ahead_ms);
@@ -338,7 +339,7 @@ fn a_certificate_is_dated_by_the_clusters_clock() {
 }
 
 #[test]
-fn where_clients_move_the_time_a_certificate_is_dated_here_and_a_wrong_clock_is_named() {
+fn replay_cluster_dates_certificate_locally_and_reports_skew() {
     let node = Node::start_ahead(11 * 60_000);
     let replay = api::ClusterStatus { replay: true, ..api::ClusterStatus::default() };
     node.inside().boards.cluster = Some(replay);
@@ -350,12 +351,12 @@ fn where_clients_move_the_time_a_certificate_is_dated_here_and_a_wrong_clock_is_
     let (_, clock) = refused.err.split_once("the clock of this machine is ").expect("named");
     let (seconds, rest) = clock.split_once(" s ").expect("by how much");
     assert!(rest.starts_with("behind the cluster's"), "{}", refused.err);
-    // Less the time for the answer.
+    // Allow for the response time.
     assert!((540..=660).contains(&seconds.parse::<u64>().expect("a number")), "{seconds}");
 }
 
 #[test]
-fn an_answer_that_does_not_say_how_old_it_is_is_no_answer() {
+fn response_without_freshness_is_an_error() {
     let node = node();
     let ran = node.run(&["agent", "show", "agent-0"]).ok();
     assert!(ran.out.contains("as of"), "{}", ran.out);
@@ -366,7 +367,7 @@ fn an_answer_that_does_not_say_how_old_it_is_is_no_answer() {
 }
 
 #[test]
-fn who_cannot_say_who_they_are_asks_nobody() {
+fn unusable_identity_sends_no_request() {
     use std::os::unix::fs::PermissionsExt;
     let node = node();
     let missing = PathBuf::from("/nowhere/operator.identity");
@@ -386,7 +387,7 @@ fn who_cannot_say_who_they_are_asks_nobody() {
 }
 
 #[test]
-fn an_identity_of_another_cluster_is_of_no_use() {
+fn identity_of_another_cluster_is_rejected() {
     let (ours, theirs) = (node(), node());
     let identity = ours.identity(ADMIN, &[theirs.address]);
     let ran = run_as(&identity, &["queue", "list", "--timeout", "5s"]);

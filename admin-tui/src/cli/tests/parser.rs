@@ -1,4 +1,4 @@
-//! The parser: valid and invalid command lines, and their description in the reference.
+//! Tests of the argument parser and its coverage in the reference.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -20,7 +20,7 @@ fn the_command_line_is_consistent() {
 }
 
 #[test]
-fn options_stand_before_the_noun_or_after_the_verb() {
+fn global_options_are_accepted_in_any_position() {
     let options = ["--identity", "me", "--endpoint", "a:1", "--endpoint", "[::1]:2"];
     let more = ["--timeout", "250ms", "-o", "json"];
     let verb = ["cluster", "status"];
@@ -89,14 +89,14 @@ fn what_cannot_be_meant_is_a_wrong_use() {
 }
 
 #[test]
-fn the_reference_has_every_command_and_option() {
+fn reference_documents_every_command_and_option() {
     fn visit(command: &clap::Command, path: &str) {
         let path = format!("{path} {}", command.get_name());
         let path = path.trim();
         if command.get_subcommands().next().is_none() {
             assert!(REFERENCE.contains(&format!("\n## `{path}")), "no section for `{path}`");
         }
-        // The section of the command, or the part for all commands.
+        // An option is documented in its command's section or in the common part.
         let section = REFERENCE.split(&format!("\n## `{path}")).nth(1).unwrap_or_default();
         let section = section.split("\n## ").next().unwrap_or_default();
         let common = REFERENCE.split("\n## ").next().unwrap_or_default();

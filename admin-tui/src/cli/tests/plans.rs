@@ -1,5 +1,5 @@
-//! Plans say the same here and on the page of supervisors, whose test reads the same file
-//! (`gateway/tests/pages/plans.test.js`).
+//! Checks that plans have the same wording here and in the supervisor web app, whose test reads the
+//! same cases (`gateway/tests/pages/plans.test.js`).
 
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::fate::State;
@@ -24,12 +24,12 @@ fn texts(list: &Value) -> Vec<String> {
     texts.map(|text| text.as_str().expect("a text").to_owned()).collect()
 }
 
-/// The number in a field. 0: it is not there.
+/// Returns the number in a field, or 0 if it is absent.
 fn number(value: &Value) -> u32 {
     value.as_u64().unwrap_or_default() as u32
 }
 
-/// The consequences of a plan, or the reason why it is impossible.
+/// Returns a plan's failed preconditions or, if there are none, its consequences.
 fn says(plan: &Value) -> Vec<String> {
     let preconditions = plan["preconditions"].as_array().expect("a list").iter();
     let missing = preconditions.filter(|it| it["holds"] == false).map(|it| it["text"].clone());
@@ -63,7 +63,7 @@ fn newcomers(told: &Value) -> Newcomers {
     }
 }
 
-/// A queue, as the gateway tells pages of it.
+/// Builds a queue status from the JSON that the gateway sends to the web app.
 fn queue(id: &str, told: &Value) -> api::QueueStatus {
     let until = told["closed_until"].as_str();
     let until = until.map(|until| until.parse::<jiff::Timestamp>().expect("a time"));
@@ -85,7 +85,7 @@ fn queue(id: &str, told: &Value) -> api::QueueStatus {
     }
 }
 
-/// What a node tells of a change of the contact `c-1`.
+/// Builds a node's preview of a change to contact `c-1`.
 fn preview(then: &Value) -> api::PreviewResponse {
     if let Some(code) = then["refused"].as_str() {
         return previewed(Err(code));
@@ -115,7 +115,7 @@ fn agent(state: &Value) -> api::AgentStatus {
 }
 
 #[test]
-fn closing_or_opening_a_queue_reads_as_on_the_page() {
+fn queue_closure_plans_match_web_app() {
     let node = Node::start();
     for case in cases("queues") {
         let mut inside = node.inside();
@@ -152,7 +152,7 @@ fn closing_or_opening_a_queue_reads_as_on_the_page() {
 }
 
 #[test]
-fn moving_or_removing_a_contact_reads_as_on_the_page() {
+fn contact_plans_match_web_app() {
     let node = Node::start();
     for case in cases("contacts") {
         let told = &case["contact"];
@@ -184,7 +184,7 @@ fn moving_or_removing_a_contact_reads_as_on_the_page() {
 }
 
 #[test]
-fn setting_the_state_of_an_agent_reads_as_on_the_page() {
+fn agent_state_plans_match_web_app() {
     let node = Node::start();
     for case in cases("agents") {
         let then = &case["then"];

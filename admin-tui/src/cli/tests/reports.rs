@@ -1,4 +1,4 @@
-//! Reports for people and for spreadsheets.
+//! Tests of reports, as tables and as spreadsheets.
 
 use prost::Message;
 use proto::api::v1 as api;
@@ -11,7 +11,7 @@ fn counters(offered: u32, answered: u32) -> Option<stored::QueueCounters> {
     Some(stored::QueueCounters { offered, answered, ..stored::QueueCounters::default() })
 }
 
-/// Queues with the numbers of a week before, and with repeated contacts.
+/// Returns queue rows with the previous week's figures and repeat contacts.
 fn rows() -> Vec<api::ReportRow> {
     let earlier = api::ReportRow { contacts: counters(20, 19), ..api::ReportRow::default() };
     let repeats = api::RepeatCounters {
@@ -32,7 +32,7 @@ fn rows() -> Vec<api::ReportRow> {
     ]
 }
 
-/// The cells of the line with this id in its second column.
+/// Returns the cells of the line that has `id` in its second column.
 fn line<'a>(text: &'a str, id: &str) -> Vec<&'a str> {
     let cells = |line: &'a str| line.split("  ").map(str::trim).filter(|cell| !cell.is_empty());
     let mut lines = text.lines().map(|line| cells(line).collect::<Vec<_>>());
@@ -41,7 +41,7 @@ fn line<'a>(text: &'a str, id: &str) -> Vec<&'a str> {
 }
 
 #[test]
-fn a_week_before_stands_in_brackets_and_in_columns_of_its_own() {
+fn comparison_appears_in_brackets_and_extra_columns() {
     let node = Node::start();
     node.inside().boards.report = rows();
     let plain = node.run(&["report", "queues"]).ok();
@@ -62,7 +62,7 @@ fn a_week_before_stands_in_brackets_and_in_columns_of_its_own() {
 }
 
 #[test]
-fn a_file_has_all_four_service_levels() {
+fn file_has_all_four_service_levels() {
     let node = Node::start();
     let contacts = stored::QueueCounters {
         answered_in_target: 6,
@@ -87,7 +87,7 @@ fn a_file_has_all_four_service_levels() {
 }
 
 #[test]
-fn calls_to_customers_have_a_table_and_the_last_columns() {
+fn outbound_calls_have_own_table_and_last_columns() {
     let node = Node::start();
     let of_calls = |calls, reached, talk_ms, handling_ms| {
         Some(stored::OutgoingCounters { calls, reached, talk_ms, handling_ms })
@@ -127,7 +127,7 @@ fn calls_to_customers_have_a_table_and_the_last_columns() {
 }
 
 #[test]
-fn who_came_again_is_shown_with_first_contact_resolution() {
+fn repeat_contacts_show_first_contact_resolution() {
     let node = Node::start();
     node.inside().boards.report = rows();
     let told = node.run(&["report", "queues", "--repeats"]).ok();
@@ -139,7 +139,7 @@ fn who_came_again_is_shown_with_first_contact_resolution() {
 }
 
 #[test]
-fn each_report_says_how_to_list_the_contacts_behind_a_number() {
+fn each_report_names_its_drill_down_command() {
     let node = Node::start();
     node.inside().boards.report = rows();
     for (report, whose) in [
@@ -160,7 +160,7 @@ fn each_report_says_how_to_list_the_contacts_behind_a_number() {
 }
 
 #[test]
-fn whom_to_call_back_is_listed_with_the_number_they_want() {
+fn call_back_list_prefers_requested_number() {
     let node = Node::start();
     let attribute =
         |name: &str, value: &str| stored::Attribute { name: name.into(), value: value.into() };
@@ -183,11 +183,11 @@ fn whom_to_call_back_is_listed_with_the_number_they_want() {
 }
 
 #[test]
-fn contacts_are_listed_with_the_interval_in_which_they_were_closed() {
+fn contacts_are_listed_with_closing_interval() {
     let node = Node::start();
     let cluster = api::ClusterStatus { time_zone: "Europe/Kyiv".into(), ..Default::default() };
     node.inside().boards.cluster = Some(cluster);
-    // 10:44 of 2026-12-21 in Kyiv.
+    // 10:44 on 2026-12-21 in Kyiv.
     let closed_ms = 1_797_842_640_000;
     let record = stored::ContactRecord { contact: "c-1".into(), closed_ms, ..Default::default() };
     let record = Some(record);
@@ -211,7 +211,7 @@ fn contacts_are_listed_with_the_interval_in_which_they_were_closed() {
 }
 
 #[test]
-fn intervals_that_this_program_cannot_tell_are_refused_with_the_cause() {
+fn uncomputable_intervals_fail_with_cause() {
     let node = Node::start();
     let record = stored::ContactRecord { closed_ms: u64::MAX, ..Default::default() };
     let record = Some(record);
@@ -229,7 +229,7 @@ fn intervals_that_this_program_cannot_tell_are_refused_with_the_cause() {
 }
 
 #[test]
-fn the_last_contacts_are_read_without_the_earlier_ones() {
+fn last_contacts_are_read_without_earlier_pages() {
     let node = Node::start();
     let closed = |n: u32| {
         let record = stored::ContactRecord { contact: format!("c-{n}"), ..Default::default() };
@@ -249,7 +249,7 @@ fn the_last_contacts_are_read_without_the_earlier_ones() {
 }
 
 #[test]
-fn who_looks_for_contacts_that_are_deleted_is_told_so() {
+fn search_in_deleted_range_warns() {
     let node = Node::start();
     node.inside().boards.deleted_before_ms = Some(1_797_804_000_000);
     let told = node.run(&["report", "contacts", "--from", "90d"]).ok().out;
@@ -257,7 +257,7 @@ fn who_looks_for_contacts_that_are_deleted_is_told_so() {
 }
 
 #[test]
-fn an_agents_states_are_listed_with_reason_length_and_who_set_them() {
+fn agent_history_shows_reason_duration_and_author() {
     use stored::agent_state::State;
     use stored::not_ready_reason::Reason;
 
@@ -297,7 +297,7 @@ fn an_agents_states_are_listed_with_reason_length_and_who_set_them() {
 }
 
 #[test]
-fn whoever_writes_a_file_is_warned_that_something_may_be_missing() {
+fn export_warns_of_incomplete_data() {
     let node = Node::start();
     let said = |line: &str| {
         let (text, warnings) = run_unattended(&node, line, || {});
@@ -323,7 +323,7 @@ fn whoever_writes_a_file_is_warned_that_something_may_be_missing() {
 }
 
 #[test]
-fn what_a_node_does_not_accept_is_a_wrong_option_and_not_a_fault() {
+fn range_rejected_by_node_is_invalid_argument() {
     let node = Node::start();
     let refused = node.run(&["report", "queues", "--from", "2020-01-01", "--to", "2026-01-01"]);
     assert_eq!(refused.error(), "E-INVALID-ARGUMENT");

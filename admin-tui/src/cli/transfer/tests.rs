@@ -12,7 +12,7 @@ use crate::testing::{ADMIN, Fault, Node};
 
 const TRANSFER: [&str; 4] = ["cluster", "transfer-leader", "--reason", "new fans"];
 
-/// Node 1 in Kyiv leads; node 2 is in Lviv, node 3 in Dnipro.
+/// Starts a cluster led by node 1 in Kyiv, with node 2 in Lviv and node 3 in Dnipro.
 fn node() -> Node {
     let node = Node::start();
     let active = stored::site_state::State::Active(stored::site_state::Active {});
@@ -68,8 +68,8 @@ impl Terminal for Person {
     fn progress(&mut self, _: usize, _: usize) {}
 }
 
-/// Runs the command with or without an operator at the terminal. Returns the text that the operator
-/// saw.
+/// Runs the command with the given answer to the prompt, or unattended if `None`. Also returns the
+/// text shown to the operator.
 fn run_before(node: &Node, says: Option<bool>, args: &[&str]) -> (Result<Answer, Failure>, String) {
     let identity = node.identity(ADMIN, &[node.address]);
     let start = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
@@ -91,7 +91,7 @@ fn wishes(node: &Node) -> Vec<(LeaderChoice, String)> {
 }
 
 #[test]
-fn the_plan_is_shown_and_carried_out_when_somebody_says_yes() {
+fn transfer_runs_after_confirmation() {
     let node = node();
     node.inside().elected = Some(2);
     let (ran, read) = run_before(&node, Some(true), &["--to-site", "lviv"]);
@@ -113,7 +113,7 @@ fn the_plan_is_shown_and_carried_out_when_somebody_says_yes() {
 }
 
 #[test]
-fn nothing_is_asked_of_the_cluster_without_a_yes() {
+fn nothing_is_sent_without_confirmation() {
     let node = node();
     let (ran, _) = run_before(&node, Some(false), &["--to", "2"]);
     assert_eq!(ran.expect_err("refused").code, ErrorCode::NotConfirmed);
@@ -143,7 +143,7 @@ fn scripts_get_json_and_need_no_terminal() {
 }
 
 #[test]
-fn where_it_leads_already_nothing_is_done() {
+fn transfer_to_current_leader_does_nothing() {
     let node = node();
     for to in [&["--to", "1"][..], &["--to-site", "kyiv"]] {
         let ran = node.run(&[&TRANSFER[..], to].concat()).ok();
@@ -153,7 +153,7 @@ fn where_it_leads_already_nothing_is_done() {
 }
 
 #[test]
-fn a_leader_that_stays_says_why() {
+fn rejected_transfer_reports_reason() {
     let node = node();
     node.inside().stays = Some("node 2 does not answer".into());
     let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
@@ -163,7 +163,7 @@ fn a_leader_that_stays_says_why() {
 }
 
 #[test]
-fn an_election_that_goes_another_way_is_told() {
+fn unexpected_election_result_is_reported() {
     let node = node();
     node.inside().elected = Some(3);
     let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
@@ -173,7 +173,7 @@ fn an_election_that_goes_another_way_is_told() {
 }
 
 #[test]
-fn what_is_not_there_cannot_lead() {
+fn transfer_fails_without_target_or_leader() {
     let node = node();
     for (to, part) in [(["--to", "9"], "no node 9"), (["--to-site", "odesa"], "no site odesa")] {
         let ran = node.run(&[&TRANSFER[..], &to, &["--yes"]].concat());
@@ -197,7 +197,7 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
 }
 
 #[test]
-fn a_place_with_the_highest_priority_keeps_the_lead() {
+fn highest_priority_site_keeps_leadership() {
     let node = node();
     node.inside().elected = Some(2);
     let priority = |at: usize, priority: u32| {

@@ -9,8 +9,8 @@ use crate::testing::{Fault, Node};
 const FINALIZE: [&str; 2] = ["cluster", "finalize-upgrade"];
 const YES: [&str; 3] = ["--yes", "--reason", "all is new"];
 
-/// Three nodes, each with the rules that its program knows. None: it is silent. The first one
-/// answers.
+/// Returns three nodes with the given supported feature levels, where `None` means unreachable. The
+/// first node responds.
 fn node(known: [Option<u32>; 3]) -> Node {
     let node = Node::start();
     let mut inside = node.inside();
@@ -52,7 +52,7 @@ fn raised(node: &Node) -> Vec<u32> {
 }
 
 #[test]
-fn the_next_rules_are_put_in_force_when_every_node_knows_them() {
+fn level_is_raised_when_all_nodes_support_it() {
     let (now, next) = (now(), now() + 1);
     let node = node([Some(next); 3]);
     let status = node.run(&["cluster", "status"]).ok();
@@ -76,7 +76,7 @@ fn the_next_rules_are_put_in_force_when_every_node_knows_them() {
 }
 
 #[test]
-fn it_waits_for_nodes_that_are_old_or_silent_and_names_them() {
+fn upgrade_names_old_and_unreachable_nodes() {
     let (now, next) = (now(), now() + 1);
     let node = node([Some(next), Some(now), None]);
     let words = format!(
@@ -102,7 +102,7 @@ fn it_waits_for_nodes_that_are_old_or_silent_and_names_them() {
 }
 
 #[test]
-fn nothing_is_left_to_do_when_no_program_knows_more() {
+fn upgrade_does_nothing_at_highest_level() {
     let node = node([Some(now()); 3]);
     let ran = node.run(&[&FINALIZE[..], &YES].concat()).ok();
     assert!(ran.out.contains("no program here knows a later one"), "{}", ran.out);
@@ -121,7 +121,7 @@ fn nothing_is_left_to_do_when_no_program_knows_more() {
 }
 
 #[test]
-fn an_older_node_that_answers_cannot_say() {
+fn older_node_cannot_report_upgrade_progress() {
     let node = node([Some(now()); 3]);
     let forget = |row: &mut api::NodeStatus| {
         (row.rules_known, row.program) = (None, String::new());
@@ -135,7 +135,7 @@ fn an_older_node_that_answers_cannot_say() {
 }
 
 #[test]
-fn what_the_leader_refuses_and_what_nobody_knows_is_told() {
+fn rejection_and_unknown_outcome_are_reported() {
     let next = now() + 1;
     let node = node([Some(next); 3]);
     node.inside().waits = Some("node 2 (lviv) knows version 1".into());
@@ -149,7 +149,7 @@ fn what_the_leader_refuses_and_what_nobody_knows_is_told() {
 }
 
 #[test]
-fn a_retirement_is_taken_back() {
+fn retirement_can_be_cancelled() {
     let node = node([Some(now()); 3]);
     let set = |leaving| {
         let mut inside = node.inside();

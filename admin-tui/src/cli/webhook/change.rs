@@ -65,7 +65,7 @@ fn parse_url(text: &str) -> Result<WebUrl, String> {
     WebUrl::new(text).map_err(|why| why.to_string())
 }
 
-/// A type of events as they have it, or the first part of some.
+/// Parses an event type, or a category prefix such as `contact`.
 fn parse_event(text: &str) -> Result<EventName, String> {
     match event_name(text) {
         Some(name) => EventName::new(name).map_err(|why| why.to_string()),
@@ -77,7 +77,8 @@ fn parse_event(text: &str) -> Result<EventName, String> {
 struct AddPlan {
     #[serde(flatten)]
     config: Configured,
-    /// What signs its events. It is not shown again. Null: nothing was sent, or it keeps the one it has.
+    /// The signing secret, shown only once. `None` if nothing was sent or the existing secret is
+    /// kept.
     secret: Option<String>,
 }
 
@@ -108,14 +109,14 @@ impl Plan for AddPlan {
 
     fn told(&self, outcome: &Outcome) -> String {
         match &self.secret {
-            // The secret alone, for scripts that pass it to the receiver.
+            // Print only the secret, so that scripts can capture it.
             Some(secret) if outcome.is_done() => format!("{secret}\n"),
             _ => format!("{}: {}\n", plain(&self.name()), outcome.words()),
         }
     }
 }
 
-/// Adds a webhook, or changes it.
+/// Adds or updates a webhook.
 pub(super) fn add(
     options: &Options,
     conversation: &Conversation,

@@ -1,4 +1,4 @@
-//! `quorumcall webhook`: programs elsewhere that are told what happens, over HTTP.
+//! `quorumcall webhook`: delivery of events to external HTTP endpoints.
 
 mod change;
 mod trial;
@@ -73,7 +73,7 @@ impl WebhookVerb {
     }
 }
 
-/// A webhook as it is configured.
+/// A webhook's configuration.
 #[derive(Clone, Debug, Serialize)]
 struct Configured {
     id: String,
@@ -94,11 +94,11 @@ impl From<stored::WebhookConfig> for Configured {
 struct WebhookRow {
     #[serde(flatten)]
     config: Configured,
-    /// The gateway that sends its events. Null: none does.
+    /// The gateway that delivers the events, if any.
     sender: Option<String>,
-    /// Up to then it has all events.
+    /// All events up to this time have been delivered.
     delivered_ms: u64,
-    /// Events that it did not take in time. Null: none lately.
+    /// The period of events that could not be delivered in time, if there was one recently.
     missed: Option<Missed>,
     #[serde(flatten)]
     now: client::live::Webhook,
@@ -128,7 +128,7 @@ impl WebhookRow {
         }
     }
 
-    /// Its faults, for people.
+    /// Describes any delivery problem.
     fn remark(&self) -> String {
         match (&self.sender, &self.failure) {
             _ if self.gone => tr!("it answered 410, and gets nothing more").into(),
@@ -158,7 +158,7 @@ impl Printed for Webhooks {
     }
 }
 
-/// The webhooks, by id.
+/// Lists the webhooks, sorted by id.
 fn webhooks(
     conversation: &Conversation,
     read: ReadArgs,
@@ -168,18 +168,18 @@ fn webhooks(
     Ok((Freshness::of(answer.freshness)?, answer.webhooks))
 }
 
-/// Whether a webhook has this id.
+/// Returns whether the webhook has this id.
 fn is_called(webhook: &stored::Webhook, id: &WebhookId) -> bool {
     webhook.config.as_ref().is_some_and(|config| config.id == id.as_str())
 }
 
-/// A webhook as the cluster has it now. None: there is none of this id.
+/// Reads a webhook linearizably. Returns `None` if it does not exist.
 fn find(conversation: &Conversation, id: &WebhookId) -> Result<Option<stored::Webhook>, Failure> {
     let (_, webhooks) = webhooks(conversation, ReadArgs { linearizable: true })?;
     Ok(webhooks.into_iter().find(|webhook| is_called(webhook, id)))
 }
 
-/// The same, for changes of what there is.
+/// Like `find`, but fails if the webhook does not exist.
 fn known(conversation: &Conversation, id: &WebhookId) -> Result<stored::Webhook, Failure> {
     find(conversation, id)?.ok_or_else(|| {
         let why = tr!("there is no {kind} {id}", kind = "webhook", id);
@@ -188,7 +188,8 @@ fn known(conversation: &Conversation, id: &WebhookId) -> Result<stored::Webhook,
     })
 }
 
-/// The command that configures a webhook. `revision`: the one that it replaces, 0 for a new one.
+/// Builds the command that configures a webhook. `revision` is the expected revision, or 0 for a
+/// new webhook.
 fn put(
     config: stored::WebhookConfig,
     secret: Option<String>,

@@ -1,4 +1,4 @@
-//! Webhooks from their secret to their end, with a gateway that is played.
+//! Tests of the webhook life cycle, with a simulated gateway.
 
 use acd::command::{ConfigCommand, Submission};
 use acd::ids::{Revision, WebhookId};
@@ -21,7 +21,7 @@ const ADD: [&str; 9] = [
     "10.1.2.3",
 ];
 
-/// Says for a gateway how far it has come with a webhook.
+/// Reports delivery progress on behalf of a gateway.
 fn report(node: &Node, progress: Option<WebhookProgress>) {
     let webhook = WebhookId::new("crm").expect("a slug");
     let sender = Label::new("web-kyiv 1").expect("a label");
@@ -31,7 +31,7 @@ fn report(node: &Node, progress: Option<WebhookProgress>) {
 }
 
 #[test]
-fn a_secret_is_shown_once_and_a_change_keeps_it() {
+fn secret_is_shown_once_and_kept_on_update() {
     let node = Node::start();
     let run = |more: &[&str]| node.run(&[&ADD[..], more].concat());
     let secret = || node.inside().centre.webhooks().next().map(|known| known.secret.clone());
@@ -67,7 +67,7 @@ fn a_secret_is_shown_once_and_a_change_keeps_it() {
 }
 
 #[test]
-fn a_test_says_what_the_receiver_answered() {
+fn webhook_test_reports_receiver_response() {
     let node = Node::start();
     let (roles, site, expected) = (Roles::of(&[Role::Gateway]), None, None);
     let gateway = principal("web-kyiv");
@@ -78,7 +78,7 @@ fn a_test_says_what_the_receiver_answered() {
     assert!(list().contains("no gateway sends it"), "{}", list());
 
     report(&node, None);
-    // It has tried all revisions that come.
+    // Pretend that the gateway has already tested all future revisions.
     let tested = Revision(99);
     report(&node, Some(WebhookProgress { tested, ..WebhookProgress::default() }));
     let test = ["webhook", "test", "crm"];

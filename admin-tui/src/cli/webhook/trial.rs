@@ -19,7 +19,8 @@ use crate::options::Options;
 use crate::output::{Printed, print};
 use crate::values::parse_reason;
 
-/// The time for a gateway to see that an event is wanted, and to report the answer. It gives the receiver 15 s.
+/// How long a gateway has to notice the test and report the result. The gateway gives the receiver
+/// 15 s.
 const TRIED_WITHIN: Duration = Duration::from_secs(30);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
@@ -52,7 +53,7 @@ pub(super) fn run(
 ) -> Result<Answer, Failure> {
     let WebhookTestArgs { webhook, reason } = args;
     let stored::Webhook { config, revision, .. } = known(conversation, webhook)?;
-    // Gateways try each revision once. This one changes nothing else.
+    // Gateways test each revision once, so create a new revision that changes nothing else.
     let command = put(config.unwrap_or_default(), None, revision)?;
     let sent = Sent::command(conversation, &command, reason.as_ref())?;
     sent.committed(&tr!("whether {webhook} is tried", webhook), LOOK_UP)?;
@@ -76,7 +77,7 @@ pub(super) fn run(
     }
 }
 
-/// Waits until a revision of a webhook is tried. None: no gateway does that.
+/// Waits until a gateway has tested `revision`. Returns `None` on timeout.
 async fn tried(
     client: Client,
     webhook: &WebhookId,

@@ -1,4 +1,4 @@
-//! The agents and queues that a plan is made from.
+//! Reads the agents and queues on which a move is planned.
 
 use std::collections::BTreeSet;
 

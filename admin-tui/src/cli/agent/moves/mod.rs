@@ -1,8 +1,8 @@
-//! `quorumcall agent move`: agents serve another queue, for a while or for good.
+//! `quorumcall agent move`: reassigns agents to other queues, temporarily or permanently.
 //!
 //! ```text
-//! agents (by name or filter, linearizable) → a command for each, with the revision of the plan → forecast of all of them
-//!   → plan: new queues, and the effect on them → consent → the commands, some at a time → outcomes
+//! agents (by name or filter, linearizable) → one command each, with the expected revision → preview of all commands
+//!   → plan: new assignments and effect on queues → confirmation → commands, in batches → outcomes
 //! ```
 
 mod found;
@@ -71,7 +71,7 @@ pub struct AgentMoveArgs {
 }
 
 impl AgentMoveArgs {
-    /// The queues that the command line names.
+    /// Returns the queues named on the command line.
     fn queues(&self) -> impl Iterator<Item = &QueueId> {
         let served = self.serve.iter().map(|assignment| &assignment.queue);
         [&self.to, &self.from].into_iter().flatten().chain(served)
@@ -116,7 +116,8 @@ pub(super) fn run(
     if !to_do.is_empty() {
         plan.foretell(Forecast::of(&conversation, &commands(&plan)).as_ref(), &queues);
     }
-    // A temporary move of a single agent needs no confirmation, but where each key does something else.
+    // A temporary move of one agent needs no confirmation, except in the console, where a stray key
+    // could trigger it.
     let is_small = args.who.agents.len() == 1 && begun.is_some() && !terminal.is_console();
     let proposal = Proposal {
         text: plan.table(),

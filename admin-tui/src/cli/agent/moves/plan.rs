@@ -1,4 +1,4 @@
-//! The plan of a move: the queues that each agent would serve, and the effect on the queues.
+//! The plan of a move: each agent's new queues, and the effect on those queues.
 
 use std::collections::BTreeMap;
 
@@ -27,19 +27,20 @@ pub(super) struct MovePlan {
     freshness: Freshness,
     /// The queue to serve.
     to: Option<String>,
-    /// The queue that it replaces. Null: all queues.
+    /// The queue being replaced. `None` if all queues are replaced.
     from: Option<String>,
-    /// The site that the agents belong to in reports.
+    /// The agents' new home site.
     to_site: Option<String>,
-    /// The duration. Null: for good.
+    /// The duration of the move. `None` if it is permanent.
     for_ms: Option<u64>,
     /// Sorted by agent.
     moves: Vec<Row>,
     /// The queues that the agents leave or join.
     queues: Vec<QueueRow>,
-    /// Customers who are offered to agents as soon as these have moved. Null: nobody moves, or no node can tell.
+    /// The number of waiting contacts that the move would offer immediately. `None` if no agent
+    /// moves or no preview is available.
     offered: Option<u64>,
-    /// What may be otherwise, in words.
+    /// A caveat about the accuracy of the preview.
     #[serde(skip)]
     doubt: Option<String>,
 }
@@ -48,24 +49,24 @@ pub(super) struct MovePlan {
 #[derive(Debug, Serialize)]
 pub(super) struct Row {
     pub agent: String,
-    /// offline, ready, not-ready, unreachable.
+    /// `offline`, `ready`, `not-ready` or `unreachable`.
     presence: &'static str,
-    /// The agent's activity, for people.
+    /// The agent's activity, for the human-readable table.
     #[serde(skip)]
     doing: String,
     /// The site of the session.
     site: Option<String>,
     /// The site that the agent belongs to.
     home_site: String,
-    /// Contacts and offers. They stay with the agent.
+    /// The number of contacts and offers, which stay with the agent.
     contacts: usize,
-    /// The revision that the plan is made from.
+    /// The agent's revision when the plan was made.
     revision: u64,
-    /// Queues that the agent serves now, with the grade of each.
+    /// The agent's current queues and grades.
     serves_now: BTreeMap<String, u32>,
-    /// Queues that the agent would serve.
+    /// The agent's queues and grades after the move.
     serves_then: BTreeMap<String, u32>,
-    /// The end of a temporary move that this one replaces. Null: there is none.
+    /// The end of the temporary move that this move replaces, if any.
     moved_until_ms: Option<u64>,
     #[serde(flatten)]
     pub outcome: Outcome,
@@ -75,7 +76,7 @@ pub(super) struct Row {
     then: Vec<Assignment>,
     #[serde(skip)]
     is_change: bool,
-    /// The queue to leave, if the agent does not serve it. The move is then impossible.
+    /// The `--from` queue, if the agent does not serve it. This makes the move impossible.
     #[serde(skip)]
     lacks: Option<QueueId>,
 }
@@ -85,14 +86,14 @@ pub(super) struct Row {
 struct QueueRow {
     queue: String,
     waiting: u32,
-    /// Agents with a session who serve it.
+    /// Logged-in agents who serve the queue now.
     agents_now: u64,
-    /// Agents with a session who would serve it.
+    /// Logged-in agents who would serve the queue after the move.
     agents_then: u64,
 }
 
 impl MovePlan {
-    /// Plans the move from the present state.
+    /// Plans the move from the current state.
     pub(super) fn new(
         args: &AgentMoveArgs,
         freshness: Freshness,
@@ -102,7 +103,7 @@ impl MovePlan {
         let moves = agents.into_iter().map(|agent| Row::new(args, agent));
         let mut moves = moves.collect::<Result<Vec<_>, _>>()?;
         if args.who.agents.is_empty() {
-            // A filter selects only agents who can be moved.
+            // With a filter, skip agents who cannot be moved.
             moves.retain(|row| row.lacks.is_none());
         }
         let word = |id: &Option<QueueId>| id.as_ref().map(|id| id.as_str().to_owned());
@@ -119,7 +120,7 @@ impl MovePlan {
         })
     }
 
-    /// Adds what the move would do. `queues`: as they are.
+    /// Adds the previewed effects of the move. `queues` is the current state of the queues.
     pub(super) fn foretell(&mut self, forecast: Option<&Forecast>, queues: &[api::QueueStatus]) {
         self.doubt = uncertain(forecast);
         let Some(forecast) = forecast else { return };
@@ -137,7 +138,7 @@ impl MovePlan {
         self.queues = rows.collect();
     }
 
-    /// The obstacle, if there is one.
+    /// Returns the failed precondition, if any.
     pub(super) fn obstacle(&self) -> Option<Failure> {
         let lacking = self.moves.iter().find_map(|row| Some((row, row.lacks.as_ref()?)));
         let (row, queue) = lacking?;
@@ -153,12 +154,12 @@ impl MovePlan {
         ))
     }
 
-    /// The number of agents to move.
+    /// Returns the number of agents to move.
     pub(super) fn moves(&self) -> usize {
         self.moves.iter().filter(|row| row.is_change).count()
     }
 
-    /// The rows of the agents to move.
+    /// Returns the row indices of the agents to move.
     pub(super) fn to_do(&self) -> Vec<usize> {
         (0..self.moves.len()).filter(|row| self.moves[*row].is_change).collect()
     }
@@ -178,7 +179,7 @@ impl Row {
         let agent = AgentRow::of(stored)?;
         let serves_now = agent.queues.clone();
         let home_now = agent.moved.as_ref().map_or(&agent.home_site, |moved| &moved.home_site);
-        // A permanent move changes the queues that the agent serves without a temporary one.
+        // A permanent move starts from the agent's usual queues, ignoring any temporary move.
         let base = match args.length {
             Some(_) => serves_now.clone(),
             None => usual.unwrap_or_default(),

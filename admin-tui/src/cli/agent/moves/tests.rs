@@ -1,4 +1,4 @@
-//! Moves of agents against a node in this process.
+//! Tests of `agent move` against an in-process node.
 
 use acd::channel::Channel;
 use acd::codec::{agent_config_to_stored, queue_config_to_stored, temporary_move_to_stored};
@@ -21,8 +21,8 @@ fn queue(id: &str) -> QueueId {
     QueueId::new(id).expect("a slug")
 }
 
-/// A node with the queues `billing`, `general` and `sales`, `count` agents who serve `general` with
-/// grade 2 and `sales` with grade 1, and olha, who serves `sales`.
+/// Starts a node with the queues `billing`, `general` and `sales`. `count` agents serve `general`
+/// at grade 2 and `sales` at grade 1; olha serves `sales`.
 fn node(count: usize) -> Node {
     let node = Node::start();
     {
@@ -56,7 +56,7 @@ fn node(count: usize) -> Node {
     node
 }
 
-/// Updates the boards from the present state.
+/// Refreshes the dashboard snapshots from the current state.
 fn show(node: &Node) {
     let mut inside = node.inside();
     let tables = inside.centre.tables();
@@ -95,7 +95,7 @@ fn queues(list: &[(&str, u8)]) -> Vec<(String, u8)> {
 }
 
 #[test]
-fn an_agent_is_moved_for_an_hour_and_comes_back() {
+fn temporary_move_expires() {
     let node = node(1);
     let ran = moved(&node, &["agent-00", "--to", "billing", "--for", "1h"]).ok();
     assert!(ran.out.contains("general 2, sales 1  billing 1  done"), "{}", ran.out);
@@ -116,7 +116,7 @@ fn an_agent_is_moved_for_an_hour_and_comes_back() {
     assert_eq!((*duration, expected.map(|at| at.0)), (Some(Millis::hours(1)), Some(1)));
     assert_eq!(reason.as_ref().map(Label::as_str), Some("rush"));
 
-    // A permanent move starts from the queues that the agent usually serves.
+    // A permanent move starts from the agent's usual queues.
     show(&node);
     let ran = moved(&node, &["agent-00", "--from", "sales", "--to", "billing"]).ok();
     assert!(ran.out.contains("agent-00 is moved until"), "{}", ran.out);
@@ -125,7 +125,7 @@ fn an_agent_is_moved_for_an_hour_and_comes_back() {
 }
 
 #[test]
-fn a_script_moves_one_agent_for_a_while_without_being_asked() {
+fn temporary_move_of_one_agent_needs_no_confirmation() {
     let node = node(2);
     let ran = node.run(&["agent", "move", "agent-00", "--to", "billing", "--for", "1h"]).ok();
     assert!(ran.out.contains("done"), "{}", ran.out);
@@ -143,7 +143,7 @@ fn a_script_moves_one_agent_for_a_while_without_being_asked() {
 }
 
 #[test]
-fn one_queue_takes_the_place_of_another_and_the_others_stay() {
+fn from_replaces_only_the_named_queue() {
     let node = node(1);
     moved(&node, &["agent-00", "--from", "general", "--to", "billing"]).ok();
     assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 2), ("sales", 1)]));
@@ -158,7 +158,7 @@ fn one_queue_takes_the_place_of_another_and_the_others_stay() {
 }
 
 #[test]
-fn a_filter_moves_all_who_fit_and_says_who_they_are() {
+fn filter_moves_and_lists_all_matching_agents() {
     let node = node(20);
     let filter = ["agent", "move", "--queue", "general", "--from", "general", "--to", "billing"];
     let plan = node.run(&[&filter[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
@@ -184,7 +184,7 @@ fn a_filter_moves_all_who_fit_and_says_who_they_are() {
 }
 
 #[test]
-fn who_was_changed_meanwhile_is_left_and_the_others_are_moved() {
+fn stale_agent_is_skipped_and_others_are_moved() {
     let node = node(3);
     {
         let mut inside = node.inside();
@@ -206,7 +206,7 @@ fn who_was_changed_meanwhile_is_left_and_the_others_are_moved() {
 }
 
 #[test]
-fn when_nobody_knows_what_became_of_one_the_rest_is_left() {
+fn unknown_outcome_stops_remaining_moves() {
     let node = node(20);
     node.inside().fault = Fault::Unsure;
     let args = ["--queue", "general", "--to", "billing", "--timeout", "300ms", "-o", "json"];
@@ -221,7 +221,7 @@ fn when_nobody_knows_what_became_of_one_the_rest_is_left() {
 }
 
 #[test]
-fn what_is_not_there_moves_nobody() {
+fn unknown_ids_move_no_agents() {
     let node = node(1);
     for args in [
         &["agent-00", "--to", "nothing"][..],
@@ -237,7 +237,7 @@ fn what_is_not_there_moves_nobody() {
 }
 
 #[test]
-fn a_plan_tells_how_many_customers_the_move_serves_at_once() {
+fn plan_reports_contacts_offered_immediately() {
     let node = Node::at_work();
     let contact = |id: &str| ContactId::new(id).expect("an id");
     let plan = || {
@@ -252,7 +252,7 @@ fn a_plan_tells_how_many_customers_the_move_serves_at_once() {
     ]);
     assert_eq!(now["queues"], changed);
     let mut inside = node.inside();
-    // Petro has nothing to do any more, and nobody serves the next caller.
+    // Petro becomes idle, and no agent serves the next caller.
     for id in ["c-3", "c-2"] {
         inside.must("edge", ContactCommand::HangUp { contact: contact(id) });
     }
@@ -266,7 +266,7 @@ fn a_plan_tells_how_many_customers_the_move_serves_at_once() {
 }
 
 #[test]
-fn a_plan_for_many_tells_what_all_moves_do_together() {
+fn plan_reports_combined_effect_of_moves() {
     let node = Node::at_work();
     let to_general = ["agent", "move", "anna", "petro", "olha", "--to", "general"];
     let plan = || node.run(&[&to_general[..], &["--dry-run"]].concat()).ok().out;

@@ -1,4 +1,4 @@
-//! Supervisors change the state of agents, against a node in this process.
+//! Tests of supervisor actions against an in-process node.
 
 use acd::agent::Presence;
 use acd::command::{ConfigCommand, ContactCommand, WorkCommand};
@@ -25,7 +25,7 @@ fn steer(node: &Node, args: &[&str]) -> Ran {
     node.run(&[&["agent"], args, &["--yes"]].concat())
 }
 
-/// The agent to whom `c-1` is offered, with the token.
+/// Returns the agent to whom `c-1` is offered, and the offer token.
 fn offered(node: &Node) -> (String, OfferToken) {
     let contact = ContactId::new("c-1").expect("an id");
     let inside = node.inside();
@@ -35,7 +35,7 @@ fn offered(node: &Node) -> (String, OfferToken) {
     (with.agent.to_string(), with.token)
 }
 
-/// Connects `c-1` with the agent to whom it is offered. Returns that agent.
+/// Connects `c-1` to the agent it is offered to, and returns that agent.
 fn connect(node: &Node) -> String {
     let contact = ContactId::new("c-1").expect("an id");
     let (agent, token) = offered(node);
@@ -48,7 +48,7 @@ fn connect(node: &Node) -> String {
 }
 
 #[test]
-fn who_is_busy_is_not_ready_once_free_and_is_shown_why() {
+fn busy_agent_becomes_not_ready_once_idle() {
     let node = Node::at_work();
     let json = steer(&node, &["not-ready", "anna", "--for-reason", "training", "-o", "json"]);
     let json = json.ok().json();
@@ -68,7 +68,7 @@ fn who_is_busy_is_not_ready_once_free_and_is_shown_why() {
 }
 
 #[test]
-fn nobody_who_has_a_contact_is_shown_as_ready() {
+fn agent_with_contact_is_never_shown_as_ready() {
     let node = Node::at_work();
     for line in [
         "agent list",
@@ -82,7 +82,7 @@ fn nobody_who_has_a_contact_is_shown_as_ready() {
 }
 
 #[test]
-fn why_somebody_is_not_ready_is_said_once() {
+fn audit_reason_doubles_as_not_ready_reason() {
     let node = Node::at_work();
     assert_eq!(steer(&node, &["not-ready", "anna"]).error(), "E-NEEDS-REASON");
     steer(&node, &["not-ready", "anna", "--reason", "a talk"]).ok();
@@ -92,7 +92,7 @@ fn why_somebody_is_not_ready_is_said_once() {
 }
 
 #[test]
-fn whoever_is_named_must_be_there_and_a_filter_means_those_who_are() {
+fn named_agents_must_be_logged_in_but_filters_skip() {
     let node = Node::at_work();
     let ran = steer(&node, &["ready", "anna", "olha"]);
     assert_eq!(ran.error(), "E-PRECONDITION");
@@ -110,7 +110,7 @@ fn whoever_is_named_must_be_there_and_a_filter_means_those_who_are() {
 }
 
 #[test]
-fn who_is_logged_out_leaves_conversations_that_the_plan_names() {
+fn log_out_plan_names_orphaned_conversations() {
     let node = Node::at_work();
     let agent = connect(&node);
     let log_out = ["log-out", &agent, "--reason", "gone home"];
@@ -128,7 +128,7 @@ fn who_is_logged_out_leaves_conversations_that_the_plan_names() {
 }
 
 #[test]
-fn plans_fit_a_usual_terminal_in_every_language() {
+fn plans_fit_standard_terminal_in_every_language() {
     let node = Node::at_work();
     let agent = connect(&node);
     let changes: [&[&str]; 3] = [
@@ -151,7 +151,7 @@ fn plans_fit_a_usual_terminal_in_every_language() {
     }
 }
 
-/// A supervisor who reads the plan while the agent takes the call, and agrees to it.
+/// A terminal that confirms the plan after the agent has taken the call.
 struct Reader<'a>(&'a Node);
 
 impl Terminal for Reader<'_> {
@@ -170,7 +170,7 @@ impl Terminal for Reader<'_> {
 }
 
 #[test]
-fn nobody_is_logged_out_who_has_begun_to_talk_since_the_plan_was_made() {
+fn log_out_fails_if_conversation_began_after_plan() {
     let node = Node::at_work();
     let (agent, _) = offered(&node);
     let identity = node.identity(ADMIN, &[node.address]);
@@ -186,7 +186,7 @@ fn nobody_is_logged_out_who_has_begun_to_talk_since_the_plan_was_made() {
 }
 
 #[test]
-fn a_temporary_move_ends_before_its_time() {
+fn temporary_move_can_end_early() {
     let node = Node::at_work();
     let agent = AgentId::new("anna").expect("a slug");
     let queue = QueueId::new("general").expect("a slug");

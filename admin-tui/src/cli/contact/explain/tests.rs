@@ -77,7 +77,7 @@ fn story(
 }
 
 #[test]
-fn the_story_of_a_waiting_contact_reads_like_one() {
+fn waiting_contact_is_explained() {
     let story = story(waiting());
     assert_eq!(story.freshness.applied, 9, "as old as the oldest of its parts");
     let text = story.table();
@@ -111,7 +111,7 @@ fn the_story_of_a_waiting_contact_reads_like_one() {
 }
 
 #[test]
-fn what_comes_next_is_what_comes_at_that_time() {
+fn next_event_is_identified_by_its_time() {
     let next = |change: fn(&mut api::ExplainContactResponse, &mut stored::QueueConfig)| {
         let (mut why, place, mut queue) = waiting();
         change(&mut why, &mut queue);
@@ -144,7 +144,7 @@ fn what_comes_next_is_what_comes_at_that_time() {
 }
 
 #[test]
-fn a_place_is_told_by_how_it_came_about() {
+fn queue_position_is_explained_by_head_start() {
     assert_eq!(place_text(5_000, 5_000), "its place is by its arrival");
     assert_eq!(place_text(100_000, 10_000), "its place is as if it had arrived 1m 30s earlier");
     let strict = acd::limits::HEAD_START_STRICT.0;
@@ -156,7 +156,7 @@ fn a_place_is_told_by_how_it_came_about() {
 }
 
 #[test]
-fn a_contact_that_is_over_is_told_as_such() {
+fn closed_contact_is_reported_as_closed() {
     let id = ContactId::new("c-1").expect("an id");
     let closed = stored::ClosedContact {
         closed_ms: NOW - 60_000,

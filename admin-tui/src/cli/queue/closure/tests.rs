@@ -1,4 +1,4 @@
-//! Closures of queues against a node in this process.
+//! Tests of queue closures against an in-process node.
 
 use acd::channel::{Channel, Channels};
 use acd::command::{Command, ConfigCommand, ContactCommand, Enqueue};
@@ -22,7 +22,7 @@ fn closed_until(node: &Node) -> Option<LogTime> {
 }
 
 #[test]
-fn a_queue_is_closed_for_a_while_and_those_who_wait_keep_their_places() {
+fn closure_keeps_positions_of_waiting_contacts() {
     let node = Node::at_work();
     let ran = node.run(&[&CLOSE[..], &AGREED].concat()).ok();
     for part in [
@@ -55,7 +55,7 @@ fn a_queue_is_closed_for_a_while_and_those_who_wait_keep_their_places() {
 }
 
 #[test]
-fn who_closes_two_queues_is_told_that_the_first_one_can_send_nobody_to_the_second() {
+fn plan_warns_when_overflow_target_is_closed() {
     let node = Node::at_work();
     let [billing, sales] = ["billing", "sales"].map(|id| QueueId::new(id).expect("a slug"));
     let mut config = QueueConfig::new(sales, Label::new("Sales").expect("a label"));
@@ -74,7 +74,7 @@ fn who_closes_two_queues_is_told_that_the_first_one_can_send_nobody_to_the_secon
 }
 
 #[test]
-fn a_plan_is_told_in_the_language_of_the_reader() {
+fn plan_is_localised() {
     let node = Node::at_work();
     let plan = || node.run(&[&CLOSE[..], &["--dry-run"]].concat()).ok().out;
     let ukrainian = Language::Ukrainian.within(plan);
@@ -83,7 +83,7 @@ fn a_plan_is_told_in_the_language_of_the_reader() {
 }
 
 #[test]
-fn whoever_flushes_a_queue_turns_away_those_who_wait() {
+fn flush_rejects_waiting_contacts() {
     let node = Node::at_work();
     let flush = [&CLOSE[..], &["--flush"]].concat();
     let plan = node.run(&[&flush[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
@@ -98,9 +98,9 @@ fn whoever_flushes_a_queue_turns_away_those_who_wait() {
     assert_eq!(node.inside().centre.counts().0, 2, "those before agents stay");
 }
 
-/// Their front end is gone, and with it the lines of the others.
+/// The ingress is gone, and with it the other callers' channels.
 #[test]
-fn whoever_is_called_back_is_not_counted_among_those_who_are_turned_away() {
+fn callbacks_are_not_counted_as_rejected() {
     let node = Node::at_work();
     let billing = QueueId::new("billing").expect("a slug");
     let mut inside = node.inside();
@@ -121,7 +121,7 @@ fn whoever_is_called_back_is_not_counted_among_those_who_are_turned_away() {
 }
 
 #[test]
-fn a_closure_ends_at_the_time_that_was_named() {
+fn closure_ends_at_given_time() {
     let node = Node::at_work();
     let at = wall_time().0 / 1_000 * 1_000 + 3_600_000;
     let text = jiff::Timestamp::from_millisecond(at as i64).expect("a time").to_string();
@@ -133,9 +133,9 @@ fn a_closure_ends_at_the_time_that_was_named() {
 }
 
 #[test]
-fn a_time_of_the_day_is_that_of_the_centre_whatever_release_its_nodes_have() {
+fn time_of_day_uses_centre_zone_with_older_nodes() {
     let node = Node::at_work();
-    // Those of the release before name the time zone with the state of the cluster only.
+    // Nodes of the previous release report the time zone only in the cluster status.
     let time_zone = "Europe/Kyiv".to_owned();
     node.inside().boards.cluster = Some(api::ClusterStatus { time_zone, ..Default::default() });
     let until = ["queue", "close", "billing", "--until", "12:00"];
@@ -147,13 +147,13 @@ fn a_time_of_the_day_is_that_of_the_centre_whatever_release_its_nodes_have() {
 }
 
 #[test]
-fn a_plan_that_is_not_true_any_more_closes_nothing() {
+fn stale_plan_closes_nothing() {
     let node = Node::at_work();
     let late = node.run(&[&CLOSE[..], &AGREED, &["--expected", "7"]].concat());
     assert_eq!(late.error(), "E-STALE-PLAN");
     assert!(late.err.contains("at revision 1, not 7"), "{}", late.err);
     assert_eq!(node.sent(), []);
-    // Another operator changes the queue before the boards show it.
+    // Another operator changes the queue before the dashboard snapshots show it.
     let reopen = ConfigCommand::CloseQueue {
         queue: QueueId::new("billing").expect("a slug"),
         until: wall_time().plus(Millis::hours(1)),
@@ -167,7 +167,7 @@ fn a_plan_that_is_not_true_any_more_closes_nothing() {
 }
 
 #[test]
-fn what_is_not_there_is_not_closed_and_an_unknown_outcome_is_told() {
+fn missing_queue_and_unknown_outcome_are_reported() {
     let node = Node::at_work();
     let nothing = ["queue", "close", "nothing", "--for", "2h"];
     assert_eq!(node.run(&nothing).error(), "E-NOT-FOUND");

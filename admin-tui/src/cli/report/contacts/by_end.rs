@@ -1,4 +1,4 @@
-//! Customers by the end of their numbers.
+//! Customer lookup by the last digits of the number.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -11,16 +11,17 @@ use super::{Clock, Recorded, Records};
 use crate::conversation::Conversation;
 use crate::failure::Failure;
 
-/// How many digits may be the end of a number. With fewer there are too many.
+/// The valid lengths of a number suffix. A shorter suffix would match too many numbers.
 const LAST_DIGITS: RangeInclusive<usize> = 3..=15;
-/// From so many digits on, zeros before them are dialled and not a part of the number.
+/// From this length on, leading zeros are treated as a dialling prefix rather than part of the
+/// number.
 const NATIONAL_DIGITS: usize = 7;
-/// How long ago contacts may have been closed, if no time is asked for: a node reads each contact of that time.
+/// The default search period. It is limited because the node scans every contact in it.
 const ENDING_WITHIN: Millis = Millis::days(30);
-/// The most contacts that are looked at for it.
+/// The maximum number of contacts examined in a suffix search.
 const ENDING_MAX: usize = 1_000;
 
-/// The digits with which the numbers of a customer may end. None: it is something else.
+/// Returns the suffix to search for, or `None` if `customer` is not a partial number.
 fn last_digits(customer: &str) -> Option<String> {
     let written = without_fillers(&plain(customer));
     let national = written.trim_start_matches('0');
@@ -30,7 +31,7 @@ fn last_digits(customer: &str) -> Option<String> {
 }
 
 impl Recorded {
-    /// The customer's numbers that end with some digits.
+    /// Returns the contact's customer numbers that end with `digits`.
     fn numbers_ending(&self, digits: &str) -> impl Iterator<Item = String> {
         let is_number = |name: &String| {
             name.strip_prefix('+').unwrap_or(name).bytes().all(|byte| byte.is_ascii_digit())
@@ -42,8 +43,8 @@ impl Recorded {
 }
 
 impl Records {
-    /// As [`read`](Self::read). If nothing is recorded of the customer whom the request names, the last contacts of those
-    /// whose numbers end so: people remember four digits, and gateways add country codes.
+    /// Like [`read`](Self::read), but falls back to a suffix search if the named customer has no
+    /// records. Users remember the last few digits, and gateways add country codes.
     pub(in crate::cli) fn read_by_end(
         conversation: &Conversation,
         request: api::ListRecordsRequest,
@@ -72,7 +73,7 @@ impl Records {
         Ok(found)
     }
 
-    /// The numbers of these customers that end with some digits.
+    /// Returns all customer numbers in these records that end with `digits`.
     pub(in crate::cli) fn numbers_ending(&self, digits: &str) -> BTreeSet<String> {
         self.contacts.iter().flat_map(|recorded| recorded.numbers_ending(digits)).collect()
     }
