@@ -1,4 +1,4 @@
-//! One command's connection to a cluster.
+//! A command's connection to a cluster.
 
 use std::future::Future;
 use std::time::Duration;
@@ -15,26 +15,26 @@ use crate::access::{Access, addresses};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{OnIsland, Options};
 
-/// The time that the names of the nodes may take longer than the command.
+/// How long node discovery may outlast the command.
 const NAMED_WITHIN: Duration = Duration::from_millis(300);
 
-/// A connection to the cluster that the options name, for programs with one request at a time.
+/// A blocking connection to the cluster named by the options, for one request at a time.
 ///
-/// A separate thread keeps the connections alive while a person thinks.
+/// A background thread keeps the connections alive while waiting for user input.
 pub(crate) struct Conversation {
     runtime: Runtime,
     client: Client,
     identity: Identity,
     endpoints: Vec<String>,
-    /// Whether the options name the nodes to ask.
+    /// Whether the options specify endpoints explicitly.
     are_named: bool,
-    /// Learns the nodes of the cluster beside the command, for a later one that finds its city lost. None: they are known,
-    /// or the operator has named those to ask.
+    /// Background node discovery, so that a later command can fail over if its site is down. `None`
+    /// if the nodes are already known or were given explicitly.
     learning: Option<JoinHandle<Option<api::ClusterStatus>>>,
 }
 
 impl Conversation {
-    /// Prepares the connection. No node is asked yet.
+    /// Prepares the connection without contacting any node.
     pub(crate) fn open(options: &Options) -> Result<Self, Failure> {
         let (identity, Access { endpoints, .. }) = options.who()?;
         let (identity, endpoints) = match &options.island {
@@ -73,13 +73,16 @@ impl Conversation {
         &self.identity
     }
 
-    /// The addresses of nodes that the options name.
+    /// Returns the node addresses specified by the options.
     pub(crate) fn endpoints(&self) -> &[String] {
         &self.endpoints
     }
 
-    /// The addresses of nodes for an identity that is made here: those that the options name, or all of the cluster. The
-    /// operator's own may name one node only, and whoever gets the new one would lose the cluster with that.
+    /// Returns the node addresses to put in a newly issued identity: the explicit endpoints if
+    /// given, otherwise all nodes.
+    ///
+    /// The operator's own identity may list a single node, which would be a single point of failure
+    /// for the new identity.
     pub(crate) fn nodes_for_others(&self) -> Vec<String> {
         if self.are_named {
             return self.endpoints.clone();
@@ -90,12 +93,12 @@ impl Conversation {
         self.identity.nodes()
     }
 
-    /// Asks a question, and waits for the answer.
+    /// Runs a query and waits for the response.
     pub(crate) fn read<Q: Question>(&self, question: Q) -> Result<Q::Answer, Failure> {
         Ok(self.runtime.block_on(self.client.ask(question))?)
     }
 
-    /// Sends a request, and waits for the result.
+    /// Sends a request and waits for the result.
     pub(crate) fn ask<T, E, F>(&self, ask: impl FnOnce(Client) -> F) -> Result<T, Failure>
     where
         F: Future<Output = Result<T, E>>,
@@ -115,7 +118,7 @@ impl Drop for Conversation {
     }
 }
 
-/// The nodes of the cluster. None: no node knows the present ones.
+/// Fetches the cluster's nodes, or `None` if no node has a current view.
 async fn name_nodes(client: Client) -> Option<api::ClusterStatus> {
     let ask = api::GetClusterRequest { linearizable: false };
     client.ask(ask).await.ok().filter(is_current)?.cluster

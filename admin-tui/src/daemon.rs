@@ -1,28 +1,28 @@
-//! The daemon: this very program, started again as `quorumcall node …`.
+//! Launches the daemon by running this binary as `quorumcall node …`.
 
 use std::env;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The name of the daemon as a program of its own, as earlier releases install it.
+/// Name of the standalone daemon binary installed by earlier releases.
 const ALONE: &str = "quorumcall-node";
 
-/// A program that runs nodes.
+/// A binary that can run a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Daemon(PathBuf);
 
 impl Daemon {
-    /// This program.
+    /// Returns the current executable.
     ///
     /// # Errors
     ///
-    /// The system does not report its path.
+    /// Fails if the operating system cannot report its path.
     pub fn this_program() -> io::Result<Self> {
         env::current_exe().map(Self)
     }
 
-    /// Another copy of `quorumcall`.
+    /// Uses the binary at `program`.
     pub fn at(program: PathBuf) -> Self {
         Self(program)
     }
@@ -31,7 +31,8 @@ impl Daemon {
         &self.0
     }
 
-    /// `quorumcall node VERB` or `quorumcall-node VERB`, to be completed and started.
+    /// Builds a `quorumcall node VERB` or `quorumcall-node VERB` command for the caller to complete
+    /// and spawn.
     pub fn command(&self, verb: &str) -> Command {
         let mut command = Command::new(&self.0);
         if !self.0.ends_with(ALONE) {
@@ -47,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn earlier_releases_have_a_program_of_its_own_for_the_daemon() {
+    fn standalone_daemon_binary_takes_no_node_subcommand() {
         let run = |program: &str| {
             let command = Daemon::at(program.into()).command("run");
             command.get_args().map(|word| word.to_owned()).collect::<Vec<_>>()

@@ -1,4 +1,4 @@
-//! Runs a command of operators, for the command line, `--watch` and the console alike.
+//! Dispatches operator commands for the CLI, `--watch` and the console.
 
 use std::io::Write;
 
@@ -11,8 +11,10 @@ use crate::output::for_programs;
 use crate::reconcile;
 use crate::terminal::Terminal;
 
-/// Runs a command for the person at `terminal`. Commands take the terminal and the output as trait
-/// objects. With generics, each kind of terminal would have the code of all commands once more.
+/// Runs a command, prompting through `terminal`.
+///
+/// The terminal and output are trait objects to avoid monomorphising every command for each
+/// terminal type.
 pub(crate) fn dispatch(
     cli: &Cli,
     terminal: &mut dyn Terminal,

@@ -1,4 +1,4 @@
-//! The failure of a command: a code, what happened, why, and what to do.
+//! Command failures: a code, what happened, why, and the remedy.
 
 use std::fmt;
 use std::io;
@@ -7,17 +7,18 @@ use std::path::Path;
 use acd::ids::RequestId;
 use language::tr;
 
-/// Declares the codes, a row each: variant, name, exit code. `docs/errors/NAME.md` explains the code.
+/// Declares the error codes, one row each: variant, name and exit code. Each is documented in
+/// `docs/errors/NAME.md`.
 macro_rules! error_codes {
     ($($variant:ident = $name:literal, $exit_code:literal;)+) => {
-        /// The code of an error. Its name never changes.
+        /// An error code. Names are stable.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum ErrorCode {
             $(#[doc = $name] $variant,)+
         }
 
         impl ErrorCode {
-            /// All codes, in the order of the reference.
+            /// All codes, in reference order.
             pub const ALL: &'static [Self] = &[$(Self::$variant),+];
 
             pub fn as_str(self) -> &'static str {
@@ -26,15 +27,15 @@ macro_rules! error_codes {
                 }
             }
 
-            /// The exit code: 1 rejected, 2 usage, 3 unavailable, 4 outcome unknown, 5 not permitted;
-            /// 130, as shells have it, after Ctrl-C.
+            /// Returns the exit code: 1 rejected, 2 usage, 3 unavailable, 4 outcome unknown, 5 not
+            /// permitted, or the conventional 130 after Ctrl-C.
             pub fn exit_code(self) -> u8 {
                 match self {
                     $(Self::$variant => $exit_code,)+
                 }
             }
 
-            /// The explanation and the remedy, in Markdown.
+            /// Returns the explanation and remedy as Markdown.
             pub fn text(self) -> &'static str {
                 match self {
                     $(Self::$variant => include_str!(concat!("../../docs/errors/", $name, ".md")),)+
@@ -114,8 +115,8 @@ pub struct Failure {
     pub what: String,
     pub why: String,
     pub remedy: String,
-    /// The request whose outcome is unknown, for looking it up. None: the outcome is known, or
-    /// nothing was sent that has an id.
+    /// The id for looking up a request whose outcome is unknown. `None` if the outcome is known or
+    /// no request with an id was sent.
     pub request: Option<RequestId>,
 }
 
@@ -131,12 +132,12 @@ impl fmt::Display for Failure {
     }
 }
 
-/// The output of a command, and its failure, if any.
+/// A command's output and its failure, if any.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
     /// The text for standard output.
     pub text: String,
-    /// The reason why the command did not do everything.
+    /// Why the command did not complete.
     pub failure: Option<Failure>,
 }
 
@@ -147,7 +148,7 @@ impl From<String> for Answer {
 }
 
 impl Failure {
-    /// A failure whose outcome is known: what happened, why, and what to do.
+    /// Creates a failure with a known outcome from what happened, why, and the remedy.
     pub fn new(
         code: ErrorCode,
         what: impl Into<String>,
@@ -158,12 +159,12 @@ impl Failure {
         Self { code, what, why, remedy, request: None }
     }
 
-    /// An object that does not exist.
+    /// Creates the failure for an object that does not exist.
     pub fn not_found(what: &str, why: impl Into<String>, remedy: String) -> Self {
         Self::new(ErrorCode::NotFound, what, why, remedy)
     }
 
-    /// A file that the system does not let this program read.
+    /// Creates the failure for a file that cannot be read.
     pub fn unreadable(path: &Path, error: &io::Error) -> Self {
         let (code, why, remedy) = match error.kind() {
             io::ErrorKind::NotFound => (
@@ -189,7 +190,7 @@ impl Failure {
         Self::new(code, what, why, remedy)
     }
 
-    /// A file that is not there as it should be.
+    /// Creates the failure for a file that cannot be written.
     pub fn unwritable(path: &Path, error: &io::Error) -> Self {
         Self::new(
             ErrorCode::Output,
@@ -199,7 +200,7 @@ impl Failure {
         )
     }
 
-    /// An answer that should be impossible.
+    /// Creates the failure for a response that violates the cluster's guarantees.
     pub fn not_as_expected(why: String) -> Self {
         Self::new(
             ErrorCode::NotAsExpected,

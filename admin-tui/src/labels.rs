@@ -1,4 +1,4 @@
-//! The words for states, kinds and reasons.
+//! Labels for states, kinds and reasons.
 
 pub(crate) use client::labels::site_state;
 use language::{fixed, in_context, text, tr};
@@ -6,10 +6,10 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Strategy};
 
-/// The word for a value of a later release.
+/// The label for a value introduced by a later release.
 pub(crate) const UNKNOWN: &str = "unknown";
 
-/// The same word where [`client::record`] has it.
+/// Maps the `unspecified` label of [`client::record`] to `UNKNOWN`.
 pub(crate) fn known(word: String) -> String {
     if word == "unspecified" { UNKNOWN.to_owned() } else { word }
 }
@@ -55,9 +55,9 @@ pub(crate) fn medium(medium: Medium) -> &'static str {
 /// The reason why an agent is not ready.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct NotReady {
-    /// `logged-in`, `rona`, `phone-off`, `other-call`, `said`, `supervisor`.
+    /// One of `logged-in`, `rona`, `phone-off`, `other-call`, `said` or `supervisor`.
     pub kind: &'static str,
-    /// The text that the agent or the supervisor gave.
+    /// The reason given by the agent or supervisor.
     pub said: Option<String>,
 }
 
@@ -67,7 +67,7 @@ impl NotReady {
         Self { kind, said: said.map(str::to_owned) }
     }
 
-    /// The text for people.
+    /// Returns the human-readable text.
     pub(crate) fn words(&self) -> String {
         match (self.kind, &self.said) {
             ("logged-in", _) => tr!("just logged in").into(),
@@ -81,7 +81,7 @@ impl NotReady {
     }
 }
 
-/// The word for an outcome, and the text for people.
+/// Returns the machine-readable and human-readable labels for an outcome.
 pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
     match outcome {
         Outcome::Handled => ("handled", tr!("handled")),
@@ -111,7 +111,7 @@ pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
     }
 }
 
-/// The word for the end of an offer, and the text for people.
+/// Returns the machine-readable and human-readable labels for how an offer ended.
 pub(crate) fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
     match end {
         OfferEnd::Declined => ("declined", tr!("declined")),
@@ -127,7 +127,7 @@ pub(crate) fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
     }
 }
 
-/// The word for the choice of a site, and the text for people.
+/// Returns the machine-readable and human-readable labels for how a site was chosen.
 pub(crate) fn site_choice(choice: SiteChoice) -> (&'static str, &'static str) {
     match choice {
         SiteChoice::Any => ("any", tr!("any site would do")),
@@ -149,7 +149,7 @@ pub(crate) fn strategy(strategy: Strategy) -> &'static str {
     }
 }
 
-/// The word for the intended role of a node.
+/// Returns the label for a node's intended role.
 pub(crate) fn node_role(role: NodeRole) -> &'static str {
     match role {
         NodeRole::Voter => "voter",
@@ -159,8 +159,8 @@ pub(crate) fn node_role(role: NodeRole) -> &'static str {
     }
 }
 
-/// A short form of [`rule`] for a single line: `4 without english`. `about` may also be the city whose agents a rule
-/// excludes.
+/// Returns a short form of [`rule`], as in `4 without english`. `about` may also be the site whose
+/// agents are excluded.
 pub(crate) fn rule_in_short(rule: &str, about: &str) -> String {
     match rule {
         "offline" => tr!("offline").into(),
@@ -181,7 +181,8 @@ pub(crate) fn rule_in_short(rule: &str, about: &str) -> String {
     }
 }
 
-/// The text for agents whom a rule excludes, after their number: `21 are not logged in`.
+/// Returns the description of the agents that a rule excludes, to follow their count, as in
+/// `21 are not logged in`.
 pub(crate) fn rule(rule: &str, about: &str) -> String {
     match rule {
         "offline" => tr!("not logged in").into(),
@@ -200,7 +201,7 @@ pub(crate) fn rule(rule: &str, about: &str) -> String {
         "busy" => tr!("with as much as they can handle at once").into(),
         "cooling-down" => tr!("who did not take it a short while ago").into(),
         "none" => tr!("who could take it: it is about to be offered").into(),
-        // A rule of a later release.
+        // A rule introduced by a later release.
         other if about.is_empty() => other.into(),
         other => format!("{other} ({about})"),
     }

@@ -1,28 +1,28 @@
-//! The operator's command line and console.
+//! The operator CLI and console.
 //!
-//! A command takes its arguments, and returns its output or a [`Failure`]. Only [`run`] writes
-//! output and chooses the exit code. Questions and progress are an exception: they cannot wait, and
-//! go to the terminal at once.
+//! A command takes its arguments and returns its output or a [`Failure`]. Only [`run`] writes
+//! output and chooses the exit code. Prompts and progress are the exception: they go straight to
+//! the terminal.
 //!
-//! | module | what it is |
+//! | module | purpose |
 //! |---|---|
-//! | [`cli`] | the command line, a file a noun: plan, question, command, outcome |
-//! | [`console`] | the operator's console: a pure core, its screens, and what carries out its commands |
-//! | [`centre_file`] | `centre.toml` and the commands that it stands for |
-//! | [`import`] | `centre.toml` from the configuration of an Asterisk |
-//! | [`names`] | ids for the names that other systems have |
-//! | [`codes`] | the codes of errors and alarms, which `find` looks through |
-//! | `dispatch`, `watch` | run a command once, or again and again |
-//! | `reconcile` | the differences between a file and a running centre, in an order in which they can be sent |
-//! | `output` | answers as tables, JSON and reports |
-//! | `labels` | the words for states, kinds and reasons |
-//! | `options`, `values` | options that all commands have; values of arguments |
-//! | `terminal`, [`stop`] | questions to the person at the terminal; Ctrl-C |
-//! | [`daemon`] | this program, started again as a node |
-//! | `access`, `conversation` | the identity and the cluster of a command; its calls to the cluster |
+//! | [`cli`] | the CLI, one file per noun: plan, prompt, command, outcome |
+//! | [`console`] | the operator console: a pure core, its views and its command runner |
+//! | [`centre_file`] | `centre.toml` and the commands it translates to |
+//! | [`import`] | generates `centre.toml` from an Asterisk configuration |
+//! | [`names`] | derives ids from names in other systems |
+//! | [`codes`] | error and alarm codes, searched by `find` |
+//! | `dispatch`, `watch` | run a command once or repeatedly |
+//! | `reconcile` | diffs a file against a running centre and orders the changes |
+//! | `output` | formats results as tables, JSON and reports |
+//! | `labels` | labels for states, kinds and reasons |
+//! | `options`, `values` | global options; argument values |
+//! | `terminal`, [`stop`] | interactive prompts; Ctrl-C handling |
+//! | [`daemon`] | runs this binary as a node |
+//! | `access`, `conversation` | a command's identity and cluster; its requests |
 //! | `island_route` | sends commands about live work to the local island during a partition |
 //! | `failure`, `client_failure` | errors with a code, a reason and a remedy |
-//! | `usage` | what is wrong with a command line |
+//! | `usage` | usage errors |
 
 mod access;
 pub mod centre_file;
@@ -67,7 +67,7 @@ pub use terminal::is_dumb;
 pub use usage::not_meant;
 use watch::Screen;
 
-/// Runs a command for the person at the terminal. Answers go to `out`, errors to `err`.
+/// Runs a command interactively, writing output to `out` and errors to `err`.
 pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     if cli.has_no_such_output() {
         return wrong_use(ErrorKind::InvalidValue, no_markdown(), out, err);
@@ -87,22 +87,22 @@ pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     finish(done, out, err)
 }
 
-/// The error for a command without Markdown.
+/// Returns the error message for a command that has no Markdown output.
 pub fn no_markdown() -> &'static str {
     tr!("only `drill show` and `drill run` answer in Markdown: write -o table or -o json\n")
 }
 
-/// The error for `--watch` with a command that changes something.
+/// Returns the error message for `--watch` with a mutating command.
 pub fn watched_change() -> &'static str {
     tr!("--watch repeats what changes nothing: look at the plan with --dry-run\n")
 }
 
-/// The error for `--watch` with a command that asks no cluster.
+/// Returns the error message for `--watch` with a command that does not query a cluster.
 pub fn watched_nothing() -> &'static str {
     tr!("--watch repeats what a cluster is asked, and this asks none\n")
 }
 
-/// Reports a wrong use of a valid command line.
+/// Reports a usage error in a command line that parsed successfully.
 pub fn wrong_use(
     kind: ErrorKind,
     words: &str,
@@ -112,7 +112,7 @@ pub fn wrong_use(
     print_usage(&not_meant(Cli::command(), kind, words), out, err)
 }
 
-/// Prints the answer of a command, and chooses the exit code.
+/// Prints a command's result and returns the exit code.
 pub fn finish(
     done: Result<Answer, Failure>,
     out: &mut impl Write,
@@ -125,17 +125,17 @@ pub fn finish(
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            // This fails only if stderr is closed. The exit code still tells the result.
+            // Fails only if stderr is closed. The exit code still reports the result.
             let _ = writeln!(err, "{failure}");
             ExitCode::from(failure.code.exit_code())
         }
     }
 }
 
-/// Prints a message of the parser. Help and version are answers, everything else is a wrong use.
+/// Prints a parser message: help and version to `out`, usage errors to `err`.
 pub fn print_usage(error: &clap::Error, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     let text = usage::text(error);
-    // As above: this fails only if the stream is closed.
+    // Fails only if the stream is closed.
     let _ = if error.use_stderr() { write!(err, "{text}") } else { write!(out, "{text}") };
     u8::try_from(error.exit_code()).map_or(ExitCode::FAILURE, ExitCode::from)
 }

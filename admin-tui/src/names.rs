@@ -1,23 +1,25 @@
-//! Ids for the names of another system.
+//! Derives ids from names in another system.
 //!
-//! An id has only letters a–z, digits and `._-`, but a name can have any letters. Names are
-//! therefore transliterated. If several give the same id, one keeps it and the others get numbers:
-//! MÜLLER is `muller`, but `muller-2` beside somebody called `muller`.
+//! Ids contain only a–z, digits and `._-`, so names are transliterated. On a collision, one name
+//! keeps the id and the others are numbered: MÜLLER becomes `muller`, or `muller-2` if another name
+//! is `muller`.
 
 use std::collections::HashSet;
 
 use acd::limits::SLUG_BYTES_MAX;
 use deunicode::deunicode;
 
-/// Technologies of Asterisk whose channels are named after the person they reach. Other channels
-/// are named after lines.
+/// Asterisk channel technologies whose channels are named after the person reached rather than a
+/// trunk.
 const OF_PEOPLE: [&str; 6] = ["PJSIP", "Local", "SIP", "IAX2", "SCCP", "Agent"];
 
-/// Technologies that also reach a number behind a gateway: `SIP/gateway/301`.
+/// Technologies that can also dial through a gateway, as in `SIP/gateway/301`.
 const WITH_GATEWAYS: [&str; 2] = ["SIP", "IAX2"];
 
-/// A unique id for each of these different names, in their order. It depends on the names alone.
-/// `kind`: the id of a name without any letter or digit.
+/// Returns a unique id for each of the distinct `names`, in order. The ids depend only on the set
+/// of names.
+///
+/// `kind` is the id for a name without letters or digits.
 pub fn ids<'a>(kind: &str, names: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut named: Vec<_> =
         names.enumerate().map(|(at, name)| (slug(kind, name), name, at)).collect();
@@ -32,11 +34,11 @@ pub fn ids<'a>(kind: &str, names: impl Iterator<Item = &'a str>) -> Vec<String> 
     ids
 }
 
-/// The characters of a name that an id can have.
+/// Transliterates a name into a valid id.
 fn slug(kind: &str, name: &str) -> String {
     let letters = match name.is_ascii() {
         true => name.to_ascii_lowercase(),
-        // Apostrophes stand for soft signs.
+        // Soft signs are transliterated as apostrophes.
         false => deunicode(name).to_ascii_lowercase().replace(['\'', '`'], ""),
     };
     let plain = |c: char| if c.is_ascii_alphanumeric() || "._-".contains(c) { c } else { '-' };
@@ -44,7 +46,7 @@ fn slug(kind: &str, name: &str) -> String {
         letters.chars().skip_while(|c| !c.is_ascii_alphanumeric()).map(plain).collect();
     let slug = match &*slug {
         "" => kind.to_owned(),
-        // These are names of nodes.
+        // This prefix is reserved for nodes.
         name if kind == "agent" && name.starts_with("node-") => format!("{kind}-{name}"),
         _ => slug,
     };
@@ -57,8 +59,8 @@ fn with_number(slug: &str, number: u64) -> String {
     format!("{}{end}", &slug[..slug.len().min(room)])
 }
 
-/// The number that a channel of Asterisk reaches: 301 for `PJSIP/301` or `Local/301@from-queue/n`.
-/// Any other name stays as it is.
+/// Returns the number that an Asterisk channel dials, such as 301 for `PJSIP/301` or
+/// `Local/301@from-queue/n`. Other names are returned unchanged.
 pub fn number(channel: &str) -> &str {
     let Some((technology, rest)) = channel.split_once('/') else { return channel };
     let is_this = |name: &&str| name.eq_ignore_ascii_case(technology);
@@ -77,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_channel_has_the_number_that_it_reaches() {
+    fn number_is_extracted_from_channel() {
         for (channel, expected) in [
             ("PJSIP/301", "301"),
             ("pjsip/301/sip:301@host", "301"),

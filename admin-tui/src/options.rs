@@ -1,4 +1,4 @@
-//! Connection and output options of every command.
+//! Connection and output options shared by all commands.
 
 use std::ffi::OsStr;
 use std::path::PathBuf;
@@ -20,8 +20,8 @@ use crate::values::parse_context;
 pub struct Options {
     /// Your identity: the file with your certificate and key. Default: the file that
     /// QUORUMCALL_IDENTITY names, the one of the context, or operator.identity in the current directory.
-    // No default of the parser's: commands that found a cluster of their own must see that none is
-    // named.
+    // No clap default: commands that bootstrap their own cluster must be able to see that none was
+    // given.
     #[arg(long, global = true, value_name = "FILE")]
     pub identity: Option<PathBuf>,
     /// The cluster, by a name that `quorumcall context add` gave. Default: the one that
@@ -79,17 +79,17 @@ pub struct Options {
     pub island: Option<OnIsland>,
 }
 
-/// A city that is cut off and serves its own callers, as clients reach it.
+/// Connection details of a partitioned site in island mode.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OnIsland {
-    /// The address of its node.
+    /// The address of the island's node.
     pub endpoint: String,
-    /// Its random number.
+    /// The island's random epoch.
     pub epoch: u64,
 }
 
 impl Options {
-    /// The defaults, with this identity.
+    /// Returns the default options with the given identity.
     pub fn of(identity: PathBuf) -> Self {
         Self {
             identity: Some(identity),
@@ -108,19 +108,19 @@ impl Options {
         }
     }
 
-    /// The same for the members of the cluster, whatever island is asked.
+    /// Returns these options addressed to the cluster's members instead of an island.
     pub(crate) fn for_members(&self) -> Self {
         Self { island: None, ..self.clone() }
     }
 
-    /// Chooses the language in which this process talks to people. JSON is always English, and Markdown unless the line
-    /// names a language: it is for documents.
+    /// Sets the process's output language. JSON is always English; Markdown is meant for documents
+    /// and is English unless `--lang` is given.
     pub fn choose_language(&self) {
         let of_document = (self.output == Output::Markdown).then_some(Language::English);
         language::choose(self.language.or(of_document), self.output == Output::Json);
     }
 
-    /// Chooses the time zone in which this process talks to people.
+    /// Sets the process's time zone for human-readable times.
     pub fn choose_time_zone(&self) {
         choose_zone(self.time_zone.as_ref());
     }
@@ -147,13 +147,13 @@ pub enum Output {
 }
 
 impl Output {
-    /// Parses the output of a command without Markdown.
+    /// Returns the `--output` parser for commands without Markdown output.
     pub fn without_markdown() -> impl TypedValueParser<Value = Self> {
         WithoutMarkdown
     }
 }
 
-/// Only the help leaves Markdown out. Errors list all values, as they did when the help had it.
+/// Hides Markdown from the help only. Error messages still list all values.
 #[derive(Clone)]
 struct WithoutMarkdown;
 
@@ -218,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wrong_output_is_refused_with_the_same_words_everywhere() {
+    fn invalid_output_error_is_same_for_all_commands() {
         let error = |output: Arg| {
             let command = Command::new("replay").arg(output.short('o').long("output"));
             command.try_get_matches_from(["replay", "-o", "xml"]).unwrap_err().to_string()

@@ -1,21 +1,21 @@
-//! Ctrl-C and SIGTERM: the first is a request, the second an order.
+//! Ctrl-C and SIGTERM handling: the first signal requests a graceful stop, the second forces it.
 
 use std::io;
 
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
-/// Counts the requests to end this program.
+/// Counts termination signals.
 #[derive(Clone)]
 pub struct Stop(watch::Receiver<u32>);
 
 impl Stop {
-    /// Starts to listen for the signals.
+    /// Starts listening for the signals.
     pub fn listen() -> io::Result<Self> {
         let (mut interrupt, mut terminate) =
             (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
         let (count, counted) = watch::channel(0);
-        // Ends with the runtime.
+        // The task ends with the runtime.
         tokio::spawn(async move {
             loop {
                 let more = tokio::select! {
@@ -31,12 +31,12 @@ impl Stop {
         Ok(Self(counted))
     }
 
-    /// Waits for the first request.
+    /// Waits for the first signal.
     pub async fn asked(&self) {
         self.times(1).await;
     }
 
-    /// Waits for the second request.
+    /// Waits for the second signal.
     pub async fn told(&self) {
         self.times(2).await;
     }
@@ -44,7 +44,7 @@ impl Stop {
     async fn times(&self, wanted: u32) {
         let mut count = self.0.clone();
         if count.wait_for(|count| *count >= wanted).await.is_err() {
-            // The listener has ended, so no request can come.
+            // The listener has ended, so no signal can arrive.
             std::future::pending().await
         }
     }

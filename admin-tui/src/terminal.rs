@@ -1,4 +1,4 @@
-//! Questions and messages to the person at the terminal.
+//! Interactive prompts and messages.
 
 mod hidden;
 
@@ -9,61 +9,61 @@ use language::tr;
 
 use self::hidden::{Hidden, read_hidden};
 
-/// Longest answer in bytes: a reason, with room.
+/// Maximum answer length in bytes, ample for a reason.
 const ANSWER_BYTES_MAX: u64 = 1_024;
 
-/// Fewest parts for which progress is shown. Fewer are done at once.
+/// Minimum number of steps for showing progress. Fewer finish almost instantly.
 const PROGRESS_MIN: usize = 100;
 
-/// Whether the terminal shows escape codes instead of obeying them, as an editor's window or a log
-/// does.
+/// Returns whether the terminal lacks escape code support, like an editor window or a log.
 pub fn is_dumb() -> bool {
     std::env::var_os("TERM").is_some_and(|term| term == "dumb")
 }
 
-/// The terminal of the person who started the program.
+/// The user's terminal.
 pub(crate) trait Terminal {
-    /// Whether somebody is there to answer.
+    /// Returns whether a user is available to answer prompts.
     fn is_attended(&self) -> bool;
 
-    /// Whether it is a console, where each key does something. So that no answer is taken for such keys, every change
-    /// shows its plan there and asks for its reason.
+    /// Returns whether this is the console, where single keys trigger actions. There, every change
+    /// shows its plan and asks for a reason, so that a typed answer is never taken for shortcuts.
     fn is_console(&self) -> bool {
         false
     }
 
-    /// The reason that they have given for all that they change now. None: they are asked each time.
+    /// Returns the reason that the user gave for all current changes, or `None` to prompt each
+    /// time.
     fn usual_reason(&self) -> Option<Label> {
         None
     }
 
-    /// Shows a text, which may be empty, and asks a question. Returns the answer without the space
-    /// around it. Empty: no answer.
+    /// Shows `text`, which may be empty, and prompts with `question`. Returns the trimmed answer,
+    /// empty if there is none.
     fn ask(&mut self, text: &str, question: &str) -> io::Result<String>;
 
-    /// Asks a question that scripts of earlier releases do not expect: only the person who has typed the command. The
-    /// answer is empty if there is none.
+    /// Prompts only a user who typed the command, because scripts written for earlier releases do
+    /// not expect this prompt. Returns an empty string if there is no answer.
     fn ask_typist(&mut self, question: &str) -> io::Result<String> {
         if self.is_attended() { self.ask("", question) } else { Ok(String::new()) }
     }
 
-    /// Asks for a secret, which is not shown as it is typed.
+    /// Prompts for a secret without echoing it.
     fn ask_secret(&mut self, question: &str) -> io::Result<String> {
         self.ask("", question)
     }
 
-    /// Shows a text and asks a question. Returns whether the answer is yes.
+    /// Shows `text` and asks a yes/no question. Returns `true` for yes.
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
         Ok(is_yes(&self.ask(text, &tr!("{question} [y/N]", question))?))
     }
 
-    /// Prints a line, even if nobody is there to answer.
+    /// Prints a line, even when non-interactive.
     fn say(&mut self, line: &str);
 
     fn progress(&mut self, done: usize, all: usize);
 }
 
-/// Standard input and standard error.
+/// A terminal on standard input and standard error.
 pub(crate) struct StandardTerminal;
 
 impl Terminal for StandardTerminal {
@@ -95,13 +95,13 @@ impl Terminal for StandardTerminal {
             err.flush()?;
             read_hidden(&mut io::stdin().lock())
         };
-        // The end of the line was not shown either.
+        // The newline was not echoed either.
         self.say("");
         answer
     }
 
     fn say(&mut self, line: &str) {
-        // This fails only if stderr is closed.
+        // Fails only if stderr is closed.
         let _ = writeln!(io::stderr().lock(), "{line}");
     }
 
@@ -109,15 +109,15 @@ impl Terminal for StandardTerminal {
         let mut err = io::stderr().lock();
         if all >= PROGRESS_MIN && err.is_terminal() && !is_dumb() {
             let end = if done == all { "\n" } else { "" };
-            // This fails only if stderr is closed.
+            // Fails only if stderr is closed.
             let _ = write!(err, "\r{}{end}", tr!("{done} of {all}", done, all))
                 .and_then(|()| err.flush());
         }
     }
 }
 
-/// Whether the answer is yes, in English or the present language. Everything else means no: so does
-/// the Ukrainian `т`, which is on the key of `n`.
+/// Returns whether the answer is yes, in English or the current language. Anything else is no,
+/// including the Ukrainian `т`, which shares a key with `n`.
 fn is_yes(answer: &str) -> bool {
     let answer = answer.trim().to_lowercase();
     ["y", "yes", tr!("yes")].contains(&answer.as_str())
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn everything_but_yes_is_no() {
+    fn anything_but_yes_is_no() {
         for yes in ["y\n", "Y\n", "yes\n", " YES \r\n"] {
             assert!(is_yes(yes), "{yes:?}");
         }

@@ -1,4 +1,4 @@
-//! What is wrong with a command line, in the language of the reader. English is left to the parser.
+//! Localised usage errors. English messages come directly from clap.
 
 use std::error::Error as _;
 use std::slice;
@@ -6,19 +6,20 @@ use std::slice;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use language::{Language, received, tr};
 
-/// The title with which the parser begins a usage.
+/// The heading of clap's usage text.
 const TITLE: &str = "Usage:";
 
-/// The error for a line that is understood, and cannot be meant.
+/// Creates the error for a command line that parses but is invalid.
 pub fn not_meant(mut command: clap::Command, kind: ErrorKind, words: &str) -> clap::Error {
     let mut error = command.error(kind, words);
-    // The parser has put them into its text, from which nobody can take them again.
+    // clap embeds these in its rendered text, where they cannot be retrieved, so store them as
+    // context too.
     error.insert(ContextKind::Custom, ContextValue::String(words.trim_end().to_owned()));
     error.insert(ContextKind::Usage, ContextValue::StyledStr(command.render_usage()));
     error
 }
 
-/// The whole text: what is wrong, tips, and the usage.
+/// Returns the full error text: message, tips and usage.
 pub(crate) fn text(error: &clap::Error) -> String {
     let Some(said) = said(error) else { return error.render().to_string() };
     let mut text = tr!("error: {what}", what = said);
@@ -29,7 +30,8 @@ pub(crate) fn text(error: &clap::Error) -> String {
     text + "\n\n" + tr!("For more information, try '--help'.") + "\n"
 }
 
-/// What is wrong, and tips. None: only the parser can say it, or it is said in English.
+/// Returns the localised message and tips, or `None` in English or if only clap can render the
+/// error.
 pub(crate) fn said(error: &clap::Error) -> Option<String> {
     if Language::current() == Language::English {
         return None;
@@ -122,13 +124,13 @@ fn tips(error: &clap::Error) -> Vec<String> {
     let mut tips: Vec<_> =
         similar.map(|names| tr!("a similar one exists: {names}", names)).collect();
     if let Some(ContextValue::StyledStrs(others)) = error.get(ContextKind::Suggested) {
-        // The parser has these as whole sentences only.
+        // clap provides these only as complete sentences.
         tips.extend(others.iter().map(|tip| received(&tip.to_string()).into_owned()));
     }
     tips
 }
 
-/// The texts that the parser gives of one kind.
+/// Returns the error's context strings of one kind.
 fn all(error: &clap::Error, kind: ContextKind) -> &[String] {
     match error.get(kind) {
         Some(ContextValue::Strings(all)) => all,
@@ -144,7 +146,7 @@ mod tests {
     use super::*;
     use crate::cli::Cli;
 
-    /// The output for a line in this language.
+    /// Returns the usage error for `line` in `language`.
     fn printed(language: Language, line: &str) -> String {
         language.within(|| match Cli::try_parse_from(line.split(' ')) {
             Ok(_) => panic!("{line} is understood"),
@@ -153,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn english_is_what_the_parser_says() {
+    fn english_errors_match_clap() {
         for line in
             ["quorumcall site drian", "quorumcall site show", "quorumcall queue list -o xml"]
         {
@@ -167,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_use_is_told_in_the_language_of_the_reader_with_its_usage_and_tips() {
+    fn usage_error_is_localised_with_usage_and_tips() {
         let line = "quorumcall site show lviv --linear";
         let english = printed(Language::English, line);
         let (_, usage) = english.split_once(TITLE).expect("a usage");
@@ -187,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_of_a_wrong_use_stays_english() {
+    fn usage_errors_are_fully_translated() {
         for (line, names) in [
             ("site drian lviv", &["drian", "drain"][..]),
             ("site show lviv odesa", &["odesa"]),

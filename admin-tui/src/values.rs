@@ -1,4 +1,4 @@
-//! Values of arguments, parsed once.
+//! Parsers for argument values.
 
 use acd::config::PhoneName;
 use acd::ids::{AgentId, ContactId, QueueId, SiteId, SkillId};
@@ -12,7 +12,7 @@ use proto::stored::v1 as stored;
 
 use crate::labels;
 
-/// A duration for a configured value: 1 s to 400 days.
+/// Parses a configurable duration, from 1 s to 400 days.
 pub(crate) fn parse_span(text: &str) -> Result<Millis, String> {
     let crate::centre_file::Duration(span) = text.parse().map_err(|error| format!("{error}"))?;
     if (Millis::seconds(1)..=acd::limits::DURATION_MAX).contains(&span) {
@@ -26,7 +26,7 @@ pub(crate) fn parse_reason(text: &str) -> Result<Label, String> {
     Label::new(text).map_err(|why| why.to_string())
 }
 
-/// An address at which nodes reach each other.
+/// Parses a node's peer address.
 pub(crate) fn parse_node_address(text: &str) -> Result<Address, String> {
     if text.starts_with("0.0.0.0:") || text.starts_with("[::]:") {
         return Err(
@@ -36,7 +36,7 @@ pub(crate) fn parse_node_address(text: &str) -> Result<Address, String> {
     Address::new(text).map_err(|why| why.to_string())
 }
 
-/// The form of a slug, for error messages.
+/// Returns a description of the slug format, for error messages.
 pub(crate) fn slug() -> &'static str {
     tr!("write a-z, 0-9, '.', '_' and '-', at most 63, beginning with a letter or digit")
 }
@@ -45,9 +45,9 @@ pub(crate) fn parse_site(text: &str) -> Result<SiteId, String> {
     SiteId::new(text).map_err(|why| format!("{why}: {}", slug()))
 }
 
-/// The name of a context, a slug.
+/// Parses a context name, which is a slug.
 pub(crate) fn parse_context(text: &str) -> Result<String, String> {
-    // All slugs have the same form.
+    // All slugs share one format.
     let slug = acd::ids::SiteId::new(text).map_err(|_| slug().to_owned())?;
     Ok(slug.as_str().to_owned())
 }
@@ -68,7 +68,7 @@ pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
     }
 }
 
-/// Parses a value by the word with which it is printed.
+/// Parses an enum value from its printed label.
 fn parse_word<T: Copy + TryFrom<i32>>(
     text: &str,
     word: impl Fn(T) -> &'static str,
@@ -91,12 +91,12 @@ pub(crate) fn parse_outcome(text: &str) -> Result<stored::Outcome, String> {
     parse_word(text, |outcome| labels::outcome(outcome).0)
 }
 
-/// A number of reports, such as `in-target`.
+/// Parses a report category, such as `in-target`.
 pub(crate) fn parse_counted_as(text: &str) -> Result<CountedAs, String> {
     parse_word(text, client::labels::counted_as)
 }
 
-/// A number or an id that identifies a customer.
+/// Parses a customer's phone number or id.
 pub(crate) fn parse_customer(text: &str) -> Result<String, String> {
     let max = acd::limits::CUSTOMER_BYTES_MAX;
     let fits = (1..=max).contains(&text.len()) && !text.chars().any(char::is_control);

@@ -1,12 +1,12 @@
 //! `--watch`: repeats a read until Ctrl-C.
 //!
 //! ```text
-//! read (a thread, which a node that hangs may hold up) → show → pause → read …
-//!        Ctrl-C ends it at any moment: nothing is changed, so nothing is left half done
+//! read (on a thread, since a node may hang) → show → pause → read …
+//!        Ctrl-C is safe at any point, because reads change nothing
 //! ```
 //!
-//! On a terminal, each answer replaces the last one. Elsewhere answers follow each other, and a
-//! JSON answer takes one line.
+//! On a terminal, each result replaces the previous one. Otherwise results are appended, with one
+//! line per JSON result.
 
 use std::io::{self, ErrorKind, Write};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -24,23 +24,23 @@ use crate::output::time;
 use crate::stop::Stop;
 use crate::terminal::StandardTerminal;
 
-/// Lines of a terminal that does not report its size.
+/// Assumed height of a terminal that does not report its size.
 const ROWS: u16 = 24;
 
-/// The place where answers are shown.
+/// How results are displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Screen {
-    /// A terminal: each answer replaces the last one.
+    /// On a terminal, each result replaces the previous one.
     Redrawn,
-    /// A file or a pipe: answers follow each other.
+    /// In a file or pipe, results are appended.
     Appended,
 }
 
-/// Repeats a read until Ctrl-C, or until the output is closed.
+/// Repeats a read until Ctrl-C or until the output is closed.
 ///
 /// # Errors
 ///
-/// The first run was a wrong use, and would fail each time.
+/// Fails if the first run ends in a usage error, which would recur every time.
 pub(crate) fn watch(
     cli: Cli,
     pause: Duration,
@@ -65,7 +65,7 @@ pub(crate) fn watch(
         loop {
             let asked = cli.clone();
             let read = tokio::task::spawn_blocking(move || {
-                // A read prints nothing before its answer.
+                // Reads print nothing before their result.
                 dispatch(&asked, &mut StandardTerminal, &mut io::sink())
             });
             let answer = tokio::select! {
@@ -99,14 +99,14 @@ pub(crate) fn watch(
         }
         Ok(())
     });
-    // A read that hangs changes nothing.
+    // Do not wait for a hung read; it has no side effects.
     runtime.shutdown_background();
     watched
 }
 
 fn now_ms() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
-    // A clock before 1970 counts as 1970.
+    // Clamp a pre-1970 clock to the epoch.
     now.map_or(0, |now| now.as_millis() as u64)
 }
 
@@ -114,13 +114,13 @@ fn rows() -> u16 {
     tcgetwinsize(io::stdout()).map(|size| size.ws_row).ok().filter(|rows| *rows > 0).unwrap_or(ROWS)
 }
 
-/// The last answer, and the error since then.
+/// The latest result and any error since.
 struct View {
     screen: Screen,
     output: Output,
-    /// The last answer.
+    /// The latest result.
     text: Option<String>,
-    /// The error since the last answer, with its time.
+    /// The timestamped error since the latest result.
     trouble: Option<String>,
     /// Whether anything has been shown.
     drawn: bool,
@@ -128,7 +128,7 @@ struct View {
 
 impl View {
     fn new(screen: Screen, output: Output) -> Self {
-        // All JSON answers are of interest, so none replaces another.
+        // JSON results are never overwritten, since every one matters.
         let screen = if output == Output::Json { Screen::Appended } else { screen };
         Self { screen, output, text: None, trouble: None, drawn: false }
     }
@@ -137,7 +137,7 @@ impl View {
         self.text.is_none()
     }
 
-    /// Takes an answer. After a failure, the last answer stays, with the reason.
+    /// Records a result. After a failure, the previous result stays on screen with the error.
     fn take(&mut self, answer: Result<Answer, Failure>, now_ms: u64) {
         let failure = match answer {
             Ok(Answer { text, failure }) => {
@@ -146,7 +146,7 @@ impl View {
             }
             Err(failure) => {
                 if self.screen == Screen::Appended {
-                    // The last answer has been printed already.
+                    // The previous result was already printed.
                     self.text = None;
                 }
                 Some(failure)
@@ -165,8 +165,7 @@ impl View {
     fn append(&mut self, out: &mut impl Write, err: &mut impl Write) -> io::Result<()> {
         if let Some(text) = &self.text {
             match self.output {
-                // Line breaks in strings are escaped, so white space at the start of a line is
-                // never part of one.
+                // Newlines in strings are escaped, so leading whitespace is never part of a string.
                 Output::Json => {
                     let line: String = text.lines().map(str::trim_start).collect();
                     writeln!(out, "{line}")?;
@@ -180,19 +179,19 @@ impl View {
             self.drawn = true;
         }
         if let Some(trouble) = &self.trouble {
-            // This fails only if stderr is closed.
+            // Fails only if stderr is closed.
             let _ = writeln!(err, "{trouble}");
         }
         Ok(())
     }
 
-    /// Draws over the last output: from the upper left corner, each line to its end, and no line
-    /// below. Nothing is cleared before it is written again, so that nothing flickers.
+    /// Overwrites the previous output from the top left, erasing the rest of each line and
+    /// everything below. Nothing is cleared in advance, to avoid flicker.
     fn redraw(&mut self, rows: u16, out: &mut impl Write) -> io::Result<()> {
         let rows = usize::from(rows.max(2));
         let trouble: Vec<&str> = self.trouble.iter().flat_map(|trouble| trouble.lines()).collect();
         let text: Vec<&str> = self.text.iter().flat_map(|text| text.lines()).collect();
-        // The last row is for the cursor, and one for the number of hidden lines.
+        // Reserve the last row for the cursor, and one for the hidden line count.
         let room = (rows - 1).saturating_sub(trouble.len());
         let more = match text.len() > room {
             true => Some(tr!(
@@ -204,11 +203,11 @@ impl View {
         let shown = if more.is_some() { room.saturating_sub(1) } else { text.len() };
         let mut frame = String::new();
         if !self.drawn {
-            // Earlier output moves up, and can be scrolled back to.
+            // Push earlier output into the scrollback.
             frame.push_str(&"\n".repeat(rows));
             self.drawn = true;
         }
-        // A line that is too long ends at the edge, and takes no second row.
+        // Disable wrapping, so that long lines are clipped.
         frame.push_str("\u{1b}[?7l\u{1b}[H");
         let lines = text.into_iter().take(shown).chain(more.as_deref()).chain(trouble);
         for line in lines.take(rows - 1) {
@@ -238,7 +237,7 @@ mod tests {
         ))
     }
 
-    /// The output to both streams.
+    /// Returns what the view writes to stdout and stderr.
     fn shown(view: &mut View, rows: u16) -> (String, String) {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         view.show(rows, &mut out, &mut err).expect("memory");
@@ -247,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_drawn_over_the_last_one_and_nothing_is_cleared_first() {
+    fn redraw_overwrites_without_clearing_first() {
         let mut view = View::new(Screen::Redrawn, Output::Table);
         view.take(answer("a\nb\n"), 0);
         shown(&mut view, 10);
@@ -257,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_is_counted() {
+    fn hidden_lines_are_counted() {
         let mut view = View::new(Screen::Redrawn, Output::Table);
         view.take(answer(&"x\n".repeat(30)), 0);
         shown(&mut view, 10);
@@ -268,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_answer_stays_when_there_is_no_new_one() {
+    fn last_result_stays_after_failure() {
         let mut view = View::new(Screen::Redrawn, Output::Table);
         view.take(answer("queues\n"), 0);
         view.take(trouble(), 1_801_476_000_000);
@@ -280,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn elsewhere_answers_follow_each_other_and_json_is_one_a_line() {
+    fn piped_results_are_appended_with_one_json_per_line() {
         let mut view = View::new(Screen::Appended, Output::Table);
         view.take(answer("a\n"), 0);
         assert_eq!(shown(&mut view, 0).0, "a\n");

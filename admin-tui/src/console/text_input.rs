@@ -1,29 +1,30 @@
-//! A line of text that the operator is typing.
+//! Single-line text input.
 
 use acd::limits::{LABEL_BYTES_MAX, SLUG_BYTES_MAX};
 
 use super::key::KeyPress;
 use super::list::MARKED_MAX;
 
-/// Largest line in bytes: a command with as many agents as can be marked, whatever their names.
+/// Maximum line length in bytes, enough for a command naming the maximum number of marked agents
+/// with the longest names.
 const LINE_BYTES_MAX: usize = MARKED_MAX * (SLUG_BYTES_MAX + 1) + 1_024;
 
-/// Text with a cursor.
+/// An editable line of text with a cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TextInput {
     text: String,
-    /// A byte offset, between two characters.
+    /// Byte offset, always on a character boundary.
     cursor: usize,
 }
 
 impl TextInput {
-    /// A text with the cursor at its end.
+    /// Creates an input with the cursor at the end.
     pub(crate) fn new(text: impl Into<String>) -> Self {
         let text = text.into();
         Self { cursor: text.len(), text }
     }
 
-    /// A text with the cursor between its parts.
+    /// Creates an input with the cursor between `before` and `after`.
     pub(crate) fn around(before: String, after: &str) -> Self {
         Self { cursor: before.len(), text: before + after }
     }
@@ -32,17 +33,17 @@ impl TextInput {
         &self.text
     }
 
-    /// Bytes above the limit for a name or a reason.
+    /// Returns by how many bytes the text exceeds the limit for a name or reason.
     pub(crate) fn surplus(&self) -> usize {
         self.text.trim().len().saturating_sub(LABEL_BYTES_MAX)
     }
 
-    /// The text before the cursor.
+    /// Returns the text before the cursor.
     pub(crate) fn before(&self) -> &str {
         &self.text[..self.cursor]
     }
 
-    /// Handles a key. False: the key does not edit text.
+    /// Handles a key. Returns `false` if it is not an editing key.
     pub(crate) fn press(&mut self, key: KeyPress) -> bool {
         match key {
             KeyPress::Char(c) => self.insert(c),
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_is_edited_by_characters_not_by_bytes() {
+    fn editing_operates_on_characters_not_bytes() {
         use KeyPress::{Backspace, Char, Ctrl, Delete, Home, Left, Right};
         assert_eq!(typed("Київ", &[Left, Backspace, Char('і')]), ("Киів".into(), 6));
         assert_eq!(typed("ab", &[Home, Delete, Right, Right]), ("b".into(), 1));
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_pasted_stays_one_line_of_bounded_length() {
+    fn paste_yields_single_bounded_line() {
         let mut line = TextInput::default();
         line.paste("site drain lviv\n--reason x\n");
         assert_eq!(line.text(), "site drain lviv --reason x");

@@ -1,36 +1,36 @@
-//! The look of a session: colours by meaning, symbols by character set.
+//! Session appearance: semantic colours and per-charset symbols.
 //!
-//! Nothing here is global: several sessions of one process may look different. Colour never carries
-//! a meaning alone: a word or a symbol says it, too.
+//! Nothing here is global, so sessions in one process can look different. Colour is never the only
+//! cue: a word or symbol always accompanies it.
 
 use ratatui::style::{Color, Modifier, Style};
 
-/// The meaning of a text. The theme decides on its style.
+/// The semantic role of a piece of text, which the theme maps to a style.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Tone {
     /// No particular meaning.
     #[default]
     Plain,
-    /// Less important, or old.
+    /// Secondary or stale information.
     Dim,
-    /// Column names and titles.
+    /// Column headings and titles.
     Title,
-    /// A key that can be pressed.
+    /// A key hint.
     Key,
-    /// As it should be.
+    /// A healthy state.
     Good,
-    /// Worth a look.
+    /// A state that deserves attention.
     Warning,
-    /// Needs action.
+    /// A state that requires action.
     Critical,
-    /// The row that keys act on.
+    /// The selected row.
     Selected,
-    /// Must not be missed.
+    /// A prominent notice.
     Banner,
 }
 
 impl Tone {
-    /// The order in lists: what needs action comes first.
+    /// Returns the sort key for lists, most severe first.
     pub(crate) fn order(self) -> u64 {
         match self {
             Self::Critical => 0,
@@ -85,7 +85,7 @@ impl Theme {
     }
 }
 
-/// Symbols of a character set, one cell wide each.
+/// The symbols for a character set. Each is one cell wide.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Symbols {
     pub good: &'static str,
@@ -132,7 +132,7 @@ const ASCII: Symbols = Symbols {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Look {
     pub theme: Theme,
-    /// Whether the terminal shows more than ASCII.
+    /// Whether the terminal supports Unicode.
     pub unicode: bool,
 }
 
@@ -141,7 +141,7 @@ impl Look {
         if self.unicode { &UNICODE } else { &ASCII }
     }
 
-    /// The symbol for a tone that has one.
+    /// Returns the status symbol for `tone`.
     pub(crate) fn symbol(self, tone: Tone) -> &'static str {
         let symbols = self.symbols();
         match tone {
@@ -152,9 +152,9 @@ impl Look {
         }
     }
 
-    /// A text without the symbol that its tone has put before it.
+    /// Strips the leading status symbol of `tone` from `text`.
     pub(crate) fn without_symbol(self, text: &str, tone: Tone) -> &str {
-        // What is as it should be can be plain.
+        // Healthy states may use the plain tone.
         let symbol = self.symbol(if tone == Tone::Plain { Tone::Good } else { tone });
         let rest = text.strip_prefix(symbol).and_then(|rest| rest.strip_prefix(' '));
         rest.unwrap_or(text).trim()

@@ -1,8 +1,8 @@
-//! The last hours: the selected moment, and the nodes' answers about it.
+//! State of the timeline view: the selected moment and the history fetched for it.
 //!
-//! The past is a [`Board`] like the present, so that the same code draws both. Only one request
-//! runs at a time. If the operator moves on meanwhile, the next request is for the moment where
-//! they stopped.
+//! Historical state is a [`Board`], like live state, so the same code renders both. At most one
+//! request is in flight. If the operator moves meanwhile, the next request is for the latest
+//! selected moment.
 
 use std::time::Duration;
 
@@ -19,32 +19,32 @@ use crate::failure::Failure;
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
-/// Spans of time that a curve can show.
+/// The time spans that the chart can show.
 const SPANS_MS: [u64; 5] =
     [30 * MINUTE_MS, 4 * HOUR_MS, 24 * HOUR_MS, 7 * 24 * HOUR_MS, 31 * 24 * HOUR_MS];
-/// Index of the first span.
+/// Index of the initial span.
 const SPAN_FIRST: usize = 1;
-/// Pause after a request that has failed, or for which no node had a board.
+/// Retry delay after a request fails or no node has a dashboard snapshot.
 const TRY_AGAIN: Duration = Duration::from_secs(5);
-/// Events per request. Most of them can be checkpoints, which are not shown.
+/// Events per request. Most may be checkpoints, which are not displayed.
 const EVENTS_ASKED: u32 = 1_000;
-/// Events that are listed. Older ones are read until there are as many.
+/// Target length of the event list. Older events are fetched until it is reached.
 pub(crate) const HAPPENED_MAX: usize = 300;
-/// Requests for the events of a window. Each one covers at least half an hour of a busy centre.
+/// Maximum event requests per window. Each covers at least half an hour of a busy centre.
 const PAGES_MAX: usize = 50;
 
-/// The selected moment, and the curve around it.
+/// The selected moment and the chart range around it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Window {
-    /// The moment, in ms of log time.
+    /// The selected moment, in milliseconds of log time.
     pub at_ms: u64,
-    /// Start of the curve.
+    /// Start of the chart.
     pub from_ms: u64,
-    /// End of the curve.
+    /// End of the chart.
     pub to_ms: u64,
-    /// Cells of the curve.
+    /// Chart width in cells.
     pub cells: u32,
-    /// Whether events of contacts are listed, or else larger ones.
+    /// Whether to list contact events instead of cluster, alarm and audit events.
     pub contacts: bool,
 }
 
@@ -53,50 +53,51 @@ impl Window {
         ((self.to_ms - self.from_ms) / u64::from(self.cells.max(1))).max(1)
     }
 
-    /// The cell of a moment.
+    /// Returns the chart cell that contains `at_ms`.
     pub(crate) fn cell(&self, at_ms: u64) -> u16 {
         let cell = at_ms.saturating_sub(self.from_ms) / self.step();
         u16::try_from(cell.min(u64::from(self.cells.saturating_sub(1)))).unwrap_or(u16::MAX)
     }
 }
 
-/// The nodes' answers about a window.
+/// The history fetched for a window.
 #[derive(Debug)]
 pub(crate) struct Past {
     pub screen: Option<api::Screen>,
     pub points: Vec<Point>,
     pub events: Vec<api::PastEvent>,
-    /// The log entry before which there are more events. None: there are none.
+    /// Log index before which more events exist, if any.
     pub next: Option<u64>,
 }
 
-/// A request with its number. With a log entry, only the events before that are missing.
+/// A request: its number, its window and, if only older events are needed, the log index to read
+/// before.
 pub(crate) type Asked = (u64, Window, Option<u64>);
 
-/// The operator's position in the past, and the data for it.
+/// The operator's position in the timeline, and the data loaded for it.
 #[derive(Default)]
 pub(crate) struct Timeline {
-    /// None: never opened.
+    /// `None` until the timeline is first opened.
     window: Option<Window>,
     span: usize,
-    /// The running request.
+    /// The in-flight request.
     asked: Option<Asked>,
     last_asked: u64,
-    /// The window of the data below. None: no answer yet.
+    /// The window that the loaded data belongs to. `None` before the first response.
     told: Option<Window>,
     try_at: Duration,
-    /// The time to ask again for a board that no node had.
+    /// When to retry fetching a dashboard snapshot that no node had.
     again_at: Duration,
-    /// The board of that moment. None: no node has kept one.
+    /// The dashboard snapshot for the selected moment. `None` if no node retained one.
     pub board: Option<Board>,
-    /// The service levels of queues before that moment.
+    /// Queue service levels leading up to the selected moment.
     pub hours: Hours,
     pub points: Vec<Point>,
-    /// The latest event first.
+    /// Events, newest first.
     pub happened: Vec<PastEvent>,
-    /// The log entry before which older events are read next. None: there are enough.
+    /// Log index before which to fetch older events. `None` if no more are needed.
     next: Option<u64>,
-    /// Requests for these events so far.
+    /// Number of event pages fetched so far.
     pages: usize,
     /// The error of the last request.
     pub failure: Option<String>,
@@ -117,42 +118,42 @@ impl Timeline {
         };
     }
 
-    /// Sets the width of the curve.
+    /// Sets the chart width.
     pub(crate) fn fit(&mut self, cells: u32) {
         if let Some(window) = &mut self.window {
             window.cells = cells;
         }
     }
 
-    /// The selected window. None: the timeline was never opened.
+    /// Returns the selected window, or `None` if the timeline was never opened.
     pub(crate) fn window(&self) -> Option<&Window> {
         self.window.as_ref()
     }
 
-    /// Whether the data is that of the selected window.
+    /// Returns whether the loaded data belongs to the selected window.
     pub(crate) fn is_told(&self) -> bool {
         self.window.is_some() && self.told == self.window
     }
 
-    /// Whether no more events are read.
+    /// Returns whether event paging has finished.
     pub(crate) fn is_whole(&self) -> bool {
         self.next.is_none()
     }
 
-    /// Moves this many cells on, or back if negative. The curve follows.
+    /// Moves the selection by `cells` (backwards if negative), scrolling the chart as needed.
     pub(crate) fn step(&mut self, cells: i64, now_ms: u64) {
         let Some(window) = &self.window else { return };
         let by = cells.saturating_mul(i64::try_from(window.step()).unwrap_or(i64::MAX));
         self.go_to(window.at_ms.saturating_add_signed(by), now_ms);
     }
 
-    /// Goes to a moment, at most to the present.
+    /// Selects a moment, clamped to the present.
     pub(crate) fn go_to(&mut self, at_ms: u64, now_ms: u64) {
         let Some(window) = &mut self.window else { return };
         window.at_ms = at_ms.min(now_ms);
         let span = window.to_ms - window.from_ms;
         if window.at_ms < window.from_ms || window.at_ms > window.to_ms {
-            // The moment is in the middle, if there is as much time after it.
+            // Centre the moment, without extending the chart into the future.
             window.to_ms = window.at_ms.saturating_add(span / 2).clamp(span, now_ms.max(span));
             window.from_ms = window.to_ms - span;
         }
@@ -163,7 +164,7 @@ impl Timeline {
         self.go_to(window.from_ms + (u64::from(cell) + 1) * window.step() - 1, now_ms);
     }
 
-    /// Shows a longer or a shorter span around the moment.
+    /// Widens or narrows the span around the selected moment.
     pub(crate) fn zoom(&mut self, shows_more: bool, now_ms: u64) {
         self.span = match shows_more {
             true => (self.span + 1).min(SPANS_MS.len() - 1),
@@ -175,18 +176,18 @@ impl Timeline {
         window.from_ms = window.to_ms - span;
     }
 
-    /// Switches the list between events of contacts and larger ones.
+    /// Toggles the list between contact events and cluster-level events.
     pub(crate) fn show_contacts(&mut self) {
         if let Some(window) = &mut self.window {
             window.contacts = !window.contacts;
         }
     }
 
-    /// The next request. None: nothing to request.
+    /// Starts and returns the next request, if one is due.
     pub(crate) fn ask(&mut self, now: Duration) -> Option<Asked> {
         let window = self.window.filter(|_| self.asked.is_none() && now >= self.try_at)?;
         let before = match self.is_told() {
-            // A node that has the board may have been busy or away.
+            // A node with the snapshot may have been busy or unreachable.
             true if self.next.is_none() && self.board.is_none() => {
                 if now < self.again_at {
                     return None;
@@ -201,7 +202,7 @@ impl Timeline {
         self.asked
     }
 
-    /// Takes an answer, unless it is outdated.
+    /// Applies a response, ignoring stale ones.
     pub(crate) fn take(&mut self, number: u64, past: Result<Box<Past>, Failure>, now: Duration) {
         let Some((_, window, before)) = self.asked.take_if(|(asked, ..)| *asked == number) else {
             return;
@@ -234,14 +235,14 @@ impl Timeline {
     }
 }
 
-/// Reads the past from the cluster. `before`: only the events before this log entry.
+/// Fetches the history for `window`. With `before`, fetches only events before that log index.
 pub(super) fn read(
     conversation: &Conversation,
     window: Window,
     before: Option<u64>,
 ) -> Result<Past, Failure> {
     let Window { at_ms, from_ms, to_ms, cells, contacts } = window;
-    // Includes all events in the cell of the moment, even slightly later ones.
+    // Include all events in the selected cell, even those slightly after the moment.
     let until_ms = at_ms.saturating_add(window.step());
     let kinds = match contacts {
         true => vec![Kind::Contact.into()],
@@ -282,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn one_goes_back_by_cells_and_the_curve_follows() {
+    fn stepping_back_scrolls_chart() {
         let mut timeline = opened();
         timeline.step(-15, NOW);
         let window = *timeline.window().unwrap();
@@ -300,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_moment_is_asked_for_when_the_answer_before_is_there() {
+    fn latest_moment_is_requested_after_pending_response() {
         let mut timeline = opened();
         let at = Duration::from_secs(1);
         let (first, ..) = timeline.ask(at).expect("a question");
@@ -320,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn older_events_are_read_until_there_are_enough() {
+    fn older_events_are_paged_until_list_is_full() {
         let mut timeline = opened();
         let at = Duration::from_secs(1);
         let (first, _, before) = timeline.ask(at).expect("a question");

@@ -1,5 +1,7 @@
-//! The places of queues on the first screen: those in trouble come first. Numbers change from board to board, and the
-//! list must not move under the eyes of who reads it. So a queue goes up at once, and down after a while.
+//! Ordering of queues on the wallboard, most troubled first.
+//!
+//! The order has hysteresis so that the list does not jump with every snapshot: a queue moves up
+//! immediately, but down only after a delay.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,19 +11,19 @@ use super::figures::wait_tone;
 use super::theme::Tone;
 use crate::cli::{QueueRow, UNSERVED};
 
-/// Time for which a queue has to be better off before it gives up its place.
+/// How long a queue's state must stay improved before it moves down.
 const CALM: Duration = Duration::from_secs(60);
-/// The alarm of a queue that misses its target, before its id.
+/// Id prefix of the alarm for a queue that misses its service level target.
 const BEHIND: &str = "queue-behind:";
 
-/// The worst one first.
+/// A queue's problem, most severe first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Trouble {
-    /// Nobody is there for those who wait.
+    /// No agent can serve the waiting contacts.
     Unserved,
-    /// Somebody has been waiting for far too long.
+    /// A contact has been waiting far too long.
     Stuck,
-    /// It misses its target, as an alarm says.
+    /// The queue has a service level alarm.
     Behind,
     None,
 }
@@ -45,12 +47,12 @@ impl Trouble {
     }
 }
 
-/// The trouble by which each queue has its place, and the last time when it was as bad.
+/// The problem that each queue is ranked by, and when it was last observed.
 #[derive(Default)]
 pub(crate) struct Troubles(BTreeMap<String, (Trouble, Duration)>);
 
 impl Troubles {
-    /// Takes a new board.
+    /// Updates the ranking from a new dashboard snapshot.
     pub(crate) fn take(&mut self, board: &Board, now: Duration) {
         let place = |queue: &QueueRow| {
             let present = Trouble::of(board, queue);
@@ -62,7 +64,7 @@ impl Troubles {
         self.0 = board.queues.iter().map(place).collect();
     }
 
-    /// The trouble by which a queue has its place on a board.
+    /// Returns the problem that `queue` is ranked by on `board`.
     pub(crate) fn of(&self, board: &Board, queue: &QueueRow) -> Trouble {
         let kept = self.0.get(&queue.id).filter(|_| !board.is_past);
         kept.map_or_else(|| Trouble::of(board, queue), |(trouble, _)| *trouble)

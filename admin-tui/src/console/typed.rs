@@ -1,5 +1,5 @@
-//! A line that is being typed at the `:` prompt: the command that it names so far, the value that comes next, and what could
-//! complete it. The command line's own parser knows all of it.
+//! Analysis of partial input at the `:` prompt: the command so far, the expected value and
+//! completions, all derived from the CLI parser.
 
 use std::sync::LazyLock;
 
@@ -13,9 +13,9 @@ use super::views::View;
 use crate::cli::Cli;
 use crate::codes::explained;
 
-/// The command that changes colours.
+/// The command that switches the theme.
 pub(super) const THEME: &str = "theme";
-/// Commands that only the console has.
+/// Console-only commands.
 const OWN: [(&str, &str); 5] = [
     (EXPLAIN, "explain CODE: what an error means, and what to do"),
     (THEME, "theme light: for a light background; others are default and mono"),
@@ -23,13 +23,13 @@ const OWN: [(&str, &str); 5] = [
     ("step-down", "read-only again, before that time is over"),
     ("quit", "leaves the console"),
 ];
-/// Commands of no use in a console: they work on this machine.
+/// Commands that act on the local machine and are not offered in the console.
 pub(super) const ELSEWHERE: [&str; 2] = ["context", "snapshot restore"];
-/// Suggestions that are shown.
+/// Maximum number of suggestions shown.
 const SUGGESTIONS_MAX: usize = 8;
 
-/// A line without the prompt sign and the program's name. Guides and the column UNDO have lines for
-/// the shell, and operators paste them here.
+/// Strips a leading shell prompt and binary name, because operators paste shell commands from
+/// guides and the undo column.
 pub(super) fn without_program(text: &str) -> &str {
     let line = text.trim_start();
     let line = line.strip_prefix("$ ").map_or(line, str::trim_start);
@@ -39,13 +39,13 @@ pub(super) fn without_program(text: &str) -> &str {
     }
 }
 
-/// Values that people write in their own letters.
+/// Names of values that are free text in any script.
 const PROSE: [&str; 4] = ["CUSTOMER", "NAME", "TEXT", "WORD"];
 
-/// Whether the next word of a line is for people, and not the name of a command, an option or an object.
+/// Returns whether the next word is free text rather than a command, option or object name.
 fn is_prose(before: &str) -> bool {
     let line = without_program(before);
-    // Within quotes.
+    // Inside quotes.
     if shlex::split(line).is_none() {
         return true;
     }
@@ -55,8 +55,8 @@ fn is_prose(before: &str) -> bool {
     }
 }
 
-/// A key as it is meant behind the text of a line. Whoever types a command on a Cyrillic layout presses the keys where its
-/// Latin letters are.
+/// Maps a key typed on a Cyrillic layout to the Latin letter at the same position, unless free text
+/// is expected after `before`.
 pub(super) fn meant(before: &str, key: KeyPress) -> KeyPress {
     match key {
         KeyPress::Char(c) if !c.is_ascii() && !is_prose(before) => key.shortcut(),
@@ -64,9 +64,10 @@ pub(super) fn meant(before: &str, key: KeyPress) -> KeyPress {
     }
 }
 
-/// Every command that can be typed here, with its description.
+/// Returns all commands available in the console, with descriptions.
 pub(crate) fn commands() -> Vec<(String, String)> {
-    // The parser takes longer to make than a screen to draw, and keys would pile up behind the help.
+    // Cached: building the parser is slower than drawing a frame, so key presses would back up in
+    // the help view.
     static OF_THE_PARSER: LazyLock<Vec<(String, Option<StyledStr>)>> = LazyLock::new(|| {
         let (command, mut all) = (Cli::command(), Vec::new());
         for noun in command.get_subcommands().filter(|noun| !noun.is_hide_set()) {
@@ -89,30 +90,30 @@ pub(crate) fn commands() -> Vec<(String, String)> {
     own.into_iter().chain(others).collect()
 }
 
-/// Whether a command is of use in a console.
+/// Returns whether `command` is offered in the console.
 fn is_used_here(command: &str) -> bool {
     let mut elsewhere = ELSEWHERE.into_iter();
     !elsewhere.any(|other| format!("{command} ").starts_with(&format!("{other} ")))
 }
 
-/// A description from the command line's parser, in the language of the operator.
+/// Translates a CLI help text into the operator's language.
 pub(super) fn described(about: Option<&StyledStr>) -> String {
     about.map(|about| language::text(&about.to_string()).into_owned()).unwrap_or_default()
 }
 
-/// The console's own command that a line begins with, and its description. None: it is another one, or none yet.
+/// Returns the name and description of the console-only command that the line starts with, if any.
 pub(crate) fn own_command(before: &str) -> Option<(String, String)> {
     let (first, _) = without_program(before).split_once(' ')?;
     let (name, about) = OWN.into_iter().find(|(name, _)| *name == first)?;
     Some((name.into(), fixed(about).into()))
 }
 
-/// The command that a line names so far.
+/// The command parsed from a partial line.
 struct Named<'a> {
     command: clap::Command,
-    /// Its noun and verb, each with a space behind it.
+    /// The noun and verb, each followed by a space.
     path: String,
-    /// The words after these.
+    /// The complete words after `path`.
     given: Vec<&'a str>,
     /// The word being typed.
     begun: &'a str,
@@ -137,13 +138,13 @@ impl<'a> Named<'a> {
         Self { command, path, given, begun }
     }
 
-    /// The argument of which the word being typed is the value.
+    /// Returns the argument whose value is being typed.
     fn argument(&self) -> Option<&Arg> {
         let mut option = None;
         let mut positions = 0;
         for word in &self.given {
             option = match (option, word.strip_prefix("--")) {
-                // That was its value.
+                // This word is the option's value.
                 (Some(_), _) => None,
                 (None, Some(name)) => {
                     let mut options = self.command.get_arguments();
@@ -167,32 +168,34 @@ impl<'a> Named<'a> {
         option.or_else(positional)
     }
 
-    /// That value by its name in the help: `QUEUE` after `queue close` and after `--to`.
+    /// Returns the name of the value being typed, such as `QUEUE` after `queue close` or `--to`.
     fn value(&self) -> Option<String> {
         self.argument()?.get_value_names()?.first().map(ToString::to_string)
     }
 }
 
-/// The name of the value that the word being typed is, with its description. None: it is none.
+/// Returns the name and description of the value being typed, if any.
 pub(crate) fn expected(before: &str) -> Option<(String, String)> {
     let named = Named::of(before);
     Some((named.value()?, described(named.argument()?.get_help())))
 }
 
-/// The value that the word being typed is, by its name in the help, and that word. None: it is none, or anything.
+/// Returns the name of the value being typed and the partial word, or `None` if no named value is
+/// expected.
 pub(crate) fn awaited(before: &str) -> Option<(String, &str)> {
     let named = Named::of(before);
     Some((named.value()?, named.begun))
 }
 
-/// Whether a line ends with an option whose value is missing.
+/// Returns whether `line` ends with an option that is missing its value.
 pub(super) fn lacks_value(line: &str) -> bool {
     let line = format!("{} ", line.trim_end());
     let named = Named::of(&line);
     named.argument().is_some_and(|argument| !argument.is_positional())
 }
 
-/// Completions of the word being typed, with their descriptions. `objects`: those that a value can name.
+/// Returns completions for the current word, with descriptions. `objects` supplies the candidates
+/// for a value name.
 pub(crate) fn suggestions(
     before: &str,
     objects: impl FnOnce(&str) -> Vec<(String, String)>,
@@ -231,7 +234,7 @@ pub(crate) fn suggestions(
     found
 }
 
-/// The command that a line begins with.
+/// Returns the subcommand that `words` starts with.
 pub(super) fn command_of<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::Command {
     let mut command = Cli::command();
     for word in words {
@@ -241,7 +244,7 @@ pub(super) fn command_of<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::
     command
 }
 
-/// Whether a command can show its plan and change nothing.
+/// Returns whether the command supports `--dry-run`.
 pub(super) fn has_plan(line: &[String]) -> bool {
     let command = command_of(line.iter().map(String::as_str));
     command.get_arguments().any(|argument| argument.get_long() == Some("dry-run"))
@@ -252,20 +255,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kind_of_an_alarm_is_completed_to_be_explained() {
+    fn explain_completes_alarm_kinds() {
         let found = suggestions("explain site-l", |_| Vec::new());
         assert_eq!(found, [("site-lost".to_owned(), String::new())]);
     }
 
     #[test]
-    fn an_option_is_described_by_each_of_its_names() {
+    fn option_aliases_share_description() {
         let until = expected("queue close billing --until ").expect("a value");
         assert!(until.0 == "TIME" && until.1.contains("18:00"), "{until:?}");
         assert_eq!(expected("queue close billing --for "), Some(until));
     }
 
     #[test]
-    fn a_command_is_typed_on_any_layout_and_words_for_people_stay() {
+    fn keyboard_layout_is_mapped_except_in_free_text() {
         let typed = |keys: &str| {
             keys.chars().fold(String::new(), |mut line, c| {
                 match meant(&line, KeyPress::Char(c)) {
@@ -292,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn words_are_completed_from_the_command_line() {
+    fn completions_come_from_cli_parser() {
         let names = |before| {
             let found = suggestions(before, |_| Vec::new()).into_iter();
             found.map(|(name, _)| name).collect::<Vec<_>>()
@@ -308,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_known_by_the_value_that_the_command_line_expects_there() {
+    fn expected_value_name_follows_cli_definition() {
         let value = |before| awaited(before).map(|(value, _)| value);
         for (before, expected) in [
             ("queue close s", "QUEUE"),
@@ -334,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn an_option_at_the_end_wants_its_value() {
+    fn trailing_option_without_value_is_detected() {
         for (line, lacks) in [
             ("agent move anna --to", true),
             ("agent move anna --to support  --for ", true),
@@ -348,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn what_changes_something_has_a_plan_that_changes_nothing() {
+    fn dry_run_support_is_detected() {
         let has_plan =
             |line: &str| has_plan(&line.split(' ').map(str::to_owned).collect::<Vec<_>>());
         assert!(has_plan("site drain lviv") && has_plan("queue close billing --for"));

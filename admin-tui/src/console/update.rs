@@ -1,5 +1,7 @@
-//! The state machine of a session: messages change the model and cause effects. It knows no clock,
-//! terminal or network, so the same messages lead to the same screen.
+//! The session state machine: messages update the model and produce effects.
+//!
+//! It has no access to a clock, terminal or network, so the same messages always yield the same
+//! screen.
 
 use std::time::Duration;
 
@@ -31,39 +33,40 @@ use super::views::View;
 use crate::cli::{Act, Found, Islands, Watched, typed};
 use crate::failure::Failure;
 
-/// Time without input after which the session is read-only again.
+/// Idle time after which the session drops write access.
 const IDLE: Duration = Duration::from_secs(300);
-/// Time for which a notice stays on the screen on the wall, where nobody presses a key.
+/// How long a notice stays on the unattended wall display.
 const NOTICE_ON_WALL: Duration = Duration::from_secs(60);
-/// Time between two lookups of an unclear outcome.
+/// Interval between lookups of an unknown outcome.
 const LOOK_UP_AGAIN: Duration = Duration::from_secs(5);
-/// The cluster refuses a request that arrives later than this.
+/// The cluster rejects requests that arrive later than this.
 const REFUSED_AFTER: Duration = Duration::from_millis(REQUEST_WINDOW.0);
 
-/// An input of the session.
+/// An input to the session.
 pub(crate) enum Message {
     Key(KeyPress),
     /// A mouse action.
     Pointed(Pointed),
     Pasted(String),
-    /// New width and height of the terminal.
+    /// The terminal's new width and height.
     Resized(u16, u16),
-    /// Time passes.
+    /// A periodic timer tick.
     Tick,
-    /// A node sent a board.
+    /// A dashboard snapshot from a node.
     Told {
         answer: Box<api::FollowResponse>,
-        /// Time of its arrival. It may have waited for a terminal that hung.
+        /// Arrival time. Processing may have been delayed by a stalled terminal.
         at: Duration,
     },
-    /// No node sends a board. `bars`: nodes answer, but refuse this person.
+    /// No node is sending snapshots. `bars` is set if nodes are reachable but deny this user
+    /// access.
     Silent {
         why: String,
         bars: bool,
     },
-    /// A command asks a question.
+    /// A prompt from a running command.
     Asked(Question),
-    /// A command reports its progress.
+    /// A progress message from a running command.
     Said {
         task: u64,
         words: String,
@@ -73,178 +76,180 @@ pub(crate) enum Message {
         text: String,
         failure: Option<Failure>,
     },
-    /// The text of a page, with the number of the request.
+    /// The text of a page, for request `number`.
     Read {
         number: u64,
         text: String,
     },
-    /// What a command found, with the number of the request. None: it is another command.
+    /// Search results for request `number`. `None` if the command was not a search.
     Found {
         number: u64,
         found: Result<Option<Box<Found>>, Failure>,
     },
-    /// The course of a drill or a failover, with the number of the request.
+    /// The timeline of a drill or failover, for request `number`.
     Course {
         number: u64,
         course: Result<Box<Course>, Failure>,
     },
-    /// The last drills, with the number of the request.
+    /// Recent drill reports, for request `number`.
     Drills {
         number: u64,
         drills: Result<Vec<api::DrillReport>, Failure>,
     },
-    /// What nodes know of islands.
+    /// Island status reported by the nodes.
     Islands(Islands),
-    /// New acts of the audit trail, the latest first.
+    /// New audit entries, newest first.
     Trail {
         number: u64,
         acts: Result<Vec<Act>, Failure>,
     },
-    /// What happened up to a log time, the latest first, with the number of the request.
+    /// Events up to log time `to_ms`, newest first, for request `number`.
     Happened {
         number: u64,
         to_ms: u64,
         events: Result<Vec<api::PastEvent>, ClientError>,
     },
-    /// A report of queues in quarters of an hour. `rows`: None if the read failed.
+    /// Queue statistics in 15-minute intervals. `rows` is `None` if the read failed.
     Hours {
-        /// The moment of the past up to which it goes. None: now.
+        /// End of the range. `None` for the present.
         to_ms: Option<u64>,
         rows: Option<Vec<api::ReportRow>>,
     },
-    /// The reason why the first contact of a queue waits. None: nobody waits, or the read failed.
+    /// Why a queue's first contact is waiting. `None` if the queue is empty or the read failed.
     Reason(Option<Reason>),
-    /// Agents whose ids follow a text that is being typed.
+    /// Completion candidates for an agent id.
     Agents(Vec<(String, String)>),
-    /// A moment of the past, with the number of the request.
+    /// Historical state for request `number`.
     Past {
         number: u64,
         past: Result<Box<Past>, Failure>,
     },
-    /// When all were served who waited at a moment. `served_ms`: None if no node could tell.
+    /// When the backlog present at `moment_ms` was cleared. `served_ms` is `None` if no node knows.
     Served {
         moment_ms: u64,
         served_ms: Option<u64>,
     },
-    /// The cluster's record of a command with an unclear outcome.
+    /// The result of looking up a command with an unknown outcome.
     LookedUp {
         task: u64,
         trace: Trace,
     },
-    /// The cluster's answer to a request for an elevation.
+    /// The response to a request for write access.
     Elevated(Result<stored::Elevation, Failure>),
-    /// A note from the caller that opened the console.
+    /// A notice from the code that opened the console.
     Noted(String),
-    /// The demonstration tells how the loss of a city goes on.
+    /// The demo's narration of a site loss.
     Story(Story),
-    /// The session is ended from outside.
+    /// An external request to end the session.
     Leave,
 }
 
 /// The cluster's record of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Trace {
-    /// The request was carried out.
+    /// The request was applied.
     Done,
-    /// The request was refused, for this reason.
+    /// The request was rejected for the given reason.
     Refused(String),
     /// The request has not arrived yet.
     None,
-    /// No node could be asked.
+    /// No node could be queried.
     Unheard,
 }
 
-/// An action that the session has to carry out.
+/// A side effect for the session runtime to perform.
 #[derive(Debug)]
 pub(crate) enum Effect {
-    /// Requests other rows from the node.
+    /// Changes the rows requested from the node.
     LookAt(api::FollowRequest),
-    /// Runs a command, under an elevation or none (0).
+    /// Runs a command. An `elevation` of 0 means none.
     Run {
         task: u64,
         line: Vec<String>,
         elevation: u64,
-        /// Why the operator may run it, if they say nothing else.
+        /// Default reason, used unless the operator gives another.
         reason: Option<Label>,
     },
-    /// Answers a command. None: the command is cancelled.
+    /// Answers a command's prompt. `None` cancels the command.
     Answer {
         task: u64,
         text: Option<String>,
     },
-    /// Reads the text of a page. `watched`: what this console saw of a drill.
+    /// Reads the text of a page. `watched` holds this console's observations of a drill.
     Read {
         number: u64,
         lines: Vec<Vec<String>>,
         watched: Option<Watched>,
     },
-    /// Reads the last drills.
+    /// Reads recent drill reports.
     ReadDrills(u64),
-    /// Asks all nodes for islands.
+    /// Queries all nodes for islands.
     ReadIslands,
-    /// Carries out a command that finds something.
+    /// Runs a search command.
     Find {
         number: u64,
         line: Vec<String>,
     },
-    /// Reads the course of a drill or a failover.
+    /// Reads the timeline of a drill or failover.
     ReadCourse {
         number: u64,
         loss: Loss,
         now_ms: u64,
     },
-    /// Reads the audit trail from this log time on. None: the last day.
+    /// Reads the audit log from log time `from_ms`, or the last day if `None`.
     ReadTrail {
         number: u64,
         from_ms: Option<u64>,
     },
-    /// Reads what happened in this span of log time.
+    /// Reads the events in a range of log time.
     ReadHappened {
         number: u64,
         from_ms: u64,
         to_ms: u64,
     },
-    /// Reads the agents whose ids follow a text.
+    /// Reads completion candidates for a partial agent id.
     ReadAgents(String),
-    /// Reads why the first contact of this queue waits.
+    /// Reads why the queue's first contact is waiting.
     ReadReason(String),
-    /// Reads the service levels of queues in quarters of an hour. `to_ms`: None for up to now.
+    /// Reads queue service levels in 15-minute intervals, up to `to_ms` or the present.
     ReadHours {
         from_ms: u64,
         to_ms: Option<u64>,
     },
-    /// Reads a moment of the past, or only the events before a log entry.
+    /// Reads historical state, or only the events before log index `before`.
     ReadPast {
         number: u64,
         window: Window,
         before: Option<u64>,
     },
-    /// Reads when all were served who waited at a moment. All are at `until_ms`.
+    /// Reads when the backlog present at `moment_ms` was cleared. It is known to be clear by
+    /// `until_ms`.
     ReadServed {
         moment_ms: u64,
         until_ms: u64,
     },
-    /// Looks up the outcome of a command by its request.
+    /// Looks up a command's outcome by request id.
     LookUp {
         task: u64,
         request: RequestId,
     },
     Elevate(Millis, Label),
     StepDown(u64),
-    /// Has this happen to a city, in the demonstration.
+    /// Injects a site failure in the demo.
     Lose(Mishap),
-    /// Gives the terminal a text to copy.
+    /// Copies text to the terminal's clipboard.
     Copy(String),
-    /// Takes the mouse, or leaves it to the terminal.
+    /// Enables or disables mouse capture.
     Point(bool),
-    /// Draws the whole screen again.
+    /// Redraws the whole screen.
     Redraw,
-    /// Stops this program until the shell continues it.
+    /// Suspends the process until the shell resumes it.
     Stop,
     Quit,
 }
 
-/// Applies a message. `now` counts from the beginning of the session.
+/// Applies a message and returns the resulting effects. `now` is the time since the session
+/// started.
 pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<Effect> {
     model.now = now;
     let mut effects = Vec::new();
@@ -269,7 +274,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 model.take_board(board);
                 let is_news = before.is_some() && before != model.latest().map(Board::states);
                 if is_news && *model.view() == View::Wallboard {
-                    // What happens to a city is listed with the next tick.
+                    // Refresh the event list on the next tick.
                     model.page.asked_at = None;
                 }
             }
@@ -307,11 +312,11 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Course { number, course } => {
             if model.page.takes(number) {
                 match course {
-                    // What is told now is not among the events yet.
+                    // The events do not yet include the loss being narrated.
                     Ok(course) if demonstration::is_outdated(model, &course) => {}
                     Err(_) if demonstration::told(model).is_some() => {}
                     Ok(course) => {
-                        // It was asked for as the last one.
+                        // The request was for the latest drill, whose id is now known.
                         if let Some(drill) = &course.drill {
                             model.name_view(View::Failover(Loss::Drill(drill.id)));
                         }
@@ -335,7 +340,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                     model.take_trail(acts);
                     model.page.read_at = if is_awaited { Some(now) } else { model.page.read_at };
                 }
-                // The notice of a command matters more.
+                // A command's notice takes precedence.
                 Err(failure)
                     if is_awaited && model.notice.is_none() && *model.view() == View::Audit =>
                 {
@@ -351,7 +356,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Hours { to_ms, rows } => {
             let hours = if to_ms.is_some() { &mut model.timeline.hours } else { &mut model.hours };
             match rows {
-                // The operator may have gone on to another moment.
+                // The operator may have selected another moment since.
                 Some(_) if to_ms.is_some_and(|to_ms| !hours.reaches(to_ms)) => {}
                 Some(rows) => hours.take(rows),
                 None => hours.miss(now),
@@ -360,13 +365,14 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Reason(reason) => model.reasons.take(reason),
         Message::Agents(agents) => {
             model.completion.take(agents);
-            // More may have been typed meanwhile.
+            // The input may have changed meanwhile.
             completion::ask(model, &mut effects);
         }
         Message::Past { number, past } => {
             model.timeline.take(number, past, now);
             if *model.view() == View::Timeline {
-                // The list is new. If its row has gone, the cursor stays where it is.
+                // The list was replaced. If the selected row is gone, the cursor keeps its
+                // position.
                 model.set_place(Place { is_new: true, ..model.place() });
             }
             read_past(model, &mut effects);
@@ -376,7 +382,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::LookedUp { task, trace } => looked_up(model, task, trace),
         Message::Elevated(Ok(elevation)) => {
             let stored::Elevation { number, until_ms, .. } = elevation;
-            // Running commands keep the old elevation, which ends by its time.
+            // Running commands keep using the old elevation, which is left to expire.
             let before = model.elevated.replace(Elevated { number, until_ms });
             if let Some(before) = before.filter(|_| model.tasks().is_empty()) {
                 effects.push(Effect::StepDown(before.number));
@@ -391,8 +397,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Story(story) => demonstration::take(model, story, &mut effects),
         Message::Leave => effects.push(Effect::Quit),
     }
-    // A question waits until the operator has finished typing, and until the command that they are
-    // answering has asked everything. Keys for one must not answer the other.
+    // Hold back a prompt while the operator is typing or answering another command's prompts, so
+    // that keys meant for one cannot answer the other.
     if let (Some(question), None) = (model.questions.front_mut(), &model.entry)
         && !view::is_too_small(model.size)
         && model.answered.is_none_or(|task| task == question.task)
@@ -402,7 +408,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
     catch_up(model, &mut effects);
     follow_drill(model);
     let asked = model.looked_at.clone();
-    // Before the cursor moves, because the rows of the old list are not those of this one.
+    // Update the subscription before moving the cursor, because the old list's rows do not belong
+    // to the new one.
     model.looked_at = model.subscription();
     follow(model);
     marks::catch_up(model);
@@ -413,8 +420,10 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
     effects
 }
 
-/// Each board shows a running drill. Its report is read when it is over. Boards also know how far a
-/// drain is, and the times of its phases are read.
+/// Updates the failover view from the latest snapshot.
+///
+/// Snapshots include a running drill, whose report is fetched once it ends. They also include drain
+/// progress; only the phase times are fetched separately.
 fn follow_drill(model: &mut Model) {
     let drill = running_drill(model).cloned();
     if let Some(drill) = drill {
@@ -428,13 +437,13 @@ fn follow_drill(model: &mut Model) {
     }
 }
 
-/// The open drill, while it is running.
+/// Returns the displayed drill if it is still running.
 fn running_drill(model: &Model) -> Option<&stored::Drill> {
     let View::Failover(Loss::Drill(number)) = model.view() else { return None };
     model.board()?.drill.as_ref().filter(|drill| drill.id == *number)
 }
 
-/// Keeps the cursor on its object, wherever that is now.
+/// Keeps the cursor on the selected object as rows move.
 fn follow(model: &mut Model) {
     let mut place = model.place();
     let height = usize::from(view::list_area(model).height).saturating_sub(1);
@@ -447,7 +456,7 @@ fn follow(model: &mut Model) {
 
 fn tick(model: &mut Model, effects: &mut Vec<Effect>) {
     if let Some(elevated) = model.elevated {
-        // A command that the operator confirmed is not cut off half-way.
+        // Never interrupt a command that the operator confirmed.
         let is_idle = model.now.saturating_sub(model.touched) >= IDLE && !model.works();
         if is_idle {
             model.elevated = None;
@@ -468,7 +477,7 @@ fn tick(model: &mut Model, effects: &mut Vec<Effect>) {
     look_up(model, effects);
 }
 
-/// Reads what boards do not include, if it is due and no answer is on its way.
+/// Requests data that snapshots do not include, if it is due and no request is in flight.
 pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
     read_hours(model, effects);
     read_reason(model, effects);
@@ -500,13 +509,13 @@ pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
         }
         View::Wallboard if model.board().is_none() || !view::has_events(model.size) => {}
         View::Wallboard => {
-            // Up to now, and with this moment.
+            // The range includes the current instant.
             let (number, to_ms) = (model.ask_for_page(), model.now_ms() + 1);
             let from_ms = model.recent_events.next_from(to_ms);
             effects.push(Effect::ReadHappened { number, from_ms, to_ms });
         }
         View::Operations => {
-            // Moves are one operation that one act began.
+            // The audit log groups agent moves begun by one action into one operation.
             read_trail(model, effects);
             effects.push(Effect::ReadDrills(model.ask_for_page()));
         }
@@ -515,14 +524,14 @@ pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Reads the acts after those that are known.
+/// Requests audit entries newer than those already loaded.
 fn read_trail(model: &mut Model, effects: &mut Vec<Effect>) {
     let number = model.ask_for_page();
     let last = model.trail.as_ref().and_then(|acts| acts.first());
     effects.push(Effect::ReadTrail { number, from_ms: last.map(|act| act.at_ms) });
 }
 
-/// Reads the service levels of the hours before the board on the screen, if the view shows them.
+/// Requests the service levels leading up to the displayed snapshot, if the view shows them.
 fn read_hours(model: &mut Model, effects: &mut Vec<Effect>) {
     if model.frozen {
         return;
@@ -540,7 +549,7 @@ fn read_hours(model: &mut Model, effects: &mut Vec<Effect>) {
     effects.extend(from_ms.map(|from_ms| Effect::ReadHours { from_ms, to_ms }));
 }
 
-/// Reads why contacts wait in the worst queue, if the view shows it.
+/// Requests the reason why contacts are waiting in the worst queue, if the view shows it.
 fn read_reason(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() != View::Wallboard || model.frozen || !view::has_lists(model) {
         return;
@@ -553,7 +562,8 @@ fn read_reason(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Reads when all were served who waited at the open loss, if that was before the first board.
+/// Requests when the backlog of the displayed site loss was cleared, if that preceded the first
+/// snapshot.
 fn read_served(model: &mut Model, effects: &mut Vec<Effect>) {
     let View::Failover(Loss::Drill(_) | Loss::City(_)) = model.view() else { return };
     let course = model.page.course.as_ref().filter(|course| course.lost_ms.is_some());
@@ -562,7 +572,7 @@ fn read_served(model: &mut Model, effects: &mut Vec<Effect>) {
     effects.extend(until_ms.map(|until_ms| Effect::ReadServed { moment_ms, until_ms }));
 }
 
-/// Reads the selected moment of the past, unless it has been read.
+/// Requests the history for the selected moment, unless already loaded.
 pub(super) fn read_past(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() == View::Timeline {
         model.timeline.fit(view::cells(model.size));
@@ -572,7 +582,7 @@ pub(super) fn read_past(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Looks up commands with an unclear outcome, one after the other.
+/// Looks up commands with unknown outcomes, one at a time.
 fn look_up(model: &mut Model, effects: &mut Vec<Effect>) {
     let now = model.now;
     let due = model.outcomes.iter_mut().find_map(|outcome| {

@@ -1,48 +1,49 @@
-//! The views of the console. [`view`](super::view) draws them.
+//! The console's views, which [`view`](super::view) renders.
 
 use language::{fixed, tr};
 
 use super::failover::{LAST_DRILL, Loss};
 use crate::cli::typed;
 
-/// A row of the first screen: the view that it belongs to, and its id there. An empty id stands for the rows without room.
+/// A wallboard row: its view and its id there. An empty id stands for the overflow line.
 pub(crate) type Spot = (View, String);
 
-/// The option with which a command only shows its plan.
+/// The option that makes a command only print its plan.
 const DRY_RUN: &str = "--dry-run";
 
-/// The column of what agents do, by which their list is sorted at first. Of those who do the same, the longest comes first.
+/// Index of the agent state column, the default sort order. Within a state, the longest duration
+/// comes first.
 pub(super) const BY_STATE: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum View {
     Wallboard,
-    /// The same for a large screen that nobody touches.
+    /// The wallboard variant for a large, unattended screen.
     Wall,
     Sites,
     Queues,
-    /// The contacts that wait in a queue, with the reasons.
+    /// A queue's waiting contacts, with the reasons they are waiting.
     Contacts(String),
     Agents,
     Nodes,
     Operations,
     Alarms,
     Audit,
-    /// The first screen at a moment of the past, and the events before it.
+    /// The wallboard at a past moment, with the preceding events.
     Timeline,
     /// The phases of a drill or a failover.
     Failover(Loss),
     Help,
-    /// What this command found.
+    /// The results of a search command.
     Found(Vec<String>),
-    /// Output of commands, read again while it is open.
+    /// Command output, refreshed while displayed.
     Page(Vec<Vec<String>>),
-    /// The outcome of a command of this console, by its number.
+    /// The outcome of a command run in this console, by task number.
     Outcome(u64),
 }
 
 impl View {
-    /// The views that have a number key, in order.
+    /// The views bound to number keys, in order.
     pub(crate) const MAIN: [Self; 8] = [
         Self::Wallboard,
         Self::Sites,
@@ -54,7 +55,7 @@ impl View {
         Self::Audit,
     ];
 
-    /// The name that is typed after `:`.
+    /// Returns the name that opens the view at the `:` prompt.
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Wallboard => "wallboard",
@@ -76,7 +77,7 @@ impl View {
         }
     }
 
-    /// The title in the path of views.
+    /// Returns the view's breadcrumb title.
     pub(crate) fn title(&self) -> String {
         match self {
             Self::Contacts(queue) => queue.clone(),
@@ -94,15 +95,15 @@ impl View {
         }
     }
 
-    /// The plan of a command, which changes nothing.
+    /// Creates a view of a command's dry-run plan.
     pub(crate) fn of_plan(mut line: Vec<String>) -> Self {
-        // What follows `--` is no option.
+        // Options must precede `--`.
         let at = line.iter().position(|word| word == "--").unwrap_or(line.len());
         line.insert(at, DRY_RUN.to_owned());
         Self::Page(vec![line])
     }
 
-    /// The command whose plan is on the page. None: the view is another one.
+    /// Returns the command whose plan this view shows, if any.
     pub(crate) fn plan(&self) -> Option<Vec<String>> {
         let Self::Page(lines) = self else { return None };
         let mut line = lines.first()?.clone();
@@ -111,37 +112,38 @@ impl View {
         Some(line)
     }
 
-    /// The page of a contact: its position, its history, and why it waits or which agent it went to.
+    /// Creates a contact's detail page: its queue position, its history, and why it is waiting or
+    /// which agent took it.
     pub(crate) fn of_contact(id: &str) -> Self {
-        // Its id can look like an option.
+        // A contact id may look like an option.
         let lines = [["contact", "explain", "--", id], ["contact", "show", "--", id]];
         Self::Page(lines.map(|line| line.map(str::to_owned).to_vec()).to_vec())
     }
 
-    /// The page of an object.
+    /// Creates an object's detail page.
     pub(crate) fn of_object(noun: &str, id: &str) -> Self {
         Self::Page(vec![[noun, "show", id].map(str::to_owned).to_vec()])
     }
 
-    /// The object of an alarm, such as `site-lost:lviv`.
+    /// Returns the view of the object named in an alarm id such as `site-lost:lviv`.
     pub(crate) fn of_alarm(id: &str) -> Option<Self> {
         let (kind, object) = id.split_once(':')?;
         match kind.split('-').next()? {
             "site" | "drain" | "no" | "island" => Some(Self::of_object("site", object)),
             "node" | "clock" | "disk" | "certificate" => Some(Self::of_object("node", object)),
             "queue" => Some(Self::Contacts(object.into())),
-            // A webhook has no page of its own.
+            // Webhooks have no detail page.
             "webhook" => Some(Self::Page(vec![["webhook", "list"].map(str::to_owned).to_vec()])),
             _ => None,
         }
     }
 
-    /// Whether it is a text, of which a filter leaves some lines.
+    /// Returns whether this is a text view, which is filtered line by line.
     pub(crate) fn is_text(&self) -> bool {
         matches!(self, Self::Help | Self::Page(_) | Self::Outcome(_))
     }
 
-    /// Whether it is a list with a row that keys act on.
+    /// Returns whether this is a list with a selectable row.
     pub(crate) fn is_list(&self) -> bool {
         !matches!(self, Self::Wallboard | Self::Wall) && !self.is_text()
     }

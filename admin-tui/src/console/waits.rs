@@ -1,5 +1,7 @@
-//! Finds out when all contacts were served that waited at the loss of a city: from successive boards or, if that was
-//! before this console looked, from the boards that nodes keep.
+//! Determines when the backlog present at a site loss was cleared.
+//!
+//! Uses successive live dashboard snapshots or, for the time before the console connected, the
+//! snapshots retained by the nodes.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -10,27 +12,28 @@ use super::board::Board;
 use crate::conversation::Conversation;
 use crate::failure::Failure;
 
-/// Time between two boards that are noted: a little less than a second, as some come once a second by another clock.
+/// Minimum interval between samples. Slightly under a second, because some snapshots arrive once a
+/// second by a different clock.
 const NOTE_EVERY_MS: u64 = 900;
-/// Boards that are remembered: one for each second of the longest drill.
+/// Maximum number of samples: one per second of the longest drill.
 const NOTES_MAX: usize = 3_600;
-/// Time between two boards that nodes keep.
+/// Interval between the snapshots that nodes retain.
 const KEPT_EVERY_MS: u64 = 10_000;
-/// Pause before nodes are asked again that could not tell.
+/// Retry delay after the nodes had no answer.
 const ASK_AGAIN: Duration = Duration::from_secs(30);
 
-/// The fate of the contacts that waited at a moment.
+/// The state of the backlog present at a given moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Served {
-    /// At least one still waits.
+    /// At least one contact is still waiting.
     NotYet,
-    /// All are served. The first board that showed it has this log time.
+    /// Cleared, as first seen in the snapshot with this log time.
     At(u64),
-    /// All were served before this console looked, at this log time if nodes have told it.
+    /// Cleared before the console connected, at this log time if the nodes reported it.
     Before(Option<u64>),
 }
 
-/// A noted board: its log time, and the beginning of its longest wait.
+/// A sample of a snapshot: its log time and the start of its longest wait.
 #[derive(Clone, Copy, Debug)]
 struct Note {
     at_ms: u64,
@@ -40,7 +43,7 @@ struct Note {
 impl Note {
     fn of(board: &Board) -> Self {
         let at_ms = board.freshness.now_ms;
-        // The wait of contacts whose front end is gone is unknown. They count as the first.
+        // The wait of stranded contacts is unknown, so treat them as the oldest.
         let is_stranded = board.queues.iter().any(|queue| queue.stranded > 0);
         let longest = board.queues.iter().filter_map(|queue| queue.oldest_wait_ms).max();
         let since_ms = match (is_stranded, longest) {
@@ -51,7 +54,7 @@ impl Note {
         Self { at_ms, since_ms }
     }
 
-    /// Whether somebody still waits who waited at a moment.
+    /// Returns whether a contact that was waiting at `moment_ms` is still waiting.
     fn has_waiting(&self, moment_ms: u64) -> bool {
         self.at_ms <= moment_ms || self.since_ms <= moment_ms
     }
@@ -59,16 +62,16 @@ impl Note {
 
 #[derive(Default)]
 pub(crate) struct Waits {
-    /// The latest one last.
+    /// Samples, oldest first.
     notes: VecDeque<Note>,
-    /// A moment before these, and when those who waited then were served.
+    /// A moment before the samples, and when its backlog was cleared.
     told: Option<(u64, u64)>,
-    /// Time of the next question to the nodes.
+    /// Earliest time for the next query to the nodes.
     due: Duration,
 }
 
 impl Waits {
-    /// Notes a board, at most one a second.
+    /// Samples a snapshot, at most about once a second.
     pub(crate) fn note(&mut self, board: &Board) {
         let note = Note::of(board);
         if self.notes.back().is_some_and(|last| note.at_ms < last.at_ms + NOTE_EVERY_MS) {
@@ -80,7 +83,7 @@ impl Waits {
         }
     }
 
-    /// The fate of the contacts that waited at a moment.
+    /// Returns the state of the backlog present at `moment_ms`.
     pub(crate) fn served(&self, moment_ms: u64) -> Served {
         match self.notes.iter().rposition(|note| note.has_waiting(moment_ms)) {
             None if self.notes.is_empty() => Served::NotYet,
@@ -94,7 +97,7 @@ impl Waits {
         }
     }
 
-    /// The time up to which nodes should look for the end of the waits at a moment. None: no question is due.
+    /// Returns the upper bound for a search of retained snapshots, or `None` if no query is due.
     pub(crate) fn ask(&mut self, moment_ms: u64, now: Duration) -> Option<u64> {
         let is_due = now >= self.due && self.served(moment_ms) == Served::Before(None);
         let first_ms = self.notes.front().filter(|_| is_due)?.at_ms;
@@ -102,19 +105,19 @@ impl Waits {
         Some(first_ms)
     }
 
-    /// Takes the answer. None: the nodes could not tell.
+    /// Records a query result. `served_ms` is `None` if the nodes had no answer.
     pub(crate) fn take(&mut self, moment_ms: u64, served_ms: Option<u64>) {
         self.told = served_ms.map(|served_ms| (moment_ms, served_ms)).or(self.told);
     }
 }
 
-/// Looks for the first board without contacts that waited at a moment. Most are served soon, so its steps are small at
-/// first, and double.
+/// A search for the first snapshot in which the backlog is cleared. The step starts small and
+/// doubles, since most backlogs clear quickly.
 struct Search {
     moment_ms: u64,
-    /// Somebody still waited then.
+    /// Latest time at which the backlog is known to remain.
     waits_ms: u64,
-    /// Nobody did any more.
+    /// Earliest time at which the backlog is known to be cleared.
     served_ms: u64,
     step_ms: u64,
 }
@@ -124,13 +127,13 @@ impl Search {
         Self { moment_ms, waits_ms: moment_ms, served_ms, step_ms: KEPT_EVERY_MS }
     }
 
-    /// The moment to look at next. None: the search is over.
+    /// Returns the next time to probe, or `None` if the search is complete.
     fn next_ms(&self) -> Option<u64> {
         let span_ms = self.served_ms.saturating_sub(self.waits_ms);
         (span_ms > KEPT_EVERY_MS).then(|| self.waits_ms + self.step_ms.min(span_ms / 2))
     }
 
-    /// Takes the latest board up to `at_ms`.
+    /// Narrows the search using the latest snapshot at or before `at_ms`.
     fn take(&mut self, at_ms: u64, note: Note) {
         self.step_ms *= 2;
         match note.has_waiting(self.moment_ms) {
@@ -140,7 +143,8 @@ impl Search {
     }
 }
 
-/// Asks nodes when all were served who waited at a moment. All of them are at `until_ms`. None: no node can tell.
+/// Queries the nodes for when the backlog present at `moment_ms` was cleared, given that it was by
+/// `until_ms`. Returns `None` if no node knows.
 pub(super) fn read(
     conversation: &Conversation,
     moment_ms: u64,
@@ -169,10 +173,10 @@ mod tests {
     }
 
     #[test]
-    fn those_who_waited_are_served_when_the_last_of_them_is() {
+    fn backlog_clears_when_last_contact_is_served() {
         let before = [(10, 5), (20, 9), (30, 9)];
         assert_eq!(waits(&before).served(12), Served::NotYet);
-        // A contact rang in vain in the lost city, and waits again.
+        // A contact that was ringing at the lost site is requeued.
         let later = [(10, 5), (20, 18), (30, 9), (40, 35), (50, 50)];
         assert_eq!(waits(&later).served(12), Served::At(40));
         assert_eq!(waits(&later[3..]).served(12), Served::Before(None));
@@ -180,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_asked_about_the_time_before_the_first_board_until_they_tell() {
+    fn nodes_are_queried_for_earlier_clearance_until_they_answer() {
         let mut all = waits(&[(40, 35), (50, 50)]);
         assert_eq!(all.ask(12, Duration::ZERO), Some(40));
         assert_eq!(all.ask(12, Duration::ZERO), None, "one question at a time");
@@ -193,9 +197,9 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_the_waits_is_found_among_boards_that_were_kept() {
+    fn search_finds_clearance_in_retained_snapshots() {
         const MINUTE_MS: u64 = 60_000;
-        // A board every ten seconds. Those who waited at 1,000,000 are served at `end_ms`.
+        // One snapshot every ten seconds. The backlog at 1,000,000 clears at `end_ms`.
         let search = |end_ms: u64, until_ms: u64| {
             let (mut search, mut asked) = (Search::new(1_000_000, until_ms), 0);
             while let Some(at_ms) = search.next_ms() {

@@ -1,22 +1,23 @@
-//! What this console sees of a drill, for the report of it.
+//! Records this console's observations of a drill for the drill report.
 
 use std::time::Duration;
 
 use super::board::Board;
 use crate::cli::Watched;
 
-/// The last drill that boards told of.
+/// Observations of the most recent drill seen in a snapshot.
 #[derive(Default)]
 pub(crate) struct Watching {
     seen: Option<Watched>,
-    /// Arrival of the last board. None: there was none.
+    /// Arrival time of the latest snapshot, if any.
     heard_at: Option<Duration>,
 }
 
 impl Watching {
-    /// Notes a board.
+    /// Records a dashboard snapshot.
     pub(crate) fn note(&mut self, board: &Board) {
-        // The nodes of the city may have been those that this console asked: that silence counts, too.
+        // The console may have been connected to the drilled site, so that gap in updates counts
+        // too.
         let heard_at = self.heard_at.replace(board.at).unwrap_or(board.at);
         let silence_ms = board.at.saturating_sub(heard_at).as_millis() as u64;
         let Some(drill) = &board.drill else { return };
@@ -27,7 +28,7 @@ impl Watching {
         self.seen = Some(Watched { to_ms: to_ms.max(seen.to_ms), silence_ms, ..seen });
     }
 
-    /// What was seen. None: no drill.
+    /// Returns the observations, or `None` if no drill was seen.
     pub(crate) fn seen(&self) -> Option<Watched> {
         self.seen
     }

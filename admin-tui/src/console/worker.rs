@@ -1,5 +1,5 @@
-//! Runs the commands of a session, each on its own thread, as the command line does: with the same
-//! plan, questions and outcome.
+//! Runs a session's commands, each on its own thread, with the same plans, prompts and outcomes as
+//! the CLI.
 
 use std::io;
 use std::panic::AssertUnwindSafe;
@@ -23,24 +23,24 @@ use crate::failure::{self, ErrorCode, Failure};
 use crate::options::{Options, Output};
 use crate::terminal::Terminal;
 
-/// Sends an answer to a command. None: nobody answers.
+/// Sends a prompt's answer to a command. `None` means no answer.
 type Ear = answers::Sender<Option<String>>;
 
-/// The commands that wait for an answer of the operator.
+/// The commands waiting for an answer from the operator.
 #[derive(Clone, Default)]
 pub(super) struct Waiting(Arc<Mutex<Vec<(u64, Ear)>>>);
 
 impl Waiting {
-    /// Answers a command. None: nobody answers.
+    /// Answers a command's prompt. `None` means no answer.
     pub(super) fn answer(&self, task: u64, text: Option<String>) {
         let mut waiting = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(at) = waiting.iter().position(|(other, _)| *other == task) {
-            // This fails only when the command is over.
+            // Fails only if the command has already ended.
             _ = waiting.remove(at).1.send(text);
         }
     }
 
-    /// Leaves all questions without an answer.
+    /// Abandons all pending prompts.
     pub(super) fn leave(&self) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
@@ -52,20 +52,22 @@ impl Waiting {
     }
 }
 
-/// The operator, as commands see them.
+/// The `Terminal` through which a command interacts with the console's operator.
 struct Dialogs {
     task: u64,
-    /// Why they asked for the right to change something.
+    /// The reason the operator gave for write access.
     reason: Option<Label>,
     told: mpsc::Sender<Message>,
     waiting: Waiting,
 }
 
 impl Dialogs {
-    /// Sends a message to the session, and waits while it is busy. Commands also send from within
-    /// their own runtimes, where tokio's way to wait would panic.
+    /// Sends a message to the session, blocking while it is busy.
+    ///
+    /// Commands also call this from within their own runtimes, where tokio's blocking send would
+    /// panic.
     fn tell(&self, message: Message) -> io::Result<()> {
-        // Without `unconstrained`, a command that has used up its tokio budget would wait for ever.
+        // Without `unconstrained`, a task that has exhausted its tokio budget would block forever.
         block_on(unconstrained(self.told.send(message))).map_err(|_| gone())
     }
 
@@ -104,7 +106,7 @@ impl Terminal for Dialogs {
 
     fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
         let answer = self.put(text, question, Answer::Text(TextInput::default()))?;
-        // An empty answer is one, too. Without any, the person has given up.
+        // An empty answer is valid; no answer means the operator cancelled.
         let answer = answer.ok_or(io::ErrorKind::Interrupted)?;
         Ok(answer.trim().to_owned())
     }
@@ -119,7 +121,7 @@ impl Terminal for Dialogs {
     }
 
     fn say(&mut self, line: &str) {
-        // This fails only when the console is closed.
+        // Fails only if the console has closed.
         _ = self.tell(Message::Said { task: self.task, words: line.to_owned() });
     }
 
@@ -145,7 +147,7 @@ pub(super) fn begin(
             carry_out(&options, Some(elevation), &line, &mut dialogs)
         }));
         let (text, failure) = done.unwrap_or_else(|_| (String::new(), Some(broken())));
-        // As above.
+        // Fails only if the console has closed.
         _ = dialogs.tell(Message::Ended { task, text, failure });
     });
     if let Err(error) = begun {
@@ -157,12 +159,13 @@ pub(super) fn begin(
             tr!("check the limits of your user (`ulimit -a`)"),
         );
         let ended = Message::Ended { task, text: String::new(), failure: Some(failure) };
-        // This runs in the session itself, which must not wait for its own messages.
+        // This runs on the session's own task, which must not block on its own channel.
         _ = to_tell.try_send(ended);
     }
 }
 
-/// The failure of a command that panicked. Operations that it began continue in the cluster.
+/// Returns the failure for a command that panicked. Any operations it started continue in the
+/// cluster.
 fn broken() -> Failure {
     Failure::new(
         ErrorCode::OutcomeUnknown,
@@ -172,7 +175,8 @@ fn broken() -> Failure {
     )
 }
 
-/// The command of a line. The session decides whom to ask, and the line how to print and how long to wait.
+/// Parses a command line. The session supplies the connection options; the line sets only the
+/// output format and timeout.
 pub(super) fn understood(
     options: &Options,
     elevation: Option<u64>,
@@ -193,7 +197,7 @@ pub(super) fn understood(
     Ok(cli)
 }
 
-/// Runs a command line. Returns its output and its failure.
+/// Runs a command line, returning its output and failure, if any.
 pub(super) fn carry_out(
     options: &Options,
     elevation: Option<u64>,
@@ -220,7 +224,7 @@ pub(super) fn carry_out(
     let mut run = || dispatch(&cli, terminal, &mut out);
     let done = match cli.options.output {
         Output::Table => run(),
-        // Programs and documents get English.
+        // Machine-readable output and documents are always in English.
         Output::Json | Output::Markdown => Language::English.within(run),
     };
     let text = String::from_utf8_lossy(&out).into_owned();
@@ -230,7 +234,7 @@ pub(super) fn carry_out(
     }
 }
 
-/// The terminal of commands that only read: it asks nothing.
+/// A non-interactive terminal for read-only commands.
 pub(super) struct Nobody;
 
 impl Terminal for Nobody {

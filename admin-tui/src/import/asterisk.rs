@@ -1,7 +1,7 @@
-//! The queues, their members and the phones in an Asterisk's files.
+//! Extracts queues, members and phones from an Asterisk configuration.
 //!
-//! Asterisk knows no agents: a member of a queue is a phone, or a number that the dial plan calls
-//! (`Local/301@from-queue/n`). Members with the same number are one agent here, in all queues.
+//! Asterisk has no notion of agents: a queue member is a phone or a dial plan extension
+//! (`Local/301@from-queue/n`). Members with the same number become one agent across all queues.
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -11,12 +11,11 @@ use std::path::Path;
 use super::config::{Config, ConfigError, Section, Setting};
 use crate::names;
 
-/// Files with phones, the `type` of their sections, and the name of the setting with the
-/// `callerid`.
+/// Files that define phones, each with the section `type` and the name of its caller ID setting.
 const PHONES: [(&str, &str, &str); 2] =
     [("pjsip.conf", "endpoint", "callerid"), ("pjsip_wizard.conf", "wizard", "endpoint/callerid")];
 
-/// Files and tables that `extconfig.conf` can keep in a database.
+/// Files and tables that `extconfig.conf` can map to a database.
 const IN_DATABASES: [&str; 7] = [
     "queues.conf",
     "queues",
@@ -27,29 +26,29 @@ const IN_DATABASES: [&str; 7] = [
     "ps_endpoints",
 ];
 
-/// The parts of an Asterisk that a contact centre needs.
+/// The parts of an Asterisk configuration relevant to a contact centre.
 #[derive(Debug, Default)]
 pub(super) struct Asterisk {
-    /// The section `[general]` of `queues.conf`.
+    /// The `[general]` section of `queues.conf`.
     pub(super) general: Settings,
     pub(super) queues: Vec<Queue>,
-    /// By number.
+    /// Agents by number.
     pub(super) agents: BTreeMap<String, Agent>,
-    /// By name.
+    /// Phones by name.
     pub(super) phones: BTreeMap<String, Phone>,
-    /// Missing or ignored parts of the files.
+    /// Notes on missing or ignored configuration.
     pub(super) notes: Vec<String>,
 }
 
-/// Settings by name in lower case. If a setting is repeated, the last one counts.
+/// Settings by lower-case name. The last value of a repeated setting wins.
 pub(super) type Settings = BTreeMap<String, String>;
 
 #[derive(Debug)]
 pub(super) struct Queue {
     pub(super) name: String,
-    /// The strategy that Asterisk uses. If the setting is repeated, the first one counts.
+    /// The effective strategy. Asterisk uses the first if the setting is repeated.
     pub(super) strategy: Option<String>,
-    /// The last strategy in the file.
+    /// The last strategy in the file, if it differs from the effective one.
     pub(super) strategy_written: Option<String>,
     /// All settings except strategy and members.
     pub(super) settings: Settings,
@@ -58,31 +57,31 @@ pub(super) struct Queue {
 
 #[derive(Debug)]
 pub(super) struct Member {
-    /// The channel that Asterisk calls: `PJSIP/201`.
+    /// The channel that Asterisk dials, such as `PJSIP/201`.
     pub(super) interface: String,
     /// Members with penalty 0 are called first.
     pub(super) penalty: u32,
     pub(super) name: Option<String>,
-    /// The channel that shows whether the phone is in use, if it is another one.
+    /// The state interface, if it differs from `interface`.
     pub(super) state_from: Option<String>,
-    /// Settings that apply to all agents of a queue here, or do not exist.
+    /// Per-member settings that Quorumcall has only per queue, or not at all.
     pub(super) settings: Settings,
 }
 
-/// A person, or anybody who answers at a number.
+/// An agent, identified by the number at which they answer.
 #[derive(Debug, Default)]
 pub(super) struct Agent {
     pub(super) name: Option<String>,
-    /// Channels that reach the agent, with those that show whether the agent is in use.
+    /// The channels that reach the agent, with their state interfaces.
     pub(super) interfaces: BTreeSet<String>,
-    /// The phone's name in `pjsip.conf`, or a number with `+` that a trunk calls.
+    /// The endpoint name in `pjsip.conf`, or a `+` number dialled through a trunk.
     pub(super) phone: Option<String>,
-    /// Penalty in each queue, by its name.
+    /// Penalty by queue name.
     pub(super) queues: BTreeMap<String, u32>,
     pub(super) notes: Vec<String>,
 }
 
-/// A phone, with its caller id.
+/// A phone's caller ID.
 #[derive(Debug, Default)]
 pub(super) struct Phone {
     pub(super) name: Option<String>,
@@ -90,7 +89,7 @@ pub(super) struct Phone {
 }
 
 impl Asterisk {
-    /// Reads the files of a folder. None: it has no `queues.conf`.
+    /// Reads a configuration directory. Returns `None` if it has no `queues.conf`.
     pub(super) fn read(folder: &Path) -> Result<Option<Self>, ConfigError> {
         let mut asterisk = Self::default();
         let Some(config) = Config::read(folder, "queues.conf")? else { return Ok(None) };
@@ -143,8 +142,8 @@ impl Asterisk {
         self.notes.extend(config.passed_over);
     }
 
-    /// Reads agents who log in at any phone: a section each, or `agent => number,password,name`
-    /// before Asterisk 12.
+    /// Reads agents who can log in at any phone: one section each or, before Asterisk 12,
+    /// `agent => number,password,name` lines.
     fn read_agents(&mut self, config: Config) {
         let given = |name: &String| !name.is_empty();
         for section in config.sections() {
@@ -169,7 +168,7 @@ impl Asterisk {
         self.notes.extend(config.passed_over);
     }
 
-    /// Finds the agents among the members of the queues.
+    /// Derives agents from the queue members.
     fn find_agents(&mut self) {
         for queue in &self.queues {
             for member in &queue.members {
@@ -200,20 +199,20 @@ impl Asterisk {
             if agent.name.is_none() {
                 agent.name = self.phones.get(number).and_then(|phone| phone.name.clone());
             }
-            // A number of the dial plan is usually that of the phone that it calls.
+            // A dial plan extension usually matches the name of the phone it dials.
             if agent.phone.is_none() && self.phones.contains_key(number) {
                 agent.phone = Some(number.clone());
             }
         }
     }
 
-    /// Phones without an agent.
+    /// Returns the phones that belong to no agent.
     pub(super) fn phones_of_nobody(&self) -> impl Iterator<Item = (&String, &Phone)> {
         self.phones.iter().filter(|(name, _)| !self.agents.contains_key(*name))
     }
 }
 
-/// The settings of a section, in order, so that the last one counts.
+/// Returns a section's settings in order, so that the last value wins when collected.
 fn last_values(section: &Section) -> impl Iterator<Item = (String, String)> {
     section.settings().map(|setting| (setting.name.to_ascii_lowercase(), setting.value.clone()))
 }
@@ -224,7 +223,7 @@ impl Queue {
         let mut places = HashMap::new();
         for member in section.all("member").filter_map(Member::read) {
             match places.entry(member.interface.to_ascii_lowercase()) {
-                // The last line of a repeated member counts.
+                // The last definition of a repeated member wins.
                 Entry::Occupied(at) => members[*at.get()] = member,
                 Entry::Vacant(at) => {
                     at.insert(members.len());
@@ -246,14 +245,14 @@ impl Queue {
         }
     }
 
-    /// The whole number of a setting. The default replaces a missing or a negative one.
+    /// Returns a setting as an integer, or `default` if it is missing or negative.
     pub(super) fn number(&self, name: &str, default: u64) -> u64 {
         self.settings.get(name).and_then(|value| whole(value)).unwrap_or(default)
     }
 }
 
 impl Member {
-    /// Reads `interface,penalty,name,state interface,ringinuse,wrapuptime,paused`.
+    /// Parses `interface,penalty,name,state interface,ringinuse,wrapuptime,paused`.
     fn read(text: &str) -> Option<Self> {
         let mut words = arguments(text).into_iter();
         let interface = words.next().filter(|word| !word.is_empty())?;
@@ -273,7 +272,7 @@ impl Member {
 }
 
 impl Phone {
-    /// Reads `"Name" <number>`. One of the two can be missing.
+    /// Parses `"Name" <number>`. Either part may be missing.
     fn of(caller_id: &str) -> Self {
         let text = unquoted(caller_id);
         let given = |text: &str| (!text.is_empty()).then(|| text.to_owned());
@@ -299,7 +298,8 @@ impl fmt::Display for Phone {
     }
 }
 
-/// The phone that a channel reaches: 201 for `PJSIP/201`. None: the dial plan or a trunk finds it.
+/// Returns the phone that a channel reaches, such as 201 for `PJSIP/201`, or `None` if the dial
+/// plan or a trunk resolves it.
 fn phone_of(channel: &str) -> Option<String> {
     let (technology, rest) = channel.split_once('/')?;
     let called = rest.split('/').next().filter(|_| technology.eq_ignore_ascii_case("PJSIP"))?;
@@ -311,7 +311,7 @@ fn phone_of(channel: &str) -> Option<String> {
     .map(str::to_owned)
 }
 
-/// Splits the arguments of an application at commas, but not in quotes or brackets.
+/// Splits application arguments at commas outside quotes and brackets.
 fn arguments(text: &str) -> Vec<String> {
     let mut all = vec![String::new()];
     let (mut is_quoted, mut round, mut square) = (false, 0_usize, 0_usize);
@@ -326,7 +326,7 @@ fn arguments(text: &str) -> Vec<String> {
                 all.push(String::new());
                 continue;
             }
-            // The next character has no special meaning.
+            // A backslash escapes the next character.
             '\\' => letters.next(),
             letter => {
                 match letter {
@@ -346,7 +346,7 @@ fn arguments(text: &str) -> Vec<String> {
     all.iter().map(|word| word.trim().to_owned()).collect()
 }
 
-/// The whole number that a text begins with, or 0. None: it is negative.
+/// Parses a leading integer, defaulting to 0. Returns `None` if it is negative.
 fn whole(text: &str) -> Option<u64> {
     let text = text.trim_start();
     let text = text.strip_prefix('+').unwrap_or(text);
@@ -357,13 +357,13 @@ fn whole(text: &str) -> Option<u64> {
     Some(if digits == 0 { 0 } else { text[..digits].parse().unwrap_or(u64::MAX) })
 }
 
-/// Whether a setting is off. An empty one is off, too.
+/// Returns whether a value is false. An empty value counts as false.
 pub(super) fn is_no(value: &str) -> bool {
     const NO: [&str; 7] = ["", "no", "false", "n", "f", "0", "off"];
     NO.iter().any(|word| word.eq_ignore_ascii_case(value))
 }
 
-/// Whether a setting is on.
+/// Returns whether a value is true.
 pub(super) fn is_yes(value: &str) -> bool {
     const YES: [&str; 6] = ["yes", "true", "y", "t", "1", "on"];
     YES.iter().any(|word| word.eq_ignore_ascii_case(value))
@@ -374,7 +374,7 @@ fn unquoted(text: &str) -> &str {
     text.strip_prefix('"').and_then(|text| text.strip_suffix('"')).unwrap_or(text).trim()
 }
 
-/// The text without the backslashes that escape characters.
+/// Removes backslash escapes.
 fn unescaped(text: &str) -> String {
     let mut letters = text.chars();
     let next = || match letters.next()? {

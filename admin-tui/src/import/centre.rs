@@ -1,5 +1,5 @@
-//! Writes an Asterisk as a `centre.toml`: a setting with an equivalent field becomes that field,
-//! and everything else a comment in its place.
+//! Converts an Asterisk configuration to `centre.toml`. Settings without an equivalent field become
+//! comments.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -18,31 +18,31 @@ use crate::centre_file::{
 use crate::names;
 use crate::output::plain;
 
-/// The city of an Asterisk, if none is given.
+/// Default site id.
 const SITE: &str = "main";
 const GRADE_MAX: u32 = 10;
-/// Width of a comment with lines of its own.
+/// Wrap width for standalone comments.
 const COLUMNS_MAX: usize = 100;
-/// Most characters of a value in a comment.
+/// Maximum characters of a value quoted in a comment.
 const VALUE_CHARS_MAX: usize = 80;
 
-/// Settings of Asterisk with an equivalent field.
+/// Asterisk settings that have an equivalent field.
 const WITH_FIELD: [&str; 5] = ["timeout", "retry", "wrapuptime", "maxlen", "servicelevel"];
 
-/// Settings of Asterisk without an equivalent field.
+/// A group of Asterisk settings without an equivalent field.
 struct Unlike {
-    /// `queue-*` stands for all names that begin with it.
+    /// Setting names. A trailing `*` matches any suffix.
     settings: &'static [&'static str],
-    /// Values that need no comment, because this system does the same.
+    /// Values that match Quorumcall's behaviour and need no comment.
     as_here: &'static [&'static str],
-    /// The behaviour here, or the missing feature.
+    /// Explains Quorumcall's behaviour or the missing feature.
     why: &'static str,
 }
 
 const NO_AGENTS: &str =
     "here callers may wait while no agent is logged in, unless the queue is closed";
 
-/// Settings that differ. The first match counts.
+/// Settings without an equivalent. The first match wins.
 const UNLIKE: [Unlike; 11] = [
     Unlike {
         settings: &[
@@ -98,7 +98,7 @@ const UNLIKE: [Unlike; 11] = [
     Unlike { settings: &["*"], as_here: &["no", "app"], why: "there is nothing like it here" },
 ];
 
-/// Writes the file. `site`: the city of this Asterisk.
+/// Renders `centre.toml`, placing the Asterisk in `site`.
 pub(super) fn write(
     asterisk: &Asterisk,
     folder: &Path,
@@ -188,14 +188,14 @@ pub(super) fn write(
     Ok(page.text)
 }
 
-/// The written part of the file.
+/// The output written so far.
 #[derive(Default)]
 struct Page {
     text: String,
 }
 
 impl Page {
-    /// Writes a comment in lines of its own.
+    /// Writes a wrapped standalone comment.
     fn comment(&mut self, text: &str) {
         let mut line = String::from("#");
         for word in plain(text).split(' ') {
@@ -211,7 +211,7 @@ impl Page {
         self.text.push('\n');
     }
 
-    /// Writes an object. `beside`: comments, with the names of their fields.
+    /// Writes an entry. `beside` maps field names to trailing comments.
     fn entry(
         &mut self,
         file: CentreFile,
@@ -270,7 +270,7 @@ impl Page {
     }
 }
 
-/// The most similar strategy, and the difference to Asterisk.
+/// Returns the closest strategy and a note on how it differs from Asterisk's.
 fn strategy(queue: &Queue) -> (Strategy, String) {
     const ALL: &str = "ringall: all phones ring at once, here one after the other";
     let written = queue.strategy.as_deref().unwrap_or("ringall");
@@ -296,7 +296,7 @@ fn strategy(queue: &Queue) -> (Strategy, String) {
     (strategy, how)
 }
 
-/// The effects that settings without a field have only in Asterisk, one line for each reason.
+/// Describes the settings that have no equivalent, one line per reason.
 fn differences(settings: &BTreeMap<String, String>) -> Vec<String> {
     let mut found: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for (name, value) in settings.iter().filter(|(name, _)| !WITH_FIELD.contains(&&***name)) {
@@ -318,7 +318,7 @@ fn differences(settings: &BTreeMap<String, String>) -> Vec<String> {
     found.into_iter().map(|(why, all)| format!("{}: {why}", all.join(", "))).collect()
 }
 
-/// The phone of an agent, if it is known, and a comment for the field that is named.
+/// Returns an agent's phone, if known, and a comment with the field to attach it to.
 fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static str, String)) {
     let called = agent.interfaces.iter().map(|name| short(name)).collect::<Vec<_>>().join(", ");
     let Some(phone) = &agent.phone else {
@@ -345,9 +345,9 @@ fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static s
     (Some(PhoneEntry { name, site: None }), ("phone", comments.join(", ")))
 }
 
-/// Grades for the penalties of a queue.
+/// Maps a queue's penalties to grades.
 struct Grades {
-    /// Penalties that get grades by their order, because there are too many or they are too high.
+    /// Penalties to be graded by rank because they exceed the grade range. Empty if they all fit.
     ranked: Vec<u32>,
 }
 
@@ -357,7 +357,7 @@ impl Grades {
         Self { ranked: if has_room { Vec::new() } else { penalties.into_iter().collect() } }
     }
 
-    /// Penalty 0 is grade 1, and so on.
+    /// Returns the grade for a penalty. Unless ranked, penalty 0 is grade 1, and so on.
     fn of_penalty(&self, penalty: u32) -> u32 {
         let before = match self.ranked.binary_search(&penalty) {
             Ok(rank) => u32::try_from(rank).unwrap_or(GRADE_MAX),
@@ -366,7 +366,7 @@ impl Grades {
         before.saturating_add(1).min(GRADE_MAX)
     }
 
-    /// The grade of each penalty, unless that is obvious.
+    /// Returns a comment describing the mapping if it is by rank.
     fn changed(&self) -> Option<String> {
         let pair = |penalty: &u32| format!("{penalty} is {}", self.of_penalty(*penalty));
         let pairs: Vec<_> = self.ranked.iter().take(2 * GRADE_MAX as usize).map(pair).collect();
@@ -375,12 +375,12 @@ impl Grades {
     }
 }
 
-/// An id for each name.
+/// Assigns an id to each name.
 fn ids<'a>(kind: &str, names: impl Iterator<Item = &'a str> + Clone) -> BTreeMap<&'a str, String> {
     names.clone().zip(names::ids(kind, names)).collect()
 }
 
-/// A name for people. `id`: the replacement if nothing is left of it.
+/// Sanitises a display name, falling back to `id` if nothing remains.
 fn label(name: &str, id: &str) -> Result<Text<Label>, CentreFileError> {
     let name: String = name.chars().filter(|c| !c.is_control()).collect();
     let mut end = name.len().min(LABEL_BYTES_MAX);
@@ -390,7 +390,7 @@ fn label(name: &str, id: &str) -> Result<Text<Label>, CentreFileError> {
     text(Some(name[..end].trim()).filter(|name| !name.is_empty()).unwrap_or(id))
 }
 
-/// An id or a name that already has the right form.
+/// Parses an id or name that is expected to be valid.
 fn text<T: Parsed>(text: &str) -> Result<Text<T>, CentreFileError> {
     T::parse(text).map(Text).map_err(|why| CentreFileError::Refused { entry: text.into(), why })
 }
@@ -399,7 +399,7 @@ fn seconds(seconds: u64) -> Duration {
     Duration(Millis(seconds.saturating_mul(1_000)).min(DURATION_MAX))
 }
 
-/// A text, cut to fit into a comment.
+/// Truncates text to fit in a comment.
 fn short(text: &str) -> String {
     match text.char_indices().nth(VALUE_CHARS_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),

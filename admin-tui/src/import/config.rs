@@ -1,16 +1,16 @@
-//! Asterisk's configuration files, read as Asterisk reads them (its `main/config.c`).
+//! Parser for Asterisk configuration files, following Asterisk's `main/config.c`.
 //!
 //! ```text
-//! [common](!)               a template: only others are made from it
+//! [common](!)               a template, used only for inheritance
 //! timeout = 18
-//! [sales](common,support)   begins with the settings that these have by now
+//! [sales](common,support)   inherits the settings that these sections have so far
 //! member => PJSIP/203
-//! #include "sales.conf"     goes on in the section that was begun last, here [sales]
-//! [sales](+)                goes on with a section that is there
+//! #include "sales.conf"     continues the most recent section, here [sales]
+//! [sales](+)                appends to an existing section
 //! ```
 //!
-//! A setting can be repeated. All of its values are kept, in order. Files that Asterisk refuses are
-//! refused here, and lines that it ignores are noted. Programs (`#exec`) are never run.
+//! All values of a repeated setting are kept, in order. Files that Asterisk rejects are rejected
+//! here too, and lines that it ignores are reported. `#exec` is never run.
 
 mod comments;
 mod filter;
@@ -25,23 +25,23 @@ use language::tr;
 
 use self::reader::Reader;
 
-/// A line of a file.
+/// A source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Place {
-    /// The file, relative to the folder of the configuration.
+    /// The file, relative to the configuration directory.
     file: Rc<str>,
-    /// From 1.
+    /// One-based line number.
     line: usize,
 }
 
 impl Place {
-    /// The place in the language of the reader.
+    /// Formats the location in the user's language.
     fn words(&self) -> String {
         tr!("{file} line {line}", file = self.file, line = self.line)
     }
 }
 
-/// As comments in a `centre.toml` have it, which are always in English.
+/// Formats in English, for comments in `centre.toml`.
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} line {}", self.file, self.line)
@@ -56,13 +56,13 @@ pub(super) struct Setting {
 }
 
 impl Setting {
-    /// Whether it has this name. Letter case makes no difference.
+    /// Returns whether the setting has this name, ignoring case.
     pub(super) fn is(&self, name: &str) -> bool {
         self.name.eq_ignore_ascii_case(name)
     }
 }
 
-/// A section: `[name]`, with its settings.
+/// A `[name]` section and its settings.
 #[derive(Debug)]
 pub(super) struct Section {
     pub(super) name: String,
@@ -71,43 +71,43 @@ pub(super) struct Section {
 }
 
 impl Section {
-    /// The settings in order, inherited ones first.
+    /// Returns the settings in order, inherited ones first.
     pub(super) fn settings(&self) -> impl DoubleEndedIterator<Item = &Setting> {
         self.settings.iter().map(|setting| &**setting)
     }
 
-    /// The values of a setting, in order.
+    /// Returns all values of a setting, in order.
     pub(super) fn all<'a>(&'a self, name: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
         self.settings().filter(move |setting| setting.is(name)).map(|setting| &*setting.value)
     }
 }
 
-/// The reason why a configuration cannot be read.
+/// An error reading a configuration.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum ConfigError {
-    /// A file exists, but cannot be read.
+    /// A file exists but cannot be read.
     #[error("{}: {error}", .path.display())]
     Unreadable { path: PathBuf, error: io::Error },
-    /// Asterisk does not load it, or it is larger than people write.
+    /// Asterisk would reject the configuration, or it exceeds a size limit.
     #[error("{}: {why}", .place.words())]
     Refused { place: Place, why: String },
 }
 
-/// A file with all its inclusions.
+/// A configuration file with its includes resolved.
 #[derive(Debug, Default)]
 pub(super) struct Config {
     sections: Vec<Section>,
-    /// Lines that were ignored, with the reasons.
+    /// Ignored lines, with reasons.
     pub(super) passed_over: Vec<String>,
 }
 
 impl Config {
-    /// Reads a file of a folder. None: it does not exist.
+    /// Reads file `name` in `folder`. Returns `None` if it does not exist.
     pub(super) fn read(folder: &Path, name: &str) -> Result<Option<Self>, ConfigError> {
         let path = folder.join(name);
         let found = fs::metadata(&path).and_then(|found| match found.is_file() {
             true => Ok(()),
-            // A pipe would never end.
+            // Reading a pipe could block forever.
             false => Err(io::Error::other(tr!("it is not a regular file"))),
         });
         match found {
@@ -120,13 +120,13 @@ impl Config {
         Ok(Some(reader.config))
     }
 
-    /// All sections except templates.
+    /// Returns all sections except templates.
     pub(super) fn sections(&self) -> impl Iterator<Item = &Section> {
         self.sections.iter().filter(|section| !section.is_template)
     }
 }
 
-/// Whether there is no such file, or no such folder.
+/// Returns whether the error means that the file or directory does not exist.
 fn is_missing(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
 }
@@ -135,7 +135,7 @@ fn refused<T>(place: &Place, why: impl Into<String>) -> Result<T, ConfigError> {
     Err(ConfigError::Refused { place: place.clone(), why: why.into() })
 }
 
-/// The text without white space and control characters at its ends.
+/// Trims whitespace and control characters.
 fn strip(text: &str) -> &str {
     text.trim_matches(|c| c <= ' ')
 }

@@ -1,4 +1,4 @@
-//! `quorumcall import`: a `centre.toml` from the configuration of another system.
+//! `quorumcall import`: generates `centre.toml` from another system's configuration.
 //!
 //! ```text
 //! files of Asterisk → sections with settings → queues, agents, phones → centre.toml with comments
@@ -57,12 +57,12 @@ pub struct AsteriskArgs {
 
 #[derive(Debug, Serialize)]
 struct Imported {
-    /// The file that was written. None: the text is printed.
+    /// The file written, or `None` if the text is printed.
     file: Option<String>,
     queues: usize,
     agents: usize,
     phones: usize,
-    /// The file's text.
+    /// The generated TOML.
     toml: String,
 }
 
@@ -88,11 +88,11 @@ impl Printed for Imported {
 }
 
 impl ImportVerb {
-    /// Creates the file, and prints or writes it.
+    /// Generates the file and prints or writes it.
     ///
     /// # Errors
     ///
-    /// The configuration is missing or damaged, or the file cannot be written.
+    /// Fails if the configuration is missing or invalid, or the file cannot be written.
     pub fn run(&self, output: Output) -> Result<String, Failure> {
         let Self::Asterisk(AsteriskArgs { folder, site, out, force }) = self;
         let asterisk = Asterisk::read(folder).map_err(unread)?.ok_or_else(|| {
@@ -147,7 +147,7 @@ fn unread(error: ConfigError) -> Failure {
     Failure::new(code, what, why, remedy)
 }
 
-/// Writes a file. `force`: replaces an existing one.
+/// Writes a file, overwriting an existing one only if `force` is set.
 fn save(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
     let mut options = OpenOptions::new();
     options.write(true);

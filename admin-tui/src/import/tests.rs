@@ -1,4 +1,4 @@
-//! Whole configurations: the parsed content, and the resulting `centre.toml`.
+//! Tests of complete configurations: parsing and the resulting `centre.toml`.
 
 use std::collections::BTreeMap;
 use std::{env, fs};
@@ -18,7 +18,8 @@ use crate::testing::Node;
 
 const PAGE: &str = include_str!("../../../docs/asterisk-import.md");
 
-/// A configuration with a bit of everything, as the `README` of such folders has it.
+/// A configuration that exercises most features, modelled on the `README` of the sample
+/// directories.
 const QUEUES: &str = r#"
 [general]
 persistentmembers = yes
@@ -61,7 +62,7 @@ callerid = "Hai, \"O.\"" <210>
 callerid = (0) 299
 "#;
 
-/// A folder with these files.
+/// Creates a temporary directory with these files.
 pub(super) fn folder(files: &[(&str, &str)]) -> TempDir {
     let folder = TempDir::new().expect("a folder");
     for (name, text) in files {
@@ -77,14 +78,14 @@ fn understood(folder: &Path) -> Asterisk {
     read.expect("a queues.conf")
 }
 
-/// The resulting file, read by the code of `quorumcall apply`.
+/// Generates `centre.toml` and parses it as `quorumcall apply` would.
 fn made(asterisk: &Asterisk) -> (String, CentreFile) {
     let toml = centre::write(asterisk, Path::new("/etc/asterisk"), None).expect("writable");
     let file = CentreFile::parse(&toml).unwrap_or_else(|error| panic!("{error}\n{toml}"));
     (toml, file)
 }
 
-/// The parsed content, in the form in which a real Asterisk reported it.
+/// Returns the parsed configuration in the format of a listing from a real Asterisk.
 fn as_listed(asterisk: &Asterisk) -> Value {
     let queues = asterisk.queues.iter().map(|queue| {
         let members = queue.members.iter().map(|member| {
@@ -129,7 +130,7 @@ fn as_listed(asterisk: &Asterisk) -> Value {
     }))
 }
 
-/// Removes the order of members and the list of default values, which have no meaning.
+/// Normalises a listing by sorting members and dropping the list of defaults.
 fn in_order(mut listed: Value) -> Value {
     for queue in listed["queues"].as_object_mut().expect("queues").values_mut() {
         queue.as_object_mut().expect("a queue").remove("by_default");
@@ -139,8 +140,8 @@ fn in_order(mut listed: Value) -> Value {
     listed
 }
 
-/// Asserts that a `centre.toml` has the listed queues and agents, and in each queue the same agents
-/// first.
+/// Asserts that `file` has the listed queues and agents, with the same agent precedence in each
+/// queue.
 fn is_as_listed(file: &CentreFile, listed: &Value) {
     let queues = listed["queues"].as_object().expect("queues");
     assert_eq!(file.queues.len(), queues.len());
@@ -177,7 +178,7 @@ fn is_as_listed(file: &CentreFile, listed: &Value) {
 }
 
 #[test]
-fn a_configuration_is_understood_as_asterisk_does() {
+fn configuration_is_parsed_like_asterisk() {
     let files = [("queues.conf", QUEUES), ("more/1.conf", MORE), ("pjsip.conf", PHONES)];
     let asterisk = understood(folder(&files).path());
     let member = |interface: &str, penalty: u32, name: Option<&str>| json!({ "interface": interface, "penalty": penalty, "name": name });
@@ -192,7 +193,7 @@ fn a_configuration_is_understood_as_asterisk_does() {
                 "members": [
                     member("PJSIP/210", 12, Some("Orest Hai")),
                     lis,
-                    // The last line of a repeated member counts.
+                    // The last definition of a repeated member wins.
                     member("pjsip/201", 3, None),
                     member("Local/0000777@from-queue/n", 5, None),
                 ],
@@ -239,9 +240,9 @@ fn a_configuration_is_understood_as_asterisk_does() {
 }
 
 #[test]
-fn real_configurations_give_what_asterisk_listed() {
+fn real_configurations_match_asterisk_listings() {
     let Some(root) = env::var_os("QUORUMCALL_ASTERISK_LOGS").map(PathBuf::from) else {
-        // The harness hides what tests that pass print with `eprintln`.
+        // The harness captures `eprintln` output of passing tests.
         let why = "QUORUMCALL_ASTERISK_LOGS names no folder with configurations";
         let _ = writeln!(std::io::stderr(), "skipped: {why}");
         return;
@@ -264,7 +265,7 @@ fn real_configurations_give_what_asterisk_listed() {
 }
 
 #[test]
-fn the_page_has_an_example_that_is_true() {
+fn documented_example_is_accurate() {
     let block = |kind: &str| {
         let start = PAGE.split(&format!("```{kind}\n")).nth(1).expect("a block");
         start.split("```").next().expect("its end")
@@ -276,7 +277,7 @@ fn the_page_has_an_example_that_is_true() {
 }
 
 #[test]
-fn agents_have_the_best_name_there_is() {
+fn agents_get_best_available_name() {
     let queues = "[a]\nmember=Agent/1,0\nmember=Agent/2,0,Two\nmember=SIP/3,0,,,,20\nmember=DAHDI/g0/4\n\
                   member=PJSIP/node-5/sip:5@host\n[b]\nmember=Agent/2,0,Zwei\n";
     let agents =
@@ -303,7 +304,7 @@ fn agents_have_the_best_name_there_is() {
 }
 
 #[test]
-fn agents_have_the_phone_that_rings_for_them() {
+fn agents_are_assigned_their_phones() {
     let queues = "[a]\nmember=PJSIP/1\nmember=PJSIP/2/sip:2@host\nmember=Local/3@agents\n\
                   member=Local/4@agents,0,,PJSIP/desk-4\nmember=Local/5@agents\n\
                   member=PJSIP/+380441234567@trunk\nmember=PJSIP/6@trunk\nmember=PJSIP/one two\n";
@@ -329,7 +330,7 @@ fn agents_have_the_phone_that_rings_for_them() {
 }
 
 #[test]
-fn what_is_made_can_be_applied() {
+fn generated_file_can_be_applied() {
     let node = Node::start();
     let files = [("queues.conf", QUEUES), ("more/1.conf", MORE), ("pjsip.conf", PHONES)];
     let folder = folder(&files);
@@ -346,7 +347,7 @@ fn what_is_made_can_be_applied() {
 }
 
 #[test]
-fn each_strategy_becomes_the_nearest_one() {
+fn each_strategy_maps_to_closest_equivalent() {
     let strategies = [
         ("leastrecent", LongestIdle),
         ("FewestCalls", LeastOccupied),
@@ -367,7 +368,7 @@ fn each_strategy_becomes_the_nearest_one() {
 }
 
 #[test]
-fn numbers_out_of_range_are_put_into_it() {
+fn out_of_range_numbers_are_clamped() {
     let queue = |settings: &str| -> (String, QueueEntry) {
         let queues = format!("[a]\n{settings}\n");
         let (toml, mut file) = made(&understood(folder(&[("queues.conf", &queues)]).path()));
@@ -383,7 +384,7 @@ fn numbers_out_of_range_are_put_into_it() {
 }
 
 #[test]
-fn what_others_wrote_stays_text() {
+fn untrusted_input_is_sanitised() {
     let queues = "[x\"\u{1b}[2J]\nstrategy=a\u{202e}b\nfoo=\u{7}\n[[[queue]]\nmember=PJSIP/\"]\n[я я]\n[ЯЯ]\n";
     let (toml, file) = made(&understood(folder(&[("queues.conf", queues)]).path()));
     assert!(!toml.chars().any(|c| c == '\u{202e}' || (c.is_control() && c != '\n')), "{toml:?}");
@@ -405,7 +406,7 @@ fn run(folder: &Path, more: &[&str], output: Output) -> Result<String, Failure> 
 }
 
 #[test]
-fn the_file_is_printed_or_written_and_replaces_none_unasked() {
+fn output_is_printed_or_written_without_overwriting() {
     let folder = folder(&[("queues.conf", "[sales]\nmember=PJSIP/1\n")]);
     let printed = run(folder.path(), &["--site", "kyiv"], Output::Table).expect("a file");
     assert!(printed.contains("home_site = \"kyiv\""), "{printed}");
@@ -431,7 +432,7 @@ fn the_file_is_printed_or_written_and_replaces_none_unasked() {
 }
 
 #[test]
-fn a_folder_without_a_proper_configuration_is_refused() {
+fn directory_without_valid_configuration_is_rejected() {
     let code = |folder: &Path| run(folder, &[], Output::Table).expect_err("refused").code;
     let empty = folder(&[("pjsip.conf", "")]);
     assert_eq!(code(empty.path()), ErrorCode::FileMissing);
@@ -441,7 +442,7 @@ fn a_folder_without_a_proper_configuration_is_refused() {
     assert_eq!(code(folder(&[("queues.conf/a", "")]).path()), ErrorCode::FileUnreadable);
 }
 
-/// Pieces that form meaningful lines.
+/// Generates input from fragments of valid syntax.
 fn pieces() -> impl Strategy<Value = String> {
     let words = [
         "[",
@@ -504,7 +505,7 @@ proptest! {
     })]
 
     #[test]
-    fn any_text_is_refused_or_makes_a_file_that_can_be_applied(
+    fn arbitrary_input_is_rejected_or_yields_valid_file(
         queues in pieces(),
         phones in pieces(),
         has_section in any::<bool>(),

@@ -1,4 +1,4 @@
-//! Agents by state, and counters over time.
+//! Agent counts by state, and interval statistics.
 
 use std::ops::Deref;
 
@@ -9,7 +9,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-/// Agents by state, for programs and for people.
+/// Agent counts by state, for JSON and table output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
 pub(crate) struct AgentCounts(pub counters::AgentCounts);
@@ -23,12 +23,12 @@ impl Deref for AgentCounts {
 }
 
 impl AgentCounts {
-    /// None: all counts are 0.
+    /// Converts from the API type. `None` yields all zeros.
     pub(crate) fn of(stored: Option<api::AgentCounts>) -> Self {
         Self(counters::AgentCounts::of(stored))
     }
 
-    /// In words: `2 free, 5 busy, 1 not ready, 12 offline`.
+    /// Formats the counts, as in `2 free, 5 busy, 1 not ready, 12 offline`.
     pub(crate) fn words(&self) -> String {
         let counters::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service } =
             self.0;
@@ -48,12 +48,12 @@ impl AgentCounts {
     }
 }
 
-/// Busy agents by what they do, each counted once.
+/// Busy agents by activity, each counted once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct BusyCounts {
-    /// In conversation, in writing, or with a customer on hold.
+    /// In a call or chat, or with a customer on hold.
     pub talking: u32,
-    /// Before an offer, or being connected.
+    /// With a pending offer, or being connected.
     pub ringing: u32,
     pub wrapping_up: u32,
 }
@@ -65,7 +65,7 @@ impl BusyCounts {
     }
 }
 
-/// Counters of a queue or a site over time.
+/// Interval and daily statistics of a queue or site.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct QueueMetrics {
     interval_start_ms: u64,
@@ -76,7 +76,7 @@ pub(crate) struct QueueMetrics {
 }
 
 impl QueueMetrics {
-    /// None: all counts are 0.
+    /// Converts from the stored type. `None` yields all zeros.
     pub(crate) fn of(stored: Option<stored::QueueMetrics>) -> Self {
         let stored::QueueMetrics { interval_start_ms, day_start_ms, interval, previous, today } =
             stored.unwrap_or_default();
@@ -89,28 +89,28 @@ impl QueueMetrics {
         }
     }
 
-    /// Counters of the reporting day.
+    /// Returns the counters for the reporting day.
     pub(crate) fn today(&self) -> &QueueSums {
         self.today.sums()
     }
 
-    /// Counters by which it is judged now.
+    /// Returns the counters that determine the current service level.
     pub(crate) fn now(&self) -> QueueSums {
         QueueSums::lately(self.interval(), self.previous())
     }
 
-    /// Counters of the running interval.
+    /// Returns the counters for the current interval.
     pub(crate) fn interval(&self) -> &QueueSums {
         self.interval.sums()
     }
 
-    /// Counters of the interval before it.
+    /// Returns the counters for the previous interval.
     pub(crate) fn previous(&self) -> &QueueSums {
         self.previous.sums()
     }
 }
 
-/// Counters of an agent over time.
+/// Interval and daily statistics of an agent.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct AgentMetrics {
     interval_start_ms: u64,
@@ -133,13 +133,13 @@ impl AgentMetrics {
         }
     }
 
-    /// Counters of the reporting day.
+    /// Returns the counters for the reporting day.
     pub(crate) fn today(&self) -> &AgentSums {
         self.today.sums()
     }
 }
 
-/// Counters of the calls that agents made to customers, over time.
+/// Interval and daily statistics of outbound calls.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct OutgoingMetrics {
     interval_start_ms: u64,
@@ -162,7 +162,7 @@ impl OutgoingMetrics {
         }
     }
 
-    /// In words: `12, of them 9 reached`.
+    /// Formats today's counts, as in `12, of them 9 reached`.
     pub(crate) fn words(&self) -> String {
         let OutgoingCounters { calls, reached, .. } = self.today;
         tr!("{calls}, of them {reached} reached", calls, reached)
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ratios_are_made_of_the_counters_and_nothing_divides_by_zero() {
+    fn ratios_derive_from_counters_without_dividing_by_zero() {
         let today = stored::QueueCounters {
             offered: 8,
             answered: 6,
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn occupancy_is_handling_of_handling_and_available() {
+    fn occupancy_is_handling_over_handling_plus_available() {
         let today = stored::AgentCounters {
             handling_ms: 3_000,
             available_ms: 1_000,

@@ -1,4 +1,4 @@
-//! The age of an answer, which is shown with it.
+//! The freshness information shown with every response.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -10,47 +10,50 @@ use serde::Serialize;
 use super::{decimal_mark, duration, plain, time, zone};
 use crate::failure::{ErrorCode, Failure};
 
-/// Smallest difference between log time and this machine's clock that is shown.
+/// Skew between log time and the local clock above which it is reported.
 const CLOCK_DIFFERENCE_MS_MIN: u64 = 5_000;
 
-/// The age of an answer, and the state of the node that sent it.
+/// The age of a response and the state of the responding node.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Freshness {
     /// The cluster's name.
     pub cluster: String,
-    /// The node that answered.
+    /// The responding node.
     pub node: u64,
     pub site: String,
-    /// The node's part: leader, follower or learner. Leaderless: it led, and hears no majority any
-    /// more.
+    /// The node's role: `leader`, `follower`, `learner`, or `leaderless` for a leader that has lost
+    /// its quorum.
     pub part: &'static str,
-    /// Raft's term.
+    /// The Raft term.
     pub term: u64,
-    /// The leader. Null: the node knows of none, or hears none now.
+    /// The leader. Null if the node knows of none or cannot currently confirm one.
     pub leader: Option<u64>,
-    /// The last leader that the node heard.
+    /// The last leader known to the node.
     #[serde(skip)]
     pub led: Option<u64>,
-    /// The last index it has applied.
+    /// The last applied log index.
     pub applied: u64,
-    /// Committed entries that it has not applied.
+    /// Number of committed entries not yet applied.
     pub lag: u64,
-    /// Time since it last confirmed that the leader has a quorum. Null: not since it started.
+    /// Time since the node last confirmed that the leader has a quorum. Null if it has not since
+    /// starting.
     pub age_ms: Option<u64>,
-    /// The log time of the answer.
+    /// The log time of the response.
     pub now_ms: u64,
-    /// The time on the clock of this machine when the answer was read.
+    /// Local wall-clock time at which the response was read.
     #[serde(skip)]
     pub read_ms: u64,
-    /// The reason why the node has stopped. Null: it runs.
+    /// Why the node has halted. Null if it is running.
     pub halted: Option<String>,
-    /// Whether the answer comes from an island, and so covers only `site`.
+    /// Whether the response comes from an island and so covers only `site`.
     pub island: bool,
 }
 
 impl Freshness {
-    /// Reads the freshness of an answer. Without it an answer is refused, because it could be of
-    /// any age. From then on, this thread writes times as the clocks of the centre show them.
+    /// Extracts the freshness of a response, and records the centre's time zone for this thread's
+    /// output.
+    ///
+    /// A response without freshness is rejected, because it could be arbitrarily stale.
     pub(crate) fn of(stored: Option<api::Freshness>) -> Result<Self, Failure> {
         let Some(stored) = stored else {
             return Err(incomplete(tr!("does not say how current it is")));
@@ -81,7 +84,7 @@ impl Freshness {
         } = stored;
         let leader = led.filter(|_| decides);
         let wall = SystemTime::now().duration_since(UNIX_EPOCH);
-        // A clock before 1970 is not compared.
+        // Skip the comparison if the clock is before 1970.
         let read_ms = wall.map_or(now_ms, |wall| wall.as_millis() as u64);
         Ok(Self {
             cluster,
@@ -101,23 +104,24 @@ impl Freshness {
         })
     }
 
-    /// The last entry that is known to be committed.
+    /// Returns the last index known to be committed.
     pub(crate) fn committed(&self) -> u64 {
         self.applied.saturating_add(self.lag)
     }
 
-    /// Whether it hears the leader or, on the leader, a quorum. Only then does it know the present
-    /// state.
+    /// Returns whether the node has recently confirmed a leader with a quorum. Only then is its
+    /// state current.
     pub(crate) fn hears_a_leader(&self) -> bool {
         self.leader.is_some() && self.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX)
     }
 
-    /// How far the present is ahead of `now_ms`, which freezes while the node has no quorum.
+    /// Returns how far the present is ahead of `now_ms`, which freezes while the node has no
+    /// quorum.
     pub(crate) fn frozen_ms(&self) -> u64 {
         self.age_ms.filter(|age| *age > CURRENT_MS_MAX).unwrap_or(0)
     }
 
-    /// The line under a table, after a warning if the node has stopped or hears no leader.
+    /// Returns the table footer, preceded by a warning if the node has halted or has no leader.
     pub(crate) fn line(&self) -> String {
         let Self { node, lag, now_ms, read_ms, .. } = self;
         let site = plain(&self.site);
@@ -144,7 +148,7 @@ impl Freshness {
         let warning = match (self.led, self.age_ms) {
             (None, _) => Some(tr!("NO LEADER that node {node} knows of", node)),
             (Some(_), Some(ms)) if ms <= CURRENT_MS_MAX => None,
-            // A leader must hear a majority, and the other nodes must hear the leader.
+            // The leader must reach a quorum, and other nodes must reach the leader.
             (Some(leader), _) if leader == *node => {
                 Some(tr!("STALE: node {node} led, and hears no majority", node))
             }
@@ -176,7 +180,7 @@ impl Freshness {
     }
 }
 
-/// The warning for contacts or states from a node that may lack some. None: it has all.
+/// Returns a warning if the node's contact or agent state records are `incomplete`.
 pub(crate) fn may_lack(incomplete: bool) -> Option<&'static str> {
     incomplete.then(|| {
         tr!("This node lacks some records: a partitioned site is not merged yet, or the node is \
@@ -184,7 +188,7 @@ pub(crate) fn may_lack(incomplete: bool) -> Option<&'static str> {
     })
 }
 
-/// The failure for an answer that lacks what the contract promises.
+/// Returns the failure for a response that lacks a required field.
 pub(crate) fn incomplete(what: &str) -> Failure {
     Failure::new(
         ErrorCode::NodeFailed,
@@ -222,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_says_how_old_it_is_and_of_whom() {
+    fn footer_shows_age_and_source_node() {
         let now = fresh().now_ms;
         assert_eq!(line(fresh(), now), "as of 0.2 s ago, lag 14, follower node 1 (kyiv)\n");
         assert_eq!(
@@ -254,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_to_be_trusted_is_said_first() {
+    fn warnings_precede_footer() {
         let now = fresh().now_ms;
         let halted = api::Freshness {
             halted: Some("its state\u{1b}[2J differs".into()),
@@ -270,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn log_time_that_is_not_the_clocks_is_told() {
+    fn skew_between_log_time_and_clock_is_reported() {
         let now = fresh().now_ms;
         let text = line(fresh(), now + 65_000);
         assert!(
@@ -281,11 +285,11 @@ mod tests {
     }
 
     #[test]
-    fn clocks_are_compared_when_an_answer_is_read_and_not_when_its_plan_has_been() {
+    fn clock_skew_is_measured_at_response_time() {
         let wall = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
         let stored = api::Freshness { now_ms: wall.as_millis() as u64, ..fresh() };
         let mut plan = Freshness::of(Some(stored)).expect("complete");
-        // Somebody has thought about it for 10 s.
+        // The operator spends 10 s reading the plan.
         (plan.now_ms, plan.read_ms) = (plan.now_ms - 10_000, plan.read_ms - 10_000);
         assert!(!plan.line().contains("log time"), "{}", plan.line());
     }

@@ -1,4 +1,4 @@
-//! Durations, times and shares for people.
+//! Human-readable durations, times and percentages.
 
 use acd::metrics::Ratio;
 use jiff::Timestamp;
@@ -7,7 +7,7 @@ use language::{Language, date, fixed, tr};
 
 use super::zone;
 
-/// A duration, in its two largest units: `350ms`, `7.5s`, `1m 23s`, `2h 05m`, `3d 4h`.
+/// Formats a duration in its two largest units: `350ms`, `7.5s`, `1m 23s`, `2h 05m`, `3d 4h`.
 pub(crate) fn duration(ms: u64) -> String {
     let (s, m, h, d) = (ms / 1_000, ms / 60_000, ms / 3_600_000, ms / 86_400_000);
     let [milliseconds, seconds, minutes, hours, days] = ["ms", "s", "m", "h", "d"].map(fixed);
@@ -27,8 +27,8 @@ pub(crate) fn duration(ms: u64) -> String {
     }
 }
 
-/// A time that still grows, rounded down to what a reader would notice, so that a screen seldom changes: to seconds,
-/// from a minute on to ten seconds, and from ten minutes on to minutes.
+/// Rounds a running duration down to limit screen updates: to seconds, to ten seconds from one
+/// minute, and to minutes from ten minutes.
 pub(crate) fn in_steps(ms: u64) -> u64 {
     let step = match ms {
         0..60_000 => 1_000,
@@ -38,7 +38,7 @@ pub(crate) fn in_steps(ms: u64) -> u64 {
     ms / step * step
 }
 
-/// An instant of log time on the clock of the reader, with its offset from UTC: `2027-02-01 12:00:00+02`, or
+/// Formats a log time in the user's time zone with its UTC offset: `2027-02-01 12:00:00+02` or
 /// `2027-02-01 10:00:00Z`.
 pub(crate) fn time(ms: u64) -> String {
     let at = i64::try_from(ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
@@ -49,17 +49,18 @@ pub(crate) fn time(ms: u64) -> String {
         let offset = if offset == Offset::UTC { "Z".to_owned() } else { offset.to_string() };
         format!("{day} {}{offset}", there.strftime("%H:%M:%S"))
     };
-    // No node has a time beyond the year 9999, so only the number is shown.
+    // Times beyond the year 9999 do not occur in practice, so show the raw number.
     at.map_or_else(|| format!("{ms} {}", fixed("ms")), words)
 }
 
-/// An instant before now: `2027-02-01 10:00:00Z, 1m 23s ago`.
+/// Formats a past instant: `2027-02-01 10:00:00Z, 1m 23s ago`.
 pub(crate) fn ago(ms: u64, now_ms: u64) -> String {
     let (time, duration) = (time(ms), duration(now_ms.saturating_sub(ms)));
     tr!("{time}, {duration} ago", time, duration)
 }
 
-/// An instant after now: `2027-02-01 10:00:00Z, in 1m 23s`; one that has passed is due.
+/// Formats a future instant: `2027-02-01 10:00:00Z, in 1m 23s`. An instant that has passed is shown
+/// as due.
 pub(crate) fn ahead(ms: u64, now_ms: u64) -> String {
     let time = time(ms);
     match ms.checked_sub(now_ms) {
@@ -68,7 +69,7 @@ pub(crate) fn ahead(ms: u64, now_ms: u64) -> String {
     }
 }
 
-/// A share: `87.5 %`, or `no data`.
+/// Formats a ratio as `87.5 %`, or `no data`.
 pub(crate) fn percent(ratio: Ratio) -> String {
     ratio.per_mille().map_or_else(
         || tr!("no data").into(),
@@ -76,7 +77,7 @@ pub(crate) fn percent(ratio: Ratio) -> String {
     )
 }
 
-/// The sign between a number and its fraction.
+/// Returns the decimal separator of the current language.
 pub(crate) fn decimal_mark() -> char {
     match Language::current() {
         Language::English => '.',
@@ -84,7 +85,8 @@ pub(crate) fn decimal_mark() -> char {
     }
 }
 
-/// `1 agent`, `2 agents`. The message is that of `{count} agents`.
+/// Formats a count with its noun: `1 agent`, `2 agents`. The translation key is the plural form,
+/// such as `{count} agents`.
 pub(crate) fn one_of(count: u64, one: &str, many: &str) -> String {
     match language::translation(&format!("{{count}} {many}")) {
         Some(message) => message.with(&[], Some(("count", count.into()))),
@@ -97,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_duration_has_its_two_largest_units() {
+    fn duration_shows_two_largest_units() {
         for (ms, text) in [
             (0, "0s"),
             (350, "350ms"),
@@ -117,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_that_grows_changes_in_steps() {
+    fn running_duration_changes_in_steps() {
         for (ms, text) in [
             (350, "0s"),
             (7_549, "7s"),
@@ -132,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn an_instant_is_on_the_clock_of_the_centre_and_programs_get_utc() {
+    fn times_use_centre_zone_but_utc_for_json() {
         let (winter, summer) = (1_801_476_000_000, 1_785_578_400_000);
         zone::note("Europe/Kyiv");
         assert_eq!(time(winter), "2027-02-01 12:00:00+02");
@@ -143,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn an_instant_is_in_utc_without_a_time_zone() {
+    fn times_default_to_utc() {
         assert_eq!(time(1_801_476_000_000), "2027-02-01 10:00:00Z");
         assert_eq!(time(u64::MAX), "18446744073709551615 ms");
         assert_eq!(ago(1_801_476_000_000, 1_801_476_083_000), "2027-02-01 10:00:00Z, 1m 23s ago");
@@ -152,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_of_nothing_is_no_data() {
+    fn empty_ratio_shows_no_data() {
         assert_eq!(percent(Ratio::new(7, 8)), "87.5 %");
         assert_eq!(percent(Ratio::new(0, 0)), "no data");
     }

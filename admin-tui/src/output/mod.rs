@@ -1,8 +1,8 @@
-//! Prints answers: as tables for people, as JSON for programs.
+//! Output formatting: human-readable tables and machine-readable JSON.
 //!
-//! A JSON field keeps its name and its meaning. Fields are added, never renamed. Durations and
-//! times are whole milliseconds (`…_ms`), and unknown values are null. Tables keep their columns where
-//! programs may read them: in files and pipes.
+//! JSON fields are stable: they may be added but are never renamed or redefined. Durations and
+//! times are integer milliseconds (`…_ms`), and unknown values are null. Tables written to files
+//! and pipes keep stable columns.
 
 mod counters;
 mod freshness;
@@ -35,17 +35,17 @@ pub(crate) use zone::{
     of_people as zone_of_people,
 };
 
-/// The answer of a command.
+/// A printable command result.
 pub trait Printed: Serialize {
-    /// The text for people.
+    /// Returns the human-readable form.
     fn table(&self) -> String;
 }
 
-/// The text of an answer.
+/// Formats a result.
 ///
 /// # Errors
 ///
-/// It cannot be written as JSON.
+/// Fails if the result cannot be serialised as JSON.
 pub fn print(answer: &impl Printed, output: Output) -> Result<String, Failure> {
     match output {
         Output::Table | Output::Markdown => Ok(answer.table()),
@@ -53,8 +53,8 @@ pub fn print(answer: &impl Printed, output: Output) -> Result<String, Failure> {
     }
 }
 
-/// A plan that is not carried out yet: in words for people, and for programs as the report that it
-/// would start. `failure`: the reason why nothing will be done.
+/// Formats an unexecuted plan: as `words` for tables, or as its initial `report` for JSON.
+/// `failure` is the reason it will not be executed, if any.
 pub(crate) fn print_plan(
     words: String,
     report: &impl Serialize,
@@ -68,7 +68,7 @@ pub(crate) fn print_plan(
     Ok(Answer { text, failure })
 }
 
-/// An answer for programs.
+/// Formats a result as JSON.
 pub(crate) fn json(answer: &impl Serialize) -> Result<String, Failure> {
     let text = serde_json::to_string_pretty(answer).map_err(|error| {
         Failure::new(
@@ -81,11 +81,11 @@ pub(crate) fn json(answer: &impl Serialize) -> Result<String, Failure> {
     Ok(text::escape_json_controls(&text) + "\n")
 }
 
-/// Writes an answer. A reader that closes early (`| head`) is no failure.
+/// Writes output. A broken pipe, as with `| head`, is not an error.
 ///
 /// # Errors
 ///
-/// Standard output does not take it.
+/// Fails on any other write error.
 pub fn write(text: &str, out: &mut dyn Write) -> Result<(), Failure> {
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(Failure::new(

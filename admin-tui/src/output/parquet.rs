@@ -1,4 +1,4 @@
-//! Answers as Parquet, for DuckDB and other analytic engines.
+//! Parquet export, for DuckDB and other analytics engines.
 
 use std::sync::Arc;
 
@@ -13,8 +13,10 @@ use parquet::schema::types::{Type, TypePtr};
 use super::sheet::{Cell, Heading, Kind, Sheet, seconds};
 
 impl Sheet {
-    /// The sheet as Parquet. The type of a column depends only on its kind, so files of several
-    /// days go together. Times are instants, independent of the sheet's zone.
+    /// Encodes the sheet as Parquet.
+    ///
+    /// A column's type depends only on its kind, so files from different days can be combined.
+    /// Times are instants, independent of the sheet's zone.
     pub(crate) fn to_parquet(&self) -> Result<Vec<u8>, ParquetError> {
         let fields = self.columns.iter().map(field).collect::<Result<_, _>>()?;
         let schema = Arc::new(Type::group_type_builder("report").with_fields(fields).build()?);
@@ -53,7 +55,7 @@ fn field(heading: &Heading) -> Result<TypePtr, ParquetError> {
     field.build().map(Arc::new)
 }
 
-/// Writes the fields of a column. A field is empty if `value` returns None.
+/// Writes a column, with nulls where `value` returns `None`.
 fn write<'a, T: DataType>(
     column: &mut SerializedColumnWriter<'_>,
     cells: impl Iterator<Item = &'a Cell>,
@@ -93,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_parquet_file_has_types_and_empty_fields() {
+    fn parquet_has_typed_nullable_columns() {
         let kinds = [Kind::Text, Kind::Count, Kind::Duration, Kind::Share, Kind::Time];
         let columns = ["text", "count", "duration", "share", "time"].into_iter().zip(kinds);
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();

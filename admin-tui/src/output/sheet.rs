@@ -1,4 +1,4 @@
-//! Answers as files for spreadsheets.
+//! Spreadsheet export.
 
 use std::path::Path;
 
@@ -12,26 +12,27 @@ use rust_xlsxwriter::{DocProperties, ExcelDateTime, Format, Workbook, XlsxError}
 use super::text::without_escapes;
 
 const TIME: &str = "%Y-%m-%d %H:%M:%S";
-/// The comment on a workbook that may lack something.
+/// Document comment for a workbook with incomplete data.
 const INCOMPLETE: &str = "Incomplete: the node that answered lacks some records.";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Cell {
     Nothing,
     Text(String),
-    /// A contact id: text that must not be read as a number or a date, such as Asterisk's `1798296540.10`.
+    /// A contact id, which must not be parsed as a number or date. Asterisk's look like
+    /// `1798296540.10`.
     Id(String),
     Count(u64),
     /// Milliseconds; written as seconds.
     Duration(u64),
-    /// From 0 to 1.
+    /// A ratio from 0 to 1.
     Share(f64),
-    /// Milliseconds since 1970; written in the zone of the sheet.
+    /// Milliseconds since the Unix epoch; written in the sheet's zone.
     Time(u64),
 }
 
 impl Cell {
-    /// Text, or nothing.
+    /// Creates a text cell, or an empty cell for `None`.
     pub(crate) fn text(text: Option<impl Into<String>>) -> Self {
         text.map_or(Self::Nothing, |text| Self::Text(text.into()))
     }
@@ -47,11 +48,11 @@ pub(crate) enum Kind {
     Time,
 }
 
-/// The heading of a column.
+/// A column's name and type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Heading {
     pub name: String,
-    /// The type of all fields that are not empty.
+    /// The type of all non-empty cells.
     pub kind: Kind,
 }
 
@@ -61,12 +62,12 @@ impl Heading {
     }
 }
 
-/// Rows, and the headings of their columns.
+/// A table of typed columns and rows.
 pub(crate) struct Sheet {
     pub columns: Vec<Heading>,
     pub rows: Vec<Vec<Cell>>,
     pub zone: TimeZone,
-    /// Whether something may be missing. Workbooks and Parquet have a place for this.
+    /// Whether data may be missing. Recorded in XLSX and Parquet metadata.
     pub incomplete: bool,
 }
 
@@ -82,7 +83,7 @@ pub enum Separator {
     Tab,
 }
 
-/// The format of a CSV file.
+/// CSV formatting options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CsvStyle {
     pub separator: Separator,
@@ -90,17 +91,18 @@ pub(crate) struct CsvStyle {
     pub byte_order_mark: bool,
 }
 
-/// The format of a file, by the extension of its name.
+/// An export format, determined by the file extension.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SheetKind {
     Csv,
     Xlsx,
-    /// For DuckDB and other analytic engines.
+    /// For DuckDB and other analytics engines.
     Parquet,
 }
 
 impl SheetKind {
-    /// None: another extension. Standard output (`-`) takes CSV.
+    /// Returns the format for `file`, or `None` for an unknown extension. Standard output (`-`)
+    /// uses CSV.
     pub(crate) fn of(file: &Path) -> Option<Self> {
         let ending = file.extension().and_then(|ending| ending.to_str()).map(str::to_lowercase);
         match ending.as_deref() {
@@ -114,8 +116,10 @@ impl SheetKind {
 }
 
 impl Sheet {
-    /// The sheet as CSV, with quotes where they are needed and Windows line ends. Text that a
-    /// spreadsheet would read as a formula gets an apostrophe in front, such as `+380441234567`.
+    /// Encodes the sheet as CSV with minimal quoting and CRLF line endings.
+    ///
+    /// Text that a spreadsheet would parse as a formula, such as `+380441234567`, is prefixed with
+    /// an apostrophe.
     pub(crate) fn to_csv(&self, style: CsvStyle) -> Result<Vec<u8>, csv::Error> {
         let delimiter = match style.separator {
             Separator::Comma => b',',
@@ -161,11 +165,12 @@ impl Sheet {
         }
     }
 
-    /// The sheet as a workbook, whose first row stays in view and filters the others. The same sheet
-    /// gives the same bytes.
+    /// Encodes the sheet as an XLSX workbook with a frozen header row and autofilter. The output is
+    /// deterministic.
     pub(crate) fn to_xlsx(&self) -> Result<Vec<u8>, XlsxError> {
         let mut book = Workbook::new();
-        // Instead of the present time: the date that all parts of the file have.
+        // For reproducibility, use the date that the archive's entries have instead of the current
+        // time.
         let created = ExcelDateTime::from_ymd(1980, 1, 1)?;
         let properties = DocProperties::new().set_creation_datetime(&created);
         book.set_properties(&match self.incomplete {
@@ -205,17 +210,18 @@ impl Sheet {
         book.save_to_buffer()
     }
 
-    /// None: the time is beyond the range of the calendar.
+    /// Converts to civil time in the sheet's zone, or `None` if out of range.
     fn civil(&self, ms: u64) -> Option<DateTime> {
         let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
         Some(self.zone.to_datetime(at))
     }
 }
 
-/// Text that no spreadsheet reads as a formula: an apostrophe precedes what would begin one. A
-/// spreadsheet that expects another separator begins a field in the middle of a text.
+/// Prevents formula injection by inserting an apostrophe wherever a formula could start. This
+/// includes positions after any separator, since a spreadsheet that expects a different one would
+/// start a field there.
 ///
-/// Escape sequences are disarmed, too, because CSV is also read in terminals.
+/// Escape sequences are also neutralised, because CSV is read in terminals too.
 fn harmless(text: &str) -> String {
     let text = without_escapes(text);
     let mut harmless = String::with_capacity(text.len() + 1);
@@ -240,7 +246,7 @@ fn harmless(text: &str) -> String {
     harmless
 }
 
-/// Returns whether a spreadsheet may convert `text` to a number, date, time or truth value.
+/// Returns whether a spreadsheet might convert `text` to a number, date, time or boolean.
 fn resembles_value(text: &str) -> bool {
     const MONTHS: [&str; 12] = [
         "january",
@@ -262,7 +268,7 @@ fn resembles_value(text: &str) -> bool {
             || word.len() >= 3 && MONTHS.iter().any(|month| month.starts_with(word))
     };
     let mut words = text.split(|c: char| !c.is_alphabetic());
-    // A letter in front, as in `t-1`, keeps it text unless it begins a month.
+    // A prefix too short to be a month name, as in `t-1`, keeps it text.
     let is_prefixed = words.clone().next().is_some_and(|word| (1..3).contains(&word.len()));
     matches!(text.as_str(), "true" | "false")
         || text.contains(|c: char| c.is_ascii_digit())
@@ -271,7 +277,7 @@ fn resembles_value(text: &str) -> bool {
 }
 
 fn excel(at: DateTime) -> Result<ExcelDateTime, XlsxError> {
-    // All of them are positive.
+    // These are never negative.
     let [month, day, minute] = [at.month(), at.day(), at.minute()].map(|part| part as u8);
     let day = ExcelDateTime::from_ymd(at.year() as u16, month, day)?;
     day.and_hms(at.hour() as u16, minute, at.second())
@@ -314,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn each_country_gets_numbers_that_its_spreadsheets_read() {
+    fn csv_number_format_follows_style() {
         let plain =
             "a,b,c,d,e\r\n\"Рахунки; \"\"нові\"\"\",1234567,1.5,0.875,2027-02-01 12:00:00\r\n";
         assert_eq!(csv(cells(), CsvStyle::default()), plain);
@@ -325,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn no_text_becomes_a_formula() {
+    fn csv_text_cannot_inject_formula() {
         for text in ["=1+1", "+380441234567", "-1", "@sum(a1)", "\tx"] {
             let told = csv(vec![Cell::Text(text.into())], CsvStyle::default());
             assert!(told.starts_with(&format!("a\r\n'{text}")), "{told:?}");
@@ -333,7 +339,7 @@ mod tests {
         for text in ["1=1", "a-b", "a, b; c", "from=+380441234567; to=+380447654321"] {
             assert_eq!(harmless(text), text);
         }
-        // With the other separator, a spreadsheet reads two fields.
+        // A spreadsheet using the other separator would see two fields.
         assert_eq!(harmless("x;=1+1"), "x;'=1+1");
         assert_eq!(harmless("x, \"@sum(a1)"), "x, \"'@sum(a1)");
         assert_eq!(harmless(" ＝1"), " '＝1");
@@ -370,15 +376,15 @@ mod tests {
     }
 
     #[test]
-    fn no_heading_becomes_a_formula() {
+    fn csv_heading_cannot_inject_formula() {
         let mut sheet = sheet(vec![Cell::Duration(0)]);
-        // A column of a report, for a reason that an agent wrote.
+        // A report column named after a reason entered by an agent.
         sheet.columns[0].name = "not_ready_x;=1+1;y_s".into();
         let bytes = sheet.to_csv(CsvStyle::default()).expect("to memory");
         assert!(bytes.starts_with(b"not_ready_x;'=1+1;y_s\r\n"));
     }
 
-    /// A part of a workbook, which is a zip file of XML.
+    /// Extracts one XML part from a workbook's zip archive.
     fn part(book: &[u8], name: &str) -> String {
         let mut parts = ZipArchive::new(Cursor::new(book)).expect("a zip file");
         let mut text = String::new();
@@ -390,7 +396,7 @@ mod tests {
         #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn what_people_write_is_the_text_of_one_field(text in texts()) {
+        fn arbitrary_text_stays_in_one_field(text in texts()) {
             let cells = |text: &str| vec![Cell::Text(text.to_owned()), Cell::Count(7)];
             let table = csv(cells(&text), CsvStyle::default());
             let mut rows = csv::Reader::from_reader(table.as_bytes());
@@ -402,17 +408,17 @@ mod tests {
 
             let book = sheet(cells(&format!("x{text}"))).to_xlsx().expect("a workbook");
             let texts = part(&book, "xl/sharedStrings.xml");
-            // Two headings and the text, each in two elements, and three tags of the file itself.
+            // Two headings and the text, with four tags each, plus three tags for the file itself.
             prop_assert_eq!(texts.matches('<').count(), 3 * 4 + 3, "{}", texts);
         }
     }
 
     #[test]
-    fn a_workbook_has_text_and_numbers() {
+    fn workbook_has_text_and_number_cells() {
         let book = sheet(cells()).to_xlsx().expect("a workbook");
         let rows = part(&book, "xl/worksheets/sheet1.xml");
         for cell in [
-            // The sixth text, after the headings.
+            // The sixth shared string, after the headings.
             r#"<c r="A2" t="s"><v>5</v></c>"#,
             r#"<c r="B2"><v>1234567</v></c>"#,
             r#"<c r="C2"><v>1.5</v></c>"#,
@@ -424,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn a_workbook_does_not_depend_on_when_it_is_written() {
+    fn workbook_is_reproducible() {
         let book = || sheet(cells()).to_xlsx().expect("a workbook");
         assert_eq!(book(), book());
         let properties = part(&book(), "docProps/core.xml");
@@ -432,7 +438,7 @@ mod tests {
     }
 
     #[test]
-    fn a_workbook_says_that_something_may_be_missing() {
+    fn workbook_records_incomplete_flag() {
         for incomplete in [false, true] {
             let book = Sheet { incomplete, ..sheet(cells()) }.to_xlsx().expect("a workbook");
             let properties = part(&book, "docProps/core.xml");
@@ -441,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ending_says_what_a_file_is() {
+    fn extension_determines_format() {
         let kind = |name: &str| SheetKind::of(Path::new(name));
         assert_eq!(kind("report.CSV"), Some(SheetKind::Csv));
         assert_eq!(kind("a/report.xlsx"), Some(SheetKind::Xlsx));

@@ -1,7 +1,7 @@
-//! Tables whose columns are aligned in any script.
+//! Tables that stay aligned in any writing system.
 //!
-//! At a terminal people read them, and they have to fit. In a file or a pipe, scripts cut them up by lines and columns:
-//! there, each row is one line, and has the columns of all earlier releases, in their order.
+//! On a terminal, tables are fitted to the screen. In files and pipes they are parsed by scripts,
+//! so each row is one line and keeps the columns of all earlier releases, in order.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -10,22 +10,22 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::plain;
 
-/// Largest width of a column in cells. Longer text is cut, with `…`. Ids fit.
+/// Maximum column width in cells, enough for any id. Longer text is truncated with `…`.
 const COLUMN_WIDTH_MAX: usize = 64;
 /// The gap between columns.
 const GAP: &str = "  ";
-/// Cells of a usual terminal, without the last one.
+/// Width of a standard terminal, less the last cell.
 const TABLE_WIDTH_USUAL: usize = 79;
 
-/// Whether programs read the tables of this process.
+/// Whether this process writes machine-readable tables.
 static FOR_PROGRAMS: AtomicBool = AtomicBool::new(false);
 
-/// Chooses who reads the tables of this process: programs, or else people.
+/// Selects machine-readable or human-readable tables for this process.
 pub fn write_tables_for_programs(are_readers: bool) {
     FOR_PROGRAMS.store(are_readers, Ordering::Relaxed);
 }
 
-/// Whether programs read the tables of this process.
+/// Returns whether this process writes machine-readable tables.
 pub(crate) fn are_tables_for_programs() -> bool {
     FOR_PROGRAMS.load(Ordering::Relaxed)
 }
@@ -36,57 +36,60 @@ pub(crate) struct Column {
     right: bool,
     whole: bool,
     folds: bool,
-    /// Whether only programs get it, or only people. None: both.
+    /// Restricts the column to machine-readable (`true`) or human-readable (`false`) output. `None`
+    /// for both.
     for_programs: Option<bool>,
     is_shown: bool,
 }
 
 impl Column {
-    /// Only for people: programs find the same elsewhere in the table.
+    /// Restricts the column to human-readable output, when scripts can find the data in other
+    /// columns.
     pub(crate) const fn for_people(self) -> Self {
         Self { for_programs: Some(false), ..self }
     }
 
-    /// Only for programs: people have no room for it, or find it in another column.
+    /// Restricts the column to machine-readable output, when it would not fit or is redundant on a
+    /// terminal.
     pub(crate) const fn for_programs(self) -> Self {
         Self { for_programs: Some(true), ..self }
     }
 
-    /// Left out for everybody, unless this table needs it.
+    /// Omits the column from all output unless `is_shown`.
     pub(crate) const fn only_if(self, is_shown: bool) -> Self {
         Self { is_shown, ..self }
     }
 
-    /// For lists such as `billing 1, general 2`, and for sentences. If the table is wider than a usual terminal, they
-    /// continue in lines below.
+    /// Lets the column wrap if the table is wider than a standard terminal. For sentences and lists
+    /// such as `billing 1, general 2`.
     pub(crate) const fn of_lists(self) -> Self {
         Self { whole: true, folds: true, ..self }
     }
 }
 
-/// A column of text.
+/// Creates a left-aligned text column.
 pub(crate) const fn left(name: &'static str) -> Column {
     Column { name, right: false, whole: false, folds: false, for_programs: None, is_shown: true }
 }
 
-/// A column of text that is of no use if it is cut. It is as wide as necessary.
+/// Creates a text column that is never truncated.
 pub(crate) const fn whole(name: &'static str) -> Column {
     Column { whole: true, ..left(name) }
 }
 
-/// A column of numbers.
+/// Creates a right-aligned numeric column.
 pub(crate) const fn right(name: &'static str) -> Column {
     Column { right: true, ..left(name) }
 }
 
-/// Rows under a header.
+/// A table with `N` columns.
 pub(crate) struct Table<const N: usize> {
     columns: [Column; N],
     rows: Vec<[String; N]>,
 }
 
 impl<const N: usize> Table<N> {
-    /// A table without rows.
+    /// Creates an empty table.
     pub(crate) fn new(columns: [Column; N]) -> Self {
         Self { columns, rows: Vec::new() }
     }
@@ -100,7 +103,7 @@ impl<const N: usize> Table<N> {
         }));
     }
 
-    /// The text: the header, and a line for each row. Without rows, `nothing`.
+    /// Renders the header and rows, or `nothing` if there are no rows.
     pub(crate) fn text(&self, nothing: &str) -> String {
         self.text_for(are_tables_for_programs(), nothing)
     }
@@ -130,8 +133,8 @@ impl<const N: usize> Table<N> {
         text
     }
 
-    /// The width of each column, 0 for those that are left out. At a terminal, lists get less if the table is too wide,
-    /// but room for each of their items.
+    /// Returns each column's width, 0 if omitted. On a terminal, wrapping columns shrink to fit,
+    /// but not below their longest item.
     fn widths(&self, programs: bool) -> [usize; N] {
         let widest = |width: fn(&str) -> usize| -> [usize; N] {
             std::array::from_fn(|at| match self.columns[at] {
@@ -151,7 +154,7 @@ impl<const N: usize> Table<N> {
         widths
     }
 
-    /// The largest width of a cell in a column, with its name.
+    /// Returns the width of a column's widest cell, including its heading.
     fn widest(&self, column: usize, width: fn(&str) -> usize) -> usize {
         let cells = self.rows.iter().map(|row| width(&row[column]));
         cells.max().unwrap_or(0).max(fixed(self.columns[column].name).width())
@@ -178,7 +181,7 @@ impl<const N: usize> Table<N> {
     }
 }
 
-/// An object's properties, one a line.
+/// An object's properties, one per line.
 #[derive(Default)]
 pub(crate) struct Facts {
     facts: Vec<(String, String)>,
@@ -191,7 +194,7 @@ impl Facts {
         self
     }
 
-    /// The text: names in a column, with the values beside them.
+    /// Renders the names and values in two aligned columns.
     pub(crate) fn text(&self) -> String {
         let width = self.facts.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
         let mut text = String::new();
@@ -205,7 +208,8 @@ impl Facts {
     }
 }
 
-/// Where a line of a cell may end: at a space, but not between a name and its number, as in `billing 1, general 2`.
+/// Returns the wrap points: spaces, except between a name and its number as in
+/// `billing 1, general 2`.
 fn ends(text: &str) -> impl Iterator<Item = usize> {
     let spaces = text.match_indices(' ').map(|(at, _)| at);
     spaces.filter(move |at| {
@@ -214,7 +218,7 @@ fn ends(text: &str) -> impl Iterator<Item = usize> {
     })
 }
 
-/// Splits a text into a line that fits a cell, and the rest.
+/// Splits text into a line of at most `width` cells, if possible, and the remainder.
 fn folded(text: &str, width: usize) -> (&str, &str) {
     if text.width() <= width {
         return (text, "");
@@ -223,14 +227,14 @@ fn folded(text: &str, width: usize) -> (&str, &str) {
     end.map_or((text, ""), |end| (&text[..end], text[end..].trim_start()))
 }
 
-/// The width of the longest part that stays in one line.
+/// Returns the width of the longest unbreakable segment.
 fn longest_part(text: &str) -> usize {
     let starts = std::iter::once(0).chain(ends(text));
     let parts = starts.zip(ends(text).chain([text.len()]));
     parts.map(|(start, end)| text[start..end].trim_start().width()).max().unwrap_or(0)
 }
 
-/// The text, cut to the largest width of a column.
+/// Truncates text to the maximum column width.
 fn cut(text: &str) -> String {
     if text.width() <= COLUMN_WIDTH_MAX {
         return text.to_owned();
@@ -250,7 +254,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn columns_stand_under_each_other_in_any_script() {
+    fn columns_align_in_any_script() {
         let mut table = Table::new([left("NAME"), right("WAITING")]);
         table.row(["Київ".into(), "7".into()]);
         table.row(["電話受付".into(), "1204".into()]);
@@ -267,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cell_cannot_break_the_table() {
+    fn cell_content_cannot_break_table() {
         let mut table = Table::new([left("NAME"), left("STATE")]);
         table.row(["a\nb\u{1b}[2J".into(), String::new()]);
         table.row(["x".repeat(300), "free".into()]);
@@ -281,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_go_on_below_if_the_table_is_too_wide() {
+    fn lists_wrap_when_table_is_too_wide() {
         let mut table = Table::new([left("AGENT"), left("SERVES").of_lists(), left("OUTCOME")]);
         table.row(["anna".into(), "billing 1, general 2".into(), "done".into()]);
         let text = table.text("none");
@@ -296,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn sentences_go_on_below_if_the_table_is_too_wide() {
+    fn sentences_wrap_when_table_is_too_wide() {
         let mut table = Table::new([left("AGENT"), left("THEN").of_lists(), left("OUTCOME")]);
         let then = "offline; 2 conversations go on WITHOUT THE AGENT";
         table.row(["a".repeat(37), then.into(), "planned".into()]);
@@ -311,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_get_a_line_for_each_row_and_columns_that_people_do_not_see() {
+    fn machine_readable_table_has_unwrapped_rows_and_own_columns() {
         let mut table = Table::new([
             left("AGENT"),
             right("CONTACTS").for_programs(),
@@ -330,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn a_column_that_this_table_does_not_need_is_left_out() {
+    fn conditional_column_is_omitted() {
         let text = |is_shown| {
             let mut table = Table::new([left("FROM").only_if(is_shown), left("CONTACT")]);
             table.row(["10:00".into(), "c-1".into()]);
@@ -341,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn facts_stand_beside_their_names() {
+    fn facts_align_with_names() {
         let mut facts = Facts::default();
         facts.fact("id", "kyiv").fact("leader priority", "90").fact("drain", "");
         assert_eq!(facts.text(), "id               kyiv\nleader priority  90\ndrain\n");

@@ -1,12 +1,11 @@
-//! Makes text that others wrote safe for a terminal.
+//! Sanitises untrusted text for terminal output.
 
 use std::borrow::Cow;
 
-/// Replaces a character that a terminal would obey instead of showing it.
+/// Substitute for characters that a terminal would interpret.
 const REPLACEMENT: char = '\u{fffd}';
 
-/// The text without characters that move the cursor, change colours, break lines or turn the
-/// direction of writing.
+/// Replaces characters that move the cursor, change colours, break lines or alter text direction.
 pub(crate) fn plain(text: &str) -> Cow<'_, str> {
     if text.chars().any(is_obeyed) {
         text.chars().map(|c| if is_obeyed(c) { REPLACEMENT } else { c }).collect()
@@ -15,8 +14,8 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Replaces the control characters in `text`, apart from tabs and line ends. A carriage return on its own is replaced,
-/// because it lets later text overwrite the line.
+/// Replaces control characters other than tabs and line endings. A lone carriage return is replaced
+/// too, because it lets later text overwrite the line.
 pub(crate) fn without_escapes(text: &str) -> String {
     let replace = |(at, c): (usize, char)| match c {
         '\t' | '\n' => c,
@@ -27,8 +26,9 @@ pub(crate) fn without_escapes(text: &str) -> String {
     text.char_indices().map(replace).collect()
 }
 
-/// Writes DEL and the C1 controls in a JSON document as `\u` escapes, which `serde_json` does only for C0 controls.
-/// Terminals obey U+009B like `ESC [`. The decoded value is unchanged.
+/// Escapes DEL and C1 controls in a JSON document; `serde_json` escapes only C0 controls.
+///
+/// Terminals interpret U+009B as `ESC [`. The decoded value is unchanged.
 pub(crate) fn escape_json_controls(json: &str) -> String {
     let mut escaped = String::with_capacity(json.len() + 1);
     for c in json.chars() {
@@ -40,8 +40,8 @@ pub(crate) fn escape_json_controls(json: &str) -> String {
     escaped
 }
 
-/// Controls, line and paragraph separators, and the marks with which right-to-left text can make a
-/// line read differently from what it says.
+/// Returns whether `c` is a control character, a line or paragraph separator, or a bidirectional
+/// mark that could disguise text.
 fn is_obeyed(c: char) -> bool {
     c.is_control()
         || matches!(
@@ -55,14 +55,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_terminal_would_obey_is_replaced() {
+    fn terminal_control_characters_are_replaced() {
         assert_eq!(plain("a\u{1b}[2Jb\n\u{202e}c"), "a\u{fffd}[2Jb\u{fffd}\u{fffd}c");
         assert_eq!(plain("\u{9b}31m"), "\u{fffd}31m");
         assert!(matches!(plain("Київ, 電話 🙂"), Cow::Borrowed(_)));
     }
 
     #[test]
-    fn json_keeps_its_value_without_raw_controls() {
+    fn json_escapes_controls_and_keeps_value() {
         let value = "a\u{1b}\u{7f}\u{9b}31m é";
         let json = escape_json_controls(&serde_json::to_string(value).unwrap());
         assert!(!json.contains(char::is_control), "{json:?}");

@@ -1,35 +1,36 @@
-//! The time zone in which people read and write times: the one that they have chosen, or else that of the centre.
-//! Programs get UTC.
+//! The time zone for user input and output: the user's choice, or else the centre's.
+//! Machine-readable output uses UTC.
 
 use std::cell::{Cell, RefCell};
 use std::sync::OnceLock;
 
 use hours::Zone;
 
-/// The zone that the person at this process has chosen. None: that of the centre.
+/// The zone chosen by the user. If unset, the centre's zone applies.
 static CHOSEN: OnceLock<Zone> = OnceLock::new();
 
 thread_local! {
-    /// The zone of the centre, with its name in the last answer that this thread has read.
+    /// The centre's zone and its name, from the last response read on this thread.
     static OF_CENTRE: RefCell<(String, Zone)> = RefCell::new((String::new(), Zone::utc()));
-    /// Whether this thread writes for programs.
+    /// Whether this thread is producing machine-readable output.
     static FOR_PROGRAMS: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Chooses the zone of this process: the one that was asked for, or that of the variable TZ.
+/// Sets the process's zone to `asked`, or else to the `TZ` environment variable.
 pub(crate) fn choose(asked: Option<&Zone>) {
     let of_environment = || -> Option<Zone> {
         let name = std::env::var("TZ").ok()?;
         name.trim_start_matches(':').parse().ok()
     };
     if let Some(zone) = asked.cloned().or_else(of_environment) {
-        // A process chooses once.
+        // Only the first choice takes effect.
         _ = CHOSEN.set(zone);
     }
 }
 
-/// Takes the zone of the centre from an answer. An answer without one changes nothing: nodes of earlier releases name it with
-/// the state of the cluster only. One that this program does not know counts as UTC.
+/// Records the centre's zone from a response. An unknown zone is treated as UTC.
+///
+/// An empty name is ignored, because older nodes send the zone only with the cluster status.
 pub(crate) fn note(name: &str) {
     OF_CENTRE.with_borrow_mut(|(known, zone)| {
         if !name.is_empty() && *known != name {
@@ -39,25 +40,25 @@ pub(crate) fn note(name: &str) {
     });
 }
 
-/// The zone that the person at this process has chosen. None: theirs is that of the centre.
+/// Returns the zone chosen by the user, if any.
 pub(crate) fn chosen() -> Option<Zone> {
     CHOSEN.get().cloned()
 }
 
-/// The zone of times that people write.
+/// Returns the zone in which user input is interpreted.
 pub(crate) fn of_people() -> Zone {
     let of_centre = || OF_CENTRE.with_borrow(|(_, zone)| zone.clone());
     chosen().unwrap_or_else(of_centre)
 }
 
-/// The zone of times that this thread writes.
+/// Returns the zone for this thread's output.
 pub(super) fn shown() -> Zone {
     if FOR_PROGRAMS.get() { Zone::utc() } else { of_people() }
 }
 
-/// Runs something that writes for programs.
+/// Calls `run` with times formatted in UTC, for machine-readable output.
 pub(crate) fn for_programs<T>(run: impl FnOnce() -> T) -> T {
-    /// Restores the readers, also after a panic.
+    /// Restores the previous mode, even on panic.
     struct Restore(bool);
     impl Drop for Restore {
         fn drop(&mut self) {

@@ -1,4 +1,4 @@
-//! What acts of administration have changed, in the words of a centre.toml.
+//! Describes audited changes in terms of `centre.toml` fields.
 
 use std::mem;
 
@@ -20,14 +20,15 @@ use super::difference::{Field, Fields, added, changed, differing};
 use super::object::Object;
 use crate::output::time;
 
-/// The fields that a command has changed. `inverse`: the command that takes it back, or had made what was there.
+/// Returns the fields that `command` changed. `inverse` is the command that undoes it or that
+/// created the previous state.
 pub(crate) fn fields_changed(command: &Command, inverse: &Command, at: LogTime) -> Vec<Field> {
     if let Command::Config(C::PutWebhook { .. } | C::DeleteWebhook { .. }) = command {
         return differing(webhook(inverse), webhook(command));
     }
     if let Command::Config(C::MoveAgent { .. } | C::EndMove { .. }) = command {
         let (mut before, after) = (moved(inverse), moved(command));
-        // What a move does not name stays as it is.
+        // Fields that a move omits are unchanged.
         before.retain(|field, _| after.is_empty() || after.contains_key(field));
         return differing(before, after);
     }
@@ -53,7 +54,7 @@ pub(crate) fn fields_changed(command: &Command, inverse: &Command, at: LogTime) 
     change.map(|change| change.fields).unwrap_or_default()
 }
 
-/// The fields of the webhook that a command makes. None: it removes it.
+/// Returns the fields of the webhook that a command puts. Empty for a deletion.
 fn webhook(command: &Command) -> Fields {
     let Command::Config(C::PutWebhook { config, .. }) = command else { return Fields::new() };
     let WebhookConfig { id: _, url, events, queues, addresses } = config;
@@ -65,7 +66,7 @@ fn webhook(command: &Command) -> Fields {
     fields.map(|(name, value)| (name.to_owned(), value.to_string())).collect()
 }
 
-/// The fields of an agent that a command moves. None: it ends a move.
+/// Returns the agent fields that a move sets. Empty if the command ends a move.
 fn moved(command: &Command) -> Fields {
     let Command::Config(C::MoveAgent { queues, home_site, .. }) = command else {
         return Fields::new();
@@ -80,12 +81,12 @@ fn texts<T: ToString>(all: &[T]) -> Vec<String> {
     all.iter().map(ToString::to_string).collect()
 }
 
-/// Whether a command closes a queue by hand, or reopens it.
+/// Returns whether a command manually closes or reopens a queue.
 fn opens_or_closes(command: &Command) -> bool {
     matches!(command, Command::Config(C::CloseQueue { .. } | C::ReopenQueue { .. }))
 }
 
-/// Until when a queue is closed after a command. None: it is not.
+/// Returns the time until which a command closes a queue, if it does.
 fn closed_until(command: &Command) -> Option<String> {
     match command {
         Command::Config(C::CloseQueue { until, .. }) => Some(time(until.0)),
@@ -93,7 +94,8 @@ fn closed_until(command: &Command) -> Option<String> {
     }
 }
 
-/// The object that a command puts, with defaults for all that it leaves as it is. None: it puts nothing.
+/// Returns the object that a command puts, if any, with defaults for the fields it leaves
+/// unchanged.
 fn object_of(command: &Command) -> Option<Whole> {
     let command = match command {
         Command::Site(SiteCommand::Put { config, .. }) => {
@@ -177,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn an_act_tells_the_old_and_the_new_value_of_each_field() {
+    fn audit_entry_shows_old_and_new_field_values() {
         let queue = |wrap_up: u64| -> WholeQueue {
             let (id, name) = (QueueId::new("billing").unwrap(), Label::new("Billing").unwrap());
             let wrap_up = Millis::seconds(wrap_up);
@@ -206,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_move_tells_the_queues_before_and_after_it() {
+    fn move_shows_queues_before_and_after() {
         let agent = || AgentId::new("olha").unwrap();
         let to = |queue: &str, site: Option<&str>| C::MoveAgent {
             agent: agent(),
@@ -226,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_of_a_webhook_tells_the_old_and_the_new_value_of_each_field() {
+    fn webhook_change_shows_old_and_new_values() {
         let put = |events: &[&str]| C::PutWebhook {
             config: WebhookConfig {
                 id: WebhookId::new("crm").unwrap(),

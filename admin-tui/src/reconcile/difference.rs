@@ -1,4 +1,4 @@
-//! The differences between a running centre and a file, by object and field.
+//! Diffs a running centre against a file, by object and field.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,27 +19,26 @@ use super::running::Running;
 use crate::centre_file::Written;
 use crate::output::one_of;
 
-/// The field with the rules for later hours and reporting days.
+/// Pseudo-field for the rules that generate future opening hours and reporting days.
 const GOES_ON: &str = "goes on by";
 
-/// Characters of these rules that are shown.
+/// Maximum characters of those rules to show.
 const RULES_SHOWN: usize = 60;
 
-/// Instants of a changed list that are shown. The others are counted.
+/// Maximum instants shown from a changed list. The rest are counted.
 const INSTANTS_SHOWN: usize = 3;
 
 #[derive(Clone, Debug)]
 pub(super) struct Change {
     pub object: Object,
     pub what: What,
-    /// Its present revision. 0: it does not exist.
+    /// The current revision, or 0 if the object does not exist.
     pub revision: Revision,
-    /// Fields that change. For a new object, those that differ from the default. For a removed one,
-    /// none.
+    /// The changed fields: the non-default ones for a new object, and none for a removed one.
     pub fields: Vec<Field>,
-    /// The object as it is. None: it is new.
+    /// The current object. `None` if it is new.
     pub before: Option<Whole>,
-    /// The object as it is wanted. None: it is removed.
+    /// The desired object. `None` if it is being removed.
     pub after: Option<Whole>,
 }
 
@@ -50,25 +49,25 @@ pub(super) enum What {
     /// The object is new.
     Added,
     Changed,
-    /// Only the horizon of its compiled times moves. Up to the earlier one, nothing changes.
+    /// Only the horizon of the compiled times is extended; nothing changes before the old horizon.
     Renewed,
     Removed,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Field {
-    /// The name in the file. Entries of tables follow a dot.
+    /// The field's name in the file, dotted for nested tables.
     pub field: String,
-    /// The value, as in the file. Null: there is none.
+    /// The old value as written in the file, or null.
     pub before: Option<String>,
-    /// The new value, likewise.
+    /// The new value as written in the file, or null.
     pub after: Option<String>,
 }
 
-/// `wrap_up: "20s" → "45s"`.
+/// Formats as `wrap_up: "20s" → "45s"`.
 impl fmt::Display for Field {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // All others are names in the file.
+        // Other field names come from the file and are not translated.
         let field = if self.field == GOES_ON { fixed(GOES_ON) } else { self.field.as_str() };
         write!(f, "{field}: ")?;
         match (&self.before, &self.after) {
@@ -80,15 +79,17 @@ impl fmt::Display for Field {
     }
 }
 
-/// All differences, sorted by object. With `prune`, objects that the file lacks are removed, except
-/// the principal who `applies` it.
+/// Returns all differences, sorted by object.
+///
+/// With `prune`, objects missing from the file are removed, except for the principal that `applies`
+/// it.
 pub(super) fn differences(
     wanted: Vec<Whole>,
     running: &Running,
     prune: bool,
     applies: &PrincipalId,
 ) -> Vec<Change> {
-    // A queue comes twice if it refers to a later one. The last one counts.
+    // A queue with a forward reference appears twice. The last occurrence wins.
     let wanted: BTreeMap<Object, Whole> =
         wanted.into_iter().map(|object| (Object::of(&object), object)).collect();
     let mut changes = Vec::new();
@@ -118,12 +119,12 @@ pub(super) fn differences(
     changes
 }
 
-/// Whether an object is the principal who applies the file.
+/// Returns whether `object` is the principal applying the file.
 pub(super) fn is_self(object: &Object, applies: &PrincipalId) -> bool {
     object.kind == Kind::Principal && object.id == applies.as_str()
 }
 
-/// Fields that are shown for every new object, because every file must have them.
+/// Mandatory fields, which are shown for every new object.
 const ALWAYS_TOLD: [&str; 2] = ["home_site", "name"];
 
 pub(super) fn added(object: &Object, after: &Whole) -> Change {
@@ -164,7 +165,7 @@ pub(super) fn changed(
         && reaches_further(before, after, now);
     let what = if is_renewal { What::Renewed } else { What::Changed };
     fields.extend(instants_between(before, after, what, now));
-    // If the hours differ, their rules need no field of their own.
+    // Show the rules only if no other field reveals the change.
     if rules_before != rules_after && fields.is_empty() {
         let (before, after) = (rules_before.map(shortened), rules_after.map(shortened));
         fields.push(Field { field: GOES_ON.into(), before, after });
@@ -179,7 +180,7 @@ pub(super) fn changed(
     })
 }
 
-/// The object with defaults for everything optional.
+/// Returns the object with all optional fields reset to their defaults.
 fn default_of(after: &Whole) -> Option<Whole> {
     Some(match after {
         Whole::Site(site) => {
@@ -207,17 +208,17 @@ fn default_of(after: &Whole) -> Option<Whole> {
     })
 }
 
-/// The fields that differ, by name.
+/// Returns the differing fields, sorted by name.
 fn fields_between(before: Option<&Whole>, after: &Whole) -> Vec<Field> {
     let fields =
         |object: &Whole| Written::of(object).iter().flat_map(Written::fields).collect::<Fields>();
     differing(before.map(fields).unwrap_or_default(), fields(after))
 }
 
-/// The fields of an object with their values as TOML, by name.
+/// An object's field values as TOML, by name.
 pub(super) type Fields = BTreeMap<String, String>;
 
-/// Those that are not the same, by name.
+/// Returns the fields whose values differ, sorted by name.
 pub(super) fn differing(before: Fields, mut after: Fields) -> Vec<Field> {
     let mut found = Vec::new();
     for (field, before) in before {
@@ -232,7 +233,7 @@ pub(super) fn differing(before: Fields, mut after: Fields) -> Vec<Field> {
     found
 }
 
-/// The rules for later hours or reporting days.
+/// Returns the rules that generate future opening hours or reporting days.
 fn goes_on_by(object: &Whole) -> Option<&Rules> {
     match object {
         Whole::Calendar(calendar) => calendar.rules.as_ref(),
@@ -247,7 +248,8 @@ fn shortened(rules: &Rules) -> String {
     if short.len() < text.len() { format!("{short}…") } else { short }
 }
 
-/// Whether compiled times reach further, and are the same up to the earlier end.
+/// Returns whether `after` extends the compiled times of `before` and agrees with them up to the
+/// old horizon.
 fn reaches_further(before: &Whole, after: &Whole, now: LogTime) -> bool {
     match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
@@ -262,11 +264,11 @@ fn reaches_further(before: &Whole, after: &Whole, now: LogTime) -> bool {
     }
 }
 
-/// The changes of long lists of instants: removed ones and new ones.
+/// Returns the instants removed from and added to an object's list of times.
 fn instants_between(before: &Whole, after: &Whole, what: What, now: LogTime) -> Option<Field> {
     let (field, before, after) = match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
-            // The fields already show the new horizon.
+            // The other fields already show the new horizon.
             if what == What::Renewed {
                 return None;
             }
@@ -295,7 +297,7 @@ fn instants_between(before: &Whole, after: &Whole, what: What, now: LogTime) -> 
     (field.before.is_some() || field.after.is_some()).then_some(field)
 }
 
-/// The first few, and the number of the others.
+/// Formats the first few items and a count of the rest.
 fn few(all: &[&String]) -> Option<String> {
     let shown: Vec<_> = all.iter().take(INSTANTS_SHOWN).map(|text| text.as_str()).collect();
     let more = all.len() - shown.len();

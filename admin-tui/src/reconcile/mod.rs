@@ -1,17 +1,17 @@
-//! `quorumcall diff` and `quorumcall apply`: make a running centre match a file.
+//! `quorumcall diff` and `quorumcall apply`: reconcile a running centre with a file.
 //!
 //! ```text
 //! centre.toml → objects ┐
-//!                       ├→ differences (what people see) → waves of steps → sent, one wave
-//! running centre ───────┘                                                   after the other
+//!                       ├→ differences (displayed) → waves of steps → sent wave by wave
+//! running centre ───────┘
 //! ```
 //!
-//! A plan has the revision of each object. If somebody changed the configuration of an object
-//! meanwhile, its command is refused as stale, and the plan stops at the first refusal. The next run
-//! starts from the state of that moment and does not repeat changes that were made.
+//! A plan records each object's revision. If an object's configuration changes concurrently, its
+//! command is rejected as stale and the plan stops at the first rejection. The next run starts from
+//! the current state and does not repeat completed changes.
 //!
-//! Revisions also rise with the state of an object: that of a site does when another one is lost. A
-//! command that is refused for no other reason is sent again, with the present revision.
+//! Revisions also advance on state changes; a site's does when another site is lost. A command
+//! rejected only for that reason is retried with the current revision.
 
 mod acts;
 mod difference;
@@ -55,7 +55,7 @@ use crate::options::Options;
 use crate::output::{Printed, plain, print};
 use crate::terminal::Terminal;
 
-/// Largest file in bytes: as many agents as there can be, with room.
+/// Maximum file size in bytes, ample for the maximum number of agents.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
 pub(crate) fn diff(options: &Options, args: &DiffArgs) -> Result<Answer, Failure> {
@@ -94,7 +94,7 @@ pub(crate) fn apply(
     if !consent.dry_run {
         removal.check(args.removes, consent.yes)?;
         send::check_size(rules, changes.len())?;
-        // The flow would print the whole plan, which may be as long as a roster.
+        // Fail early: the flow would print the whole plan, which may list every agent.
         if !consent.yes && !terminal.is_attended() {
             return Err(Failure::new(
                 ErrorCode::NeedsYes,
@@ -104,7 +104,7 @@ pub(crate) fn apply(
             ));
         }
     }
-    // An operator who gave the number of removals has looked at them.
+    // An operator who passed the number of removals has already reviewed them.
     let most = Some(&removal).filter(|removal| removal.is_most() && args.removes.is_none());
     let proposal = Proposal {
         text: report.table(),
@@ -136,7 +136,7 @@ pub(crate) fn apply(
 struct ApplyPlan {
     report: Report,
     removal: Removal,
-    /// Version of the rules that the cluster goes by.
+    /// The cluster's feature level.
     rules: u32,
     changes: Vec<Change>,
     waves: Vec<Wave>,
@@ -177,7 +177,8 @@ impl ApplyPlan {
     }
 }
 
-/// What the changes would do to customers and agents now. The nodes carry them out on a copy of the centre.
+/// Previews the effect of the changes on customers and agents. A node applies them to a copy of the
+/// state.
 fn consequences(
     conversation: &Conversation,
     changes: &[Change],
@@ -185,7 +186,7 @@ fn consequences(
 ) -> Vec<String> {
     let forecast = Forecast::of(conversation, commands.iter().map(|(_, command)| command));
     let mut words = forecast.as_ref().map(Forecast::words).unwrap_or_default();
-    // Whoever compares need not be allowed to change anything.
+    // A user running `diff` may lack permission to make changes.
     let may = forecast.as_ref().and_then(Forecast::refusal) != Some("not-permitted");
     if let Some(doubt) = uncertain(forecast.as_ref()).filter(|_| may) {
         let refused = forecast.and_then(|forecast| forecast.refused()).map(|at| commands[at].0);
@@ -197,7 +198,8 @@ fn consequences(
     words
 }
 
-/// What the removal of a front end means for good. None: it is another change.
+/// Returns a warning if the change removes an ingress or gateway principal, which invalidates its
+/// certificate permanently.
 fn cut_off(change: &Change) -> Option<String> {
     let (Some(Whole::Principal(gone)), None) = (&change.before, &change.after) else { return None };
     let is_front_end = gone.roles.any_of(Roles::of(&[Role::Ingress, Role::Gateway]));
@@ -209,7 +211,8 @@ fn cut_off(change: &Change) -> Option<String> {
     })
 }
 
-/// The confirmation that a plan needs. `most`: its removals, if a yes is not enough for them.
+/// Returns the confirmation prompt for a plan. `most` holds its removals if they require more than
+/// a yes.
 fn question(report: &Report, most: Option<&Removal>) -> Ask {
     let cluster = plain(report.cluster());
     match most {
@@ -226,7 +229,7 @@ fn question(report: &Report, most: Option<&Removal>) -> Ask {
     }
 }
 
-/// The failure of a plan that was not carried out completely. None: it was.
+/// Returns the failure for a partially applied plan, or `None` if it completed.
 fn failure_of(changes: &[Change], outcomes: &[Outcome]) -> Option<Failure> {
     let failed = outcomes.iter().zip(changes).find_map(|(outcome, change)| match outcome {
         Outcome::Failed { request, error, begun } => Some((*request, error, *begun, change)),
@@ -259,8 +262,8 @@ fn failure_of(changes: &[Change], outcomes: &[Outcome]) -> Option<Failure> {
     Some(Failure { code, what, why, remedy, request })
 }
 
-/// Reads a file, and refuses an empty one: nobody can want a centre like that. With `prune`, a file
-/// with settings alone counts as empty.
+/// Reads a file, rejecting an empty one as a likely mistake. With `prune`, a file with only
+/// settings counts as empty.
 fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
     let read = match path == Path::new(STANDARD_INPUT) {
         true => proto::text_file::read_from(io::stdin().lock(), FILE_BYTES_MAX),

@@ -1,4 +1,4 @@
-//! The names of configured objects.
+//! Identifiers of configuration objects.
 
 use std::fmt;
 
@@ -6,7 +6,7 @@ use acd::config::{self, ChoiceList};
 use language::tr;
 use serde::Serialize;
 
-/// Kinds of configured objects, in the order on the screen.
+/// The kinds of configuration object, in display order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Kind {
@@ -21,7 +21,7 @@ pub(super) enum Kind {
     Principal,
 }
 
-/// The name of a configured object. There is only one `settings` object, which has the id `settings`.
+/// Identifies a configuration object. The singleton settings object has the id `settings`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub(super) struct Object {
     pub kind: Kind,

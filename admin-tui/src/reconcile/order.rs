@@ -1,4 +1,4 @@
-//! The order in which a plan is carried out.
+//! The order in which a plan is applied.
 //!
 //! ```text
 //! sites, skills, calendars
@@ -10,9 +10,9 @@
 //!           → the principal who applies the plan, whose roles may be needed until then
 //! ```
 //!
-//! Each step refers only to objects that earlier steps have created. Between two configurations
-//! without circles, no step makes queues overflow in a circle: a queue gets its new successor when
-//! that one, and all behind it, have theirs.
+//! Each step refers only to objects created by earlier steps. If both configurations are acyclic,
+//! no step creates an overflow cycle: a queue gets its new overflow target only after all queues
+//! downstream have theirs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,15 +28,15 @@ use crate::centre_file::{next_command, queues_named, without_queues};
 /// A step of a plan.
 #[derive(Clone, Debug)]
 pub(super) struct Step {
-    /// The change it belongs to.
+    /// Index of the change that this step belongs to.
     pub change: usize,
-    /// The object after it. None: it is deleted.
+    /// The object after this step. `None` if it is deleted.
     pub wanted: Option<Object>,
 }
 
 impl Step {
-    /// The next command for it in a cluster that goes by these rules, and the object after it. None: there is nothing left
-    /// to do.
+    /// Returns the step's next command at feature level `rules` and the resulting object, or `None`
+    /// if the step is complete.
     pub(super) fn next(
         &self,
         rules: u32,
@@ -51,14 +51,14 @@ impl Step {
     }
 }
 
-/// Steps that do not depend on each other.
+/// Mutually independent steps.
 pub(super) type Wave = Vec<Step>;
 
-/// Queues that would overflow in a circle.
+/// Queues that form an overflow cycle.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Circle(pub Vec<String>);
 
-/// The steps of a plan, in waves that are sent one after the other.
+/// Groups a plan's steps into waves to be sent in sequence.
 pub(super) fn waves(
     changes: &[Change],
     running: &Running,
@@ -88,7 +88,7 @@ pub(super) fn waves(
     Ok(waves)
 }
 
-/// All commands of a plan, each with the number of its change, whatever revisions the objects have.
+/// Returns all commands of a plan, without expected revisions, each with the index of its change.
 pub(super) fn commands(changes: &[Change], rules: u32, waves: &[Wave]) -> Vec<(usize, Command)> {
     let mut objects: Vec<_> = changes.iter().map(|change| change.before.clone()).collect();
     let mut commands = Vec::new();
@@ -113,7 +113,7 @@ fn config_in(object: Option<&Object>) -> Option<&QueueConfig> {
     queue_in(object).map(|queue| &queue.config)
 }
 
-/// First new queues, then all queues in their final form.
+/// Returns waves that first create new queues and then put all queues in their final form.
 fn queue_waves(puts: Wave, changes: &[Change], running: &Running) -> Result<Vec<Wave>, Circle> {
     let depths = depths(changes, running)?;
     let is_new = |step: &Step| changes[step.change].what == What::Added;
@@ -125,7 +125,7 @@ fn queue_waves(puts: Wave, changes: &[Change], running: &Running) -> Result<Vec<
     let mut created = Vec::new();
     let mut by_depth: BTreeMap<usize, Wave> = BTreeMap::new();
     for step in puts {
-        // All steps here create queues.
+        // Every step here puts a queue.
         let Some(queue) = queue_in(step.wanted.as_ref()) else { continue };
         let config = &queue.config;
         if is_new(&step) {
@@ -142,8 +142,7 @@ fn queue_waves(puts: Wave, changes: &[Change], running: &Running) -> Result<Vec<
     Ok([created].into_iter().chain(by_depth.into_values()).collect())
 }
 
-/// The number of queues that a contact passes when it overflows from each queue, in the final
-/// configuration.
+/// Returns the length of each queue's overflow chain in the final configuration.
 fn depths(changes: &[Change], running: &Running) -> Result<BTreeMap<String, usize>, Circle> {
     let mut next: BTreeMap<&str, Option<&str>> = BTreeMap::new();
     let there = running.objects.values().map(|there| Some(&there.whole));
@@ -178,8 +177,8 @@ fn depths(changes: &[Change], running: &Running) -> Result<BTreeMap<String, usiz
     Ok(depths)
 }
 
-/// Deletes first the queues that no other deleted queue names. Queues that name each other lose
-/// their references before they are deleted.
+/// Orders queue deletions so that unreferenced queues go first. Queues that reference each other
+/// have their references removed before deletion.
 fn queue_deletions(deletions: Wave, changes: &[Change]) -> Vec<Wave> {
     let queue = |step: &Step| queue_in(changes[step.change].before.as_ref());
     let config = |step: &Step| queue(step).map(|queue| &queue.config);
@@ -197,7 +196,7 @@ fn queue_deletions(deletions: Wave, changes: &[Change]) -> Vec<Wave> {
             left = stay;
             continue;
         }
-        // Each remaining queue is named by another one.
+        // Every remaining queue is referenced by another.
         let freed = stay.iter().filter_map(|step| {
             let wanted = Some(without_queues(queue(step)?.clone()).into());
             Some(Step { change: step.change, wanted })

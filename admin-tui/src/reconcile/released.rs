@@ -1,4 +1,4 @@
-//! Clusters that go by rules older than version 4: their nodes tell an object in parts.
+//! Compatibility with clusters below feature level 4, whose nodes report objects in parts.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use proto::api::v1::configured_object::{self as configured, Object as Wire};
 use proto::stored::v1 as stored;
 use stored::config_command::put;
 
-/// The objects with all their parts, as newer clusters tell them.
+/// Assembles the parts into whole objects, as newer clusters report them.
 pub(super) fn wholes(
     told: Vec<api::ConfiguredObject>,
     parts: api::GetRulesResponse,

@@ -1,8 +1,8 @@
-//! Confirmation of a plan that removes most objects of a kind.
+//! Extra confirmation for plans that remove most objects of a kind.
 //!
-//! Scripts use `--yes` all the time, and a file may be cut off, generated from nothing, or the
-//! wrong one. Such a plan therefore needs its own number: an operator who writes it has looked at
-//! this plan.
+//! Scripts routinely pass `--yes`, and a file may be truncated, generated from empty input, or
+//! simply the wrong one. Such a plan therefore requires its removal count, which shows that the
+//! operator has reviewed it.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -17,15 +17,16 @@ use crate::failure::{ErrorCode, Failure};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Removal {
-    /// Removed objects of all kinds.
+    /// Total number of removed objects.
     count: usize,
-    /// Kinds that lose more than half of their objects, with the removed number and the whole. If
-    /// more than half of all objects go, so does more than half of a kind.
+    /// Kinds that lose more than half of their objects, with the removed and total counts. Removing
+    /// more than half of all objects implies at least one such kind.
     most: Vec<(Kind, usize, usize)>,
 }
 
 impl Removal {
-    /// `applies`: the principal who is never removed, and so does not count.
+    /// Counts the removals in a plan. The principal that `applies` it is never removed and is not
+    /// counted.
     pub(super) fn of(changes: &[Change], running: &Running, applies: &PrincipalId) -> Self {
         let mut removed: BTreeMap<Kind, usize> = BTreeMap::new();
         for change in changes.iter().filter(|change| change.what == What::Removed) {
@@ -40,21 +41,21 @@ impl Removal {
         Self { count, most: most.collect() }
     }
 
-    /// Whether a yes is not enough to confirm it.
+    /// Returns whether the plan needs more than a yes to confirm.
     pub(super) fn is_most(&self) -> bool {
         !self.most.is_empty()
     }
 
-    /// The words that confirm it at a terminal.
+    /// Returns the phrase that confirms the plan interactively.
     pub(super) fn words(&self) -> String {
         format!("remove {}", self.count)
     }
 
-    /// Checks the number that a script gives with `--removes`, with or without `--yes`.
+    /// Checks the count passed as `--removes`, with or without `--yes`.
     ///
     /// # Errors
     ///
-    /// The number is wrong, or is missing where `--yes` is not enough.
+    /// Fails if the count is wrong, or is missing where `--yes` is insufficient.
     pub(super) fn check(&self, said: Option<usize>, yes: bool) -> Result<(), Failure> {
         let why = match said {
             Some(said) if said != self.count => {
@@ -76,11 +77,11 @@ impl Removal {
     }
 }
 
-/// The kinds that lose most of their objects: `118 of 120 agents, 5 of 6 queues`.
+/// Lists the kinds that lose most of their objects: `118 of 120 agents, 5 of 6 queues`.
 impl fmt::Display for Removal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = self.most.iter().map(|(kind, gone, all)| match kind {
-            // They are never removed.
+            // Settings are never removed.
             Kind::Settings => tr!("settings").to_owned(),
             Kind::Site => tr!("{gone} of {all} sites", gone, all),
             Kind::Skill => tr!("{gone} of {all} skills", gone, all),

@@ -10,7 +10,7 @@ use super::send;
 use crate::cli::{Outcome, OutcomeError};
 use crate::output::{Freshness, Printed, plain};
 
-/// Width of the column with the outcomes.
+/// Width of the outcome column.
 const OUTCOME_WIDTH: usize = 12;
 
 /// The differences between a centre and a file, with the outcome of each.
@@ -21,11 +21,11 @@ pub(super) struct Report {
     summary: Summary,
     /// Sorted by object.
     changes: Vec<Row>,
-    /// What the plan would do to customers and agents, in words.
+    /// Human-readable effects of the plan on customers and agents.
     consequences: Vec<String>,
-    /// Objects that --prune does not remove.
+    /// Objects that `--prune` does not remove.
     kept: Vec<Object>,
-    /// Kinds that lose most of their objects, in words. Empty: there are none.
+    /// Describes the kinds that lose most of their objects. Empty if there are none.
     #[serde(skip)]
     most_go: String,
 }
@@ -37,9 +37,9 @@ struct Summary {
     changed: u64,
     renewed: u64,
     removed: u64,
-    /// Changes that were made.
+    /// Changes that were applied.
     done: u64,
-    /// Changes that were not made, or whose outcome is unknown.
+    /// Changes that were not applied or whose outcome is unknown.
     not_done: u64,
 }
 
@@ -47,9 +47,9 @@ struct Summary {
 struct Row {
     kind: Kind,
     id: String,
-    /// added, changed, renewed, removed.
+    /// One of `added`, `changed`, `renewed` or `removed`.
     change: What,
-    /// The revision that the plan is made from. 0: the object does not exist.
+    /// The revision that the plan is based on, or 0 if the object does not exist.
     revision: u64,
     fields: Vec<Field>,
     #[serde(flatten)]
@@ -57,7 +57,7 @@ struct Row {
 }
 
 impl Report {
-    /// The report of a plan.
+    /// Creates the report for a plan that has not been applied yet.
     pub(super) fn planned(
         freshness: Freshness,
         file: String,
@@ -102,12 +102,12 @@ impl Report {
         }
     }
 
-    /// Whether the centre differs from the file. Hours that could reach further do not count.
+    /// Returns whether the centre differs from the file, ignoring mere renewals of compiled times.
     pub(super) fn has_drifted(&self) -> bool {
         self.changes.iter().any(|row| row.change != What::Renewed)
     }
 
-    /// The number of changes, in words: `2 added, 1 removed`.
+    /// Summarises the changes, as in `2 added, 1 removed`.
     pub(super) fn summary(&self) -> String {
         let Summary { added, changed, renewed, removed, .. } = self.summary;
         let parts = [
@@ -120,14 +120,14 @@ impl Report {
         parts.map(|(_, part)| part).collect::<Vec<_>>().join(", ")
     }
 
-    /// The cluster's name.
+    /// Returns the cluster's name.
     pub(super) fn cluster(&self) -> &str {
         &self.freshness.cluster
     }
 }
 
 impl Row {
-    /// The outcome for people. Capitals mark outcomes that need attention.
+    /// Returns the human-readable outcome, in upper case if it needs attention.
     fn outcome(&self) -> String {
         match self.outcome.as_str() {
             "planned" => String::new(),
@@ -137,7 +137,7 @@ impl Row {
         }
     }
 
-    /// `width`: that of the column with the outcomes.
+    /// Appends the row to `text`. `width` is the width of the outcome column.
     fn write(&self, text: &mut String, width: usize) {
         let sign = match self.change {
             What::Added => '+',
@@ -156,7 +156,7 @@ impl Row {
             let code = if code.is_empty() { String::new() } else { format!("{code}: ") };
             *text += &format!("    {}{told}\n", plain(&code));
         }
-        // Only a plan shows the fields.
+        // Fields are shown only in a plan.
         if self.outcome.as_str() != "planned" {
             return;
         }

@@ -18,7 +18,7 @@ use super::released;
 use crate::failure::Failure;
 use crate::output::{Freshness, incomplete};
 
-/// Most objects that a centre can have.
+/// Maximum number of objects in a centre.
 const OBJECTS_MAX: usize = limits::SITES_MAX
     + limits::SKILLS_MAX
     + limits::CALENDARS_MAX
@@ -29,16 +29,16 @@ const OBJECTS_MAX: usize = limits::SITES_MAX
     + 2;
 
 pub(super) struct Running {
-    /// The age of the data.
+    /// The freshness of the data.
     pub freshness: Freshness,
-    /// The time from which local hours are compiled.
+    /// The reference time for compiling local opening hours.
     pub now: LogTime,
-    /// Version of the rules that the cluster goes by.
+    /// The cluster's feature level.
     pub rules: u32,
     pub objects: BTreeMap<Object, Configured>,
 }
 
-/// A configured object with all its fields.
+/// A complete configuration object and its revision.
 pub(super) struct Configured {
     pub revision: Revision,
     pub whole: Whole,
@@ -67,8 +67,8 @@ impl Running {
         let mut told = ask(&client).await?;
         let mut rules = None;
         if !told.iter().any(|told| matches!(told.object, Some(Wire::Whole(_)))) {
-            // What is configured beside the objects comes second: if somebody changes a part in between, the revision of its
-            // object is higher than the one read before, and a command that expects that one is refused.
+            // Read the parts after the objects. A concurrent change to a part then leaves us with
+            // an outdated object revision, so a command that expects it is rejected.
             let parts = client.ask(api::GetRulesRequest {}).await?;
             rules = Some(parts.version);
             told = released::wholes(told, parts);

@@ -1,4 +1,4 @@
-//! Carries out a plan.
+//! Executes a plan.
 
 use acd::command::Command;
 use acd::config::Object;
@@ -17,37 +17,37 @@ use super::running::Running;
 use crate::cli::Sent;
 use crate::failure::{ErrorCode, Failure};
 
-/// Commands in flight at one time. They do not depend on each other. One after the other, a roster
-/// of 10,000 would take a quarter of an hour over a WAN.
+/// Maximum number of independent commands in flight. Sent serially over a WAN, 10,000 agents would
+/// take 15 minutes.
 const IN_FLIGHT: usize = 32;
 
-/// The most times that a command is sent again with another revision. Each time, something has
-/// raised the revision between a read and the command that followed.
+/// Maximum retries of a command whose object's revision advanced between the read and the command.
 pub(super) const REPEATS_MAX: usize = 3;
 
 #[derive(Debug)]
 pub(super) enum Outcome {
-    /// The change was made.
+    /// The change was applied.
     Done {
-        /// The last request for it.
+        /// The last request sent for the change.
         request: RequestId,
-        /// The new revision of the object. None: it was deleted.
+        /// The object's new revision. `None` if it was deleted.
         revision: Option<Revision>,
     },
-    /// The change was made in part: a new queue does not name others yet, or an older cluster lacks a part of the object.
+    /// The change was partly applied: a new queue lacks its references, or an older cluster lacks
+    /// part of the object.
     Begun {
-        /// The last request for it.
+        /// The last request sent for the change.
         request: RequestId,
     },
-    /// The change was not made, or only in part, or its outcome is unknown.
+    /// The change failed wholly or partly, or its outcome is unknown.
     Failed {
-        /// The last request for it.
+        /// The last request sent for the change.
         request: RequestId,
         error: ClientError,
-        /// Whether a part of it was made.
+        /// Whether part of the change was applied.
         begun: bool,
     },
-    /// The change was not tried.
+    /// The change was not attempted.
     NotTried,
 }
 
@@ -71,8 +71,10 @@ pub(super) fn check_size(rules: u32, changes: usize) -> Result<(), Failure> {
     ))
 }
 
-/// Sends the steps of a plan, wave by wave, until one fails. Reports to `progress` how many are
-/// done, each time some are. `rules`: the version of the rules that the cluster goes by.
+/// Sends a plan wave by wave, stopping at the first failure.
+///
+/// Calls `progress` with the completed and total counts after each batch. `rules` is the cluster's
+/// feature level.
 pub(super) async fn send(
     client: Client,
     changes: &[Change],
@@ -88,8 +90,8 @@ pub(super) async fn send(
     let mut outcomes: Vec<Outcome> = changes.iter().map(|_| Outcome::NotTried).collect();
     let mut done = 0;
     for steps in waves.iter().flat_map(|wave| wave.chunks(IN_FLIGHT)) {
-        // Older clusters take several commands for an object. Each waits for the answer to the one before, because a
-        // later answer must not hide a refusal.
+        // Older clusters need several commands per object. Send them one at a time, so that a later
+        // reply cannot mask a rejection.
         loop {
             let steps: Vec<&Step> =
                 steps.iter().filter(|step| sender.next(step).is_some()).collect();
@@ -121,26 +123,26 @@ pub(super) async fn send(
     outcomes
 }
 
-/// Sends commands with the revisions that their objects have.
+/// Sends commands with the current revisions of their objects.
 struct Sender<'a> {
     client: Client,
     changes: &'a [Change],
     reason: Option<&'a Label>,
     rules: u32,
-    /// The last known revision of the object of each change.
+    /// The last known revision of each change's object.
     revisions: Vec<Revision>,
-    /// The object of each change as the plan has left it so far.
+    /// Each change's object after the commands applied so far.
     objects: Vec<Option<Object>>,
 }
 
 impl Sender<'_> {
-    /// The next command for a step, and the object after it. None: there is nothing left to do.
+    /// Returns a step's next command and the resulting object, or `None` if the step is complete.
     fn next(&self, step: &Step) -> Option<(Command, Option<Object>)> {
         let there = self.objects[step.change].as_ref();
         step.next(self.rules, there, Some(self.revisions[step.change]))
     }
 
-    /// Notes that the next command for a step was carried out.
+    /// Records that a step's next command was applied.
     fn note(&mut self, step: &Step, reply: &Reply, request: RequestId) -> Outcome {
         let change = step.change;
         if let Some((_, left)) = self.next(step) {
@@ -159,8 +161,8 @@ impl Sender<'_> {
         }
     }
 
-    /// Sends the next commands for steps that do not depend on each other. Those that are refused as stale are sent
-    /// again if their objects are still configured as the plan has left them.
+    /// Sends the next command of each of the independent `steps`. A command rejected as stale is
+    /// retried if its object's configuration is unchanged.
     async fn send(&mut self, steps: &[&Step]) -> Vec<Sent> {
         let mut sent = self.send_once(steps.iter().copied()).await;
         let mut stale: Vec<usize> = (0..steps.len()).collect();
@@ -169,7 +171,7 @@ impl Sender<'_> {
             if stale.is_empty() {
                 break;
             }
-            // Without an answer, the refusals stand.
+            // If the read fails, the rejections stand.
             let Ok(running) = Running::read(self.client.clone()).await else { break };
             stale.retain(|at| {
                 let change = steps[*at].change;
@@ -189,7 +191,8 @@ impl Sender<'_> {
         sent
     }
 
-    /// Sends each command under a new request id: with another revision it is another command.
+    /// Sends each command with a new request id, since a different revision makes it a different
+    /// command.
     async fn send_once<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<Sent> {
         let commands: Vec<_> = steps.filter_map(|step| Some(self.next(step)?.0)).collect();
         let sent =

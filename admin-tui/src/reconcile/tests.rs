@@ -16,13 +16,13 @@ use crate::testing::{ADMIN, Fault, Node, Ran, principal, run_as};
 
 const REFERENCE: &str = include_str!("../../../docs/centre-file.md");
 
-/// The example in the reference.
+/// Returns the example from the reference documentation.
 fn example() -> String {
     let toml = REFERENCE.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next());
     toml.expect("an example").to_owned()
 }
 
-/// The smallest file with two queues that name each other.
+/// A minimal file with two queues that reference each other.
 const TWO_QUEUES: &str = r#"
 [[site]]
 id = "kyiv"
@@ -48,7 +48,7 @@ home_site = "kyiv"
 queues = { a = 1 }
 "#;
 
-/// Replaces the centre by a new one that goes by a version of the rules.
+/// Replaces the centre with a new one at feature level `rules`.
 fn begin_anew(node: &Node, rules: u32) {
     node.inside().centre = Centre::new();
     let cluster = Label::new("Old").expect("a label");
@@ -68,7 +68,7 @@ fn diff_file(node: &Node, content: &str, args: &[&str]) -> Ran {
     node.run(&[&["diff", "-f", path.to_str().expect("UTF-8")], args].concat())
 }
 
-/// Applies a file, and removes the objects that it lacks, however many they are.
+/// Applies a file with `--prune`, confirming any number of removals.
 fn prune(node: &Node, content: &str, args: &[&str]) -> Ran {
     let plan = diff_file(node, content, &["--prune", "-o", "json"]).ok().json();
     let removes = plan["summary"]["removed"].to_string();
@@ -82,7 +82,7 @@ fn overflow_of(node: &Node, queue: &str) -> Overflow {
 }
 
 #[test]
-fn a_file_is_applied_and_applied_again_changes_nothing() {
+fn apply_is_idempotent() {
     let node = Node::start();
     let plan = diff_file(&node, &example(), &[]).ok();
     assert!(plan.out.contains("+ queue billing\n"), "{}", plan.out);
@@ -115,7 +115,7 @@ fn a_file_is_applied_and_applied_again_changes_nothing() {
 }
 
 #[test]
-fn cities_serve_alone_in_a_new_centre_and_not_in_one_that_was_upgraded() {
+fn island_mode_defaults_on_only_for_new_centres() {
     let more = format!("{TWO_QUEUES}[[site]]\nid = \"lviv\"\nname = \"Lviv\"\n");
     for (founded_by, after) in [(4, Some(Millis::seconds(10))), (3, None)] {
         let node = Node::start();
@@ -137,7 +137,7 @@ fn cities_serve_alone_in_a_new_centre_and_not_in_one_that_was_upgraded() {
 }
 
 #[test]
-fn a_change_is_told_field_by_field() {
+fn changes_are_reported_field_by_field() {
     let node = Node::start();
     apply_file(&node, &example(), &[]).ok();
     let changed = example()
@@ -186,7 +186,7 @@ fn a_change_is_told_field_by_field() {
 }
 
 #[test]
-fn what_a_file_does_not_name_stays_unless_it_is_pruned() {
+fn unlisted_objects_remain_unless_pruned() {
     let node = Node::start();
     apply_file(&node, &example(), &[]).ok();
     apply_file(&node, TWO_QUEUES, &[]).ok();
@@ -205,7 +205,7 @@ fn what_a_file_does_not_name_stays_unless_it_is_pruned() {
 }
 
 #[test]
-fn queues_that_go_may_name_each_other() {
+fn mutually_referencing_queues_can_be_pruned() {
     let node = Node::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     let nothing = "[[site]]\nid = \"kyiv\"\nname = \"Київ\"\n";
@@ -213,7 +213,7 @@ fn queues_that_go_may_name_each_other() {
     assert_eq!(node.inside().centre.counts(), (0, 0, 0, 1));
 }
 
-/// A centre with this many agents.
+/// Returns `TWO_QUEUES` with `count` additional agents.
 fn with_agents(count: usize) -> String {
     let agent =
         |n| format!("[[agent]]\nid = \"agent-{n}\"\nname = \"{n}\"\nhome_site = \"kyiv\"\n");
@@ -221,7 +221,7 @@ fn with_agents(count: usize) -> String {
 }
 
 #[test]
-fn a_file_that_names_nothing_is_refused_before_anybody_is_asked() {
+fn empty_file_is_rejected_before_connecting() {
     let node = Node::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     let settings = "[settings]\norphan_after = \"9m\"\n";
@@ -241,10 +241,10 @@ fn a_file_that_names_nothing_is_refused_before_anybody_is_asked() {
 }
 
 #[test]
-fn a_yes_is_too_little_to_remove_most_of_something() {
+fn mass_removal_needs_more_than_yes() {
     let node = Node::start();
     apply_file(&node, &with_agents(7), &[]).ok();
-    // Like a file that was cut off because the disk was full.
+    // Simulates a file truncated by a full disk.
     let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
     assert!(plan.out.contains("\n7 removed: 7 of 8 agents GO\n"), "{}", plan.out);
     let refused = apply_file(&node, TWO_QUEUES, &["--prune", "--reason", "weekly"]);
@@ -256,7 +256,7 @@ fn a_yes_is_too_little_to_remove_most_of_something() {
     assert!(another.err.contains("removes 7, not 6"), "{}", another.err);
     assert_eq!(node.inside().centre.counts(), (0, 8, 2, 1));
 
-    // First less than half, as on any other day, then as many as intended.
+    // First a routine removal of less than half, then a mass removal with the right count.
     apply_file(&node, &with_agents(4), &["--prune"]).ok();
     assert_eq!(node.inside().centre.counts(), (0, 5, 2, 1));
     apply_file(&node, TWO_QUEUES, &["--prune", "--removes", "4"]).ok();
@@ -264,7 +264,7 @@ fn a_yes_is_too_little_to_remove_most_of_something() {
 }
 
 #[test]
-fn a_file_that_was_cut_off_removes_no_small_centre_either() {
+fn truncated_file_cannot_prune_small_centre() {
     let node = Node::start();
     apply_file(&node, &with_agents(2), &[]).ok();
     assert_eq!(node.inside().centre.counts(), (0, 3, 2, 1));
@@ -278,18 +278,18 @@ fn a_file_that_was_cut_off_removes_no_small_centre_either() {
 }
 
 #[test]
-fn the_only_front_end_is_not_removed_with_a_yes_either() {
+fn removing_only_ingress_needs_more_than_yes() {
     let node = Node::start();
     let edge = "[[principal]]\nid = \"edge-kyiv\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";
     apply_file(&node, &format!("{TWO_QUEUES}\n{edge}"), &[]).ok();
-    // The file ends before its last section. The principal who applies it is kept in any case.
+    // The file lacks its last section. The applying principal is always kept.
     let refused = apply_file(&node, TWO_QUEUES, &["--prune"]);
     assert_eq!(refused.error(), "E-REMOVALS");
     assert!(refused.err.contains("1 of 1 principals"), "{}", refused.err);
 }
 
 #[test]
-fn whoever_removes_most_of_something_at_a_terminal_writes_how_much() {
+fn interactive_mass_removal_requires_typing_count() {
     struct Says(&'static str, String);
 
     impl Terminal for Says {
@@ -323,7 +323,7 @@ fn whoever_removes_most_of_something_at_a_terminal_writes_how_much() {
 }
 
 #[test]
-fn what_is_in_use_is_not_pruned_and_what_uses_it_is_named() {
+fn object_in_use_is_not_pruned_and_user_is_named() {
     let node = Node::start();
     let add = SiteCommand::AddNode { site: SiteId::new("lviv").expect("a slug") };
     apply_file(&node, &example(), &[]).ok();
@@ -341,7 +341,7 @@ fn what_is_in_use_is_not_pruned_and_what_uses_it_is_named() {
 }
 
 #[test]
-fn queues_change_places_without_a_circle_on_the_way() {
+fn overflow_chain_is_reordered_without_transient_cycle() {
     let node = Node::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     assert_eq!(overflow_of(&node, "a"), Overflow::Queue(QueueId::new("b").expect("a slug")));
@@ -360,7 +360,7 @@ fn queues_change_places_without_a_circle_on_the_way() {
     assert!(refused.err.contains("a → b → c → a"), "{}", refused.err);
 }
 
-/// The arguments of `quorumcall apply -f FILE`.
+/// Returns the parsed arguments of `quorumcall apply -f FILE`.
 fn arguments(node: &Node, content: &str) -> (Options, ApplyArgs) {
     use clap::Parser;
     let path = node.file("centre.toml", content);
@@ -373,7 +373,7 @@ fn arguments(node: &Node, content: &str) -> (Options, ApplyArgs) {
 }
 
 #[test]
-fn nothing_changes_without_a_yes() {
+fn nothing_changes_without_confirmation() {
     struct Asked {
         attended: bool,
         answer: bool,
@@ -410,7 +410,7 @@ fn nothing_changes_without_a_yes() {
 }
 
 #[test]
-fn a_plan_stops_where_the_operator_may_not_go_on() {
+fn apply_stops_at_first_unauthorised_change() {
     let node = Node::start();
     let supervisor = "[[principal]]\nid = \"petro\"\nroles = [\"supervisor\"]\n";
     apply_file(&node, supervisor, &[]).ok();
@@ -425,7 +425,7 @@ fn a_plan_stops_where_the_operator_may_not_go_on() {
 }
 
 #[test]
-fn whoever_applies_changes_their_own_roles_last() {
+fn applying_principal_changes_own_roles_last() {
     let node = Node::start();
     let file = TWO_QUEUES.to_owned()
         + "[[principal]]\nid = \"olena\"\nroles = [\"viewer\"]\n\
@@ -438,7 +438,7 @@ fn whoever_applies_changes_their_own_roles_last() {
 }
 
 #[test]
-fn a_command_whose_answer_is_lost_is_carried_out_once() {
+fn command_with_lost_reply_is_applied_once() {
     let node = Node::start();
     node.inside().fault = Fault::LosesFirstAnswers;
     let applied = apply_file(&node, TWO_QUEUES, &["-o", "json"]).ok().json();
@@ -472,7 +472,7 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
 }
 
 #[test]
-fn a_file_that_makes_no_centre_is_refused_before_anybody_is_asked() {
+fn invalid_file_is_rejected_before_connecting() {
     let node = Node::start();
     for (content, code, part) in [
         ("[[queue]]\nid = 7\n", "E-CENTRE-REFUSED", "line 2"),
@@ -491,7 +491,7 @@ fn a_file_that_makes_no_centre_is_refused_before_anybody_is_asked() {
 }
 
 #[test]
-fn many_objects_of_a_kind_are_sent_together() {
+fn objects_of_one_kind_are_sent_concurrently() {
     let node = Node::start();
     apply_file(&node, &with_agents(150), &[]).ok();
     assert_eq!(node.inside().centre.counts(), (0, 151, 2, 1));

@@ -1,4 +1,4 @@
-//! Questions whose answers are hidden as they are typed.
+//! Prompts without echo.
 
 use std::io::{self, Read};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -12,15 +12,14 @@ use signal_hook::low_level::emulate_default_handler;
 
 use super::ANSWER_BYTES_MAX;
 
-/// The modes of the terminal before it hid typed text. None: it shows typed text.
+/// The terminal modes saved while echo is off. `None` while echo is on.
 static SHOWN: Mutex<Option<Termios>> = Mutex::new(None);
 
 fn shown() -> MutexGuard<'static, Option<Termios>> {
     SHOWN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The terminal while it hides typed text. It always shows text again afterwards, because the shell
-/// would continue with the modes that it finds.
+/// Guard that disables echo and restores it on drop, since the shell inherits the terminal modes.
 pub(super) struct Hidden;
 
 impl Hidden {
@@ -29,8 +28,7 @@ impl Hidden {
         let input = io::stdin();
         let before = termios::tcgetattr(&input)?;
         let mut hidden = before.clone();
-        // Ctrl-C arrives as a key, too, so that the program can print a message and choose its exit
-        // code.
+        // Deliver Ctrl-C as a key too, so that we can print a message and choose the exit code.
         let modes = LocalModes::ECHO | LocalModes::ICANON | LocalModes::ISIG | LocalModes::IEXTEN;
         hidden.local_modes.remove(modes);
         (
@@ -52,13 +50,15 @@ impl Drop for Hidden {
 
 fn show_again(shown: &mut Option<Termios>) {
     if let Some(before) = shown.take() {
-        // This fails only if the terminal is gone.
+        // Fails only if the terminal is gone.
         _ = termios::tcsetattr(io::stdin(), OptionalActions::Flush, &before);
     }
 }
 
-/// From the first question on, signals that end the program first restore the terminal. Nothing
-/// else that this program does after such a question listens to them.
+/// Installs handlers that restore the terminal before a fatal signal takes effect.
+///
+/// They stay installed from the first prompt on; nothing that runs after such a prompt handles
+/// these signals itself.
 fn watch_signals() -> io::Result<()> {
     static ARE_WATCHED: Mutex<bool> = Mutex::new(false);
     let mut are_watched = ARE_WATCHED.lock().unwrap_or_else(PoisonError::into_inner);
@@ -66,7 +66,7 @@ fn watch_signals() -> io::Result<()> {
         let mut signals = Signals::new([SIGHUP, SIGINT, SIGQUIT, SIGTERM])?;
         thread::Builder::new().name("signals".to_owned()).spawn(move || {
             for signal in signals.forever() {
-                // Locked to the end, so that nothing is hidden any more.
+                // Hold the lock until exit, so that echo cannot be disabled again.
                 let mut shown = shown();
                 show_again(&mut shown);
                 _ = emulate_default_handler(signal);
@@ -77,11 +77,11 @@ fn watch_signals() -> io::Result<()> {
     Ok(())
 }
 
-/// Reads a line as terminals do, key by key.
+/// Reads a line key by key, emulating the terminal's line editing.
 ///
 /// # Errors
 ///
-/// [`Interrupted`](io::ErrorKind::Interrupted): the person pressed Ctrl-C.
+/// Returns [`Interrupted`](io::ErrorKind::Interrupted) on Ctrl-C.
 pub(super) fn read_hidden(input: &mut impl Read) -> io::Result<String> {
     const CTRL_C: u8 = 0x03;
     const CTRL_D: u8 = 0x04;
@@ -94,7 +94,7 @@ pub(super) fn read_hidden(input: &mut impl Read) -> io::Result<String> {
         match input.read(&mut key) {
             Ok(0) => break,
             Ok(_) => {}
-            // Interrupted by a signal that did not end the program.
+            // Interrupted by a non-fatal signal.
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => return Err(error),
         }
@@ -102,7 +102,7 @@ pub(super) fn read_hidden(input: &mut impl Read) -> io::Result<String> {
             b'\n' | b'\r' | CTRL_D => break,
             CTRL_C | CTRL_BACKSLASH => return Err(io::ErrorKind::Interrupted.into()),
             CTRL_U => typed.clear(),
-            // Removes a whole character: its further bytes begin with the bits 10.
+            // Remove a whole character, including its UTF-8 continuation bytes.
             key if BACKSPACES.contains(&key) => {
                 while typed.pop().is_some_and(|byte| byte & 0xc0 == 0x80) {}
             }
@@ -122,7 +122,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hidden_line_is_edited_and_given_up_by_keys() {
+    fn hidden_input_supports_editing_and_cancellation() {
         let read = |keys: &str| read_hidden(&mut keys.as_bytes());
         for (keys, line) in [
             ("a passphrase\r", "a passphrase"),

@@ -1,4 +1,4 @@
-//! Changes of the centre of the node for tests.
+//! The test node's administration service.
 
 use acd::ids::ContactId;
 use api::administration_server::Administration;

@@ -1,4 +1,4 @@
-//! The boards that the node for tests sends: how fresh they are, and the cluster.
+//! The test node's dashboard snapshots, which carry freshness and cluster status.
 
 use std::time::Duration;
 
@@ -20,7 +20,8 @@ impl Boards for Service {
         &self,
         request: Request<Streaming<api::FollowRequest>>,
     ) -> Result<Response<Self::FollowStream>, Status> {
-        // The requests are kept, as the client would take their end for that of the board.
+        // Keep the request stream open; the client would treat its closure as the end of the
+        // snapshots.
         let follower = (self.clone(), request.into_inner());
         let boards = stream::unfold(follower, |follower| async {
             sleep(ANSWERS_EVERY).await;

@@ -1,4 +1,4 @@
-//! The crate `client` against the node for tests.
+//! Tests of the `client` crate against the test node.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use tokio::runtime::Runtime;
 
 use super::{ADMIN, Node};
 
-/// A command for each administrative method of the test node.
+/// Returns one command for each administrative method of the test node.
 fn acts() -> Vec<Command> {
     let name = Label::new("French").expect("a label");
     let skill = SkillId::new("french").expect("a slug");
@@ -35,7 +35,7 @@ fn code<T: std::fmt::Debug>(answer: Result<T, ClientError>) -> String {
 }
 
 #[test]
-fn every_act_of_a_console_names_its_elevation() {
+fn every_console_command_carries_its_elevation() {
     let node = Node::start();
     let identity = node.identity(ADMIN, &[node.address]);
     let identity = Identity::load(&identity).expect("an identity");
@@ -62,7 +62,7 @@ fn every_act_of_a_console_names_its_elevation() {
         let Ok(Committed { .. }) = changes.administer(&acts()[0], None).await else {
             panic!("it is not carried out")
         };
-        // The same key, under the same request.
+        // The same key with the same request id.
         changes.issue(&identity, &ask).await.expect("a certificate");
         changes.step_down(elevation.number).await.expect("it was good");
         assert_eq!(code(changes.administer(&acts()[0], None).await), "not-elevated");

@@ -1,4 +1,4 @@
-//! A busy contact centre behind the test node, and boards that show its state.
+//! Populates the test node with a busy contact centre and matching dashboard data.
 
 use acd::board::{AgentRow, QueueRow, Work};
 use acd::channel::{Channel, Channels};
@@ -18,9 +18,11 @@ use proto::stored::v1 as stored;
 use super::{ADMIN, Inside, Node, principal};
 
 impl Node {
-    /// A node with the queues `billing` and `general` for calls and `post` for mail; anna and petro, who
-    /// serve `billing` and are ready, and olha, who is not logged in; and three calls in `billing`:
-    /// `c-1` and `c-2` are offered, `c-3` waits.
+    /// Starts a node with live work.
+    ///
+    /// It has voice queues `billing` and `general` and mail queue `post`. anna and petro serve
+    /// `billing` and are ready; olha is logged out. In `billing`, calls `c-1` and `c-2` are offered
+    /// and `c-3` is waiting.
     pub fn at_work() -> Self {
         let node = Self::start();
         node.inside().open();
@@ -28,7 +30,7 @@ impl Node {
         node
     }
 
-    /// Updates the boards from the centre, and forgets the commands that were sent.
+    /// Refreshes the dashboard data from the centre and clears the recorded commands.
     pub fn show(&self) {
         let mut inside = self.inside();
         let board = inside.centre.board();

@@ -1,4 +1,4 @@
-//! Whether the node for tests is there.
+//! The test node's health service.
 
 use std::future::pending;
 

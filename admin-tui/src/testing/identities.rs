@@ -1,4 +1,5 @@
-//! Certificates of the node for tests: listed in its centre, signed with its authority.
+//! The test node's certificate service, which lists certificates in its centre and signs them with
+//! its CA.
 
 use acd::codec::certificate_to_stored;
 use acd::ids::PrincipalId;
@@ -46,7 +47,7 @@ impl Identities for Service {
         let issue = Issue {
             principal: ask.principal.clone(),
             serial: number_bytes.clone().into(),
-            // The same for each repetition.
+            // Stable across retries.
             expires_ms: ask.request.as_ref().expect("there").issued_at_ms + 86_400_000,
             instead: false,
             expected: None,
@@ -78,7 +79,7 @@ impl Identities for Service {
         let request = request.into_inner();
         let inside = self.read(request.linearizable).await?;
         let centre = &inside.centre;
-        // One on a page, so that the client has to request the next one.
+        // One item per page, to exercise pagination.
         let mut names = match &request.principal {
             Some(only) => vec![PrincipalId::new(only).expect("a slug")],
             None => centre.identities().after(&request.after, 2),

@@ -1,4 +1,4 @@
-//! Islands of the node for tests: what it tells of them is set by a test.
+//! The test node's island service, whose responses are set by the test.
 
 use acd::command::ClusterCommand;
 use acd::ids::{NodeId, SiteId};
@@ -11,7 +11,7 @@ use tonic::{Request, Response, Status};
 
 use super::server::Service;
 
-/// The number of the island that begins here.
+/// The epoch of an island started on this node.
 const EPOCH: u64 = 0xfeed;
 
 #[tonic::async_trait]

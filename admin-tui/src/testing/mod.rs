@@ -1,5 +1,6 @@
-//! A node for tests: the API over TLS in this process, with a contact centre behind it that takes
-//! configuration as the real one does. A test sets the content of the boards.
+//! An in-process test node that serves the API over TLS.
+//!
+//! A real state machine handles configuration, while tests supply the dashboard data.
 
 mod administration;
 mod boards;
@@ -38,11 +39,11 @@ use tokio::runtime::Runtime;
 
 use crate::cli::Cli;
 
-/// The first operator, who is admin.
+/// The initial operator, who has the admin role.
 pub const ADMIN: &str = "olena";
 const CLUSTER: ClusterId = ClusterId(0xfeed);
 
-/// The content of the node's boards, as set by a test. Missing parts are refused.
+/// Canned read responses set by a test. Reads of missing parts are rejected.
 #[derive(Default)]
 pub struct Boards {
     pub cluster: Option<api::ClusterStatus>,
@@ -51,89 +52,88 @@ pub struct Boards {
     pub contacts: Vec<api::ContactStatus>,
     pub contact: Option<api::GetContactResponse>,
     pub explanation: Option<api::ExplainContactResponse>,
-    /// The answer to each preview, in place of what the centre would do.
+    /// Overrides the response to every preview.
     pub preview: Option<api::PreviewResponse>,
-    /// The impact of the loss of any site.
+    /// The impact reported for the loss of any site.
     pub impact: api::SiteImpact,
     pub audit: Vec<api::AuditEntry>,
-    /// What the state has of it.
+    /// The audit log as held in the state.
     pub trail: Option<stored::AuditTrail>,
-    /// The answer to every request for a report.
+    /// The response to every report request.
     pub report: Vec<api::ReportRow>,
     /// Closed contacts.
     pub records: Vec<api::RecordedContact>,
-    /// The closed contacts with any text that is looked for.
+    /// The closed contacts returned by any text search.
     pub alike: Vec<api::RecordedContact>,
-    /// The states of every agent.
+    /// The state history returned for every agent.
     pub states: api::ListAgentStatesResponse,
-    /// Whether reports, closed contacts and the audit trail may lack something.
+    /// Whether reports, closed contacts and the audit log are flagged as incomplete.
     pub incomplete: bool,
-    /// The time before which contacts that are asked for are deleted.
+    /// The time before which requested contacts have been deleted.
     pub deleted_before_ms: Option<u64>,
-    /// What the node tells of islands. None: it knows nothing of them, as nodes of older releases.
+    /// The island status. `None` emulates an older node without island support.
     pub island: Option<api::GetIslandResponse>,
 }
 
-/// A fault of the node.
+/// An injected fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Fault {
     #[default]
     None,
-    /// The node takes calls and never answers.
+    /// Accepts requests but never responds.
     Hangs,
-    /// The node answers that it is unavailable.
+    /// Responds that it is unavailable.
     Unavailable,
-    /// The node answers that the outcome of commands is unknown.
+    /// Responds to commands with an unknown outcome.
     Unsure,
-    /// The node carries commands out, and answers that their outcome is unknown.
+    /// Applies commands but responds with an unknown outcome.
     UnsureOfAll,
-    /// The node carries commands out, and the first answer to each is lost.
+    /// Applies commands but loses the first reply to each.
     LosesFirstAnswers,
-    /// The node signs only Ed25519 keys, as the first release does.
+    /// Signs only Ed25519 keys, like the first release.
     KnowsNoP256,
-    /// The node signs certificates, and answers that the outcome of other commands for identities
-    /// is unknown.
+    /// Signs certificates but responds to other identity commands with an unknown outcome.
     SignsOnly,
-    /// The node previews nothing, as nodes of older releases.
+    /// Does not support previews, like older releases.
     KnowsNoPreviews,
-    /// Something raises the revision of every object before its command arrives.
+    /// Advances each object's revision just before its command arrives.
     Overtakes,
 }
 
-/// The state of a node, behind its API.
+/// The test node's internal state.
 pub struct Inside {
     pub centre: Centre,
     pub boards: Boards,
     pub freshness: api::Freshness,
     pub fault: Fault,
-    /// Commands that were carried out or refused, with the reason given.
+    /// Applied and rejected commands, with the reason given for each.
     pub commands: Vec<(Command, Option<Label>)>,
-    /// The reason why the leader does not hand over.
+    /// If set, the reason for rejecting a leadership transfer.
     pub stays: Option<String>,
-    /// The reason why the leader does not raise the version of the rules.
+    /// If set, the reason for not raising the feature level.
     pub waits: Option<String>,
     /// The leader after a transfer.
     pub elected: Option<u64>,
-    /// The authority, if the node keeps its key.
+    /// The CA, if the node holds its key.
     pub authority: Option<Arc<Authority>>,
     /// The number of linearizable reads.
     pub linearizable: u64,
-    /// The lead of the cluster's clock over this machine's, in ms.
+    /// How far the cluster's clock is ahead of the local clock, in milliseconds.
     pub ahead_ms: i64,
-    /// Everything that was done. The board shows it after [`Node::show_acts`].
+    /// All audit entries, served after [`Node::show_acts`].
     acts: Vec<api::AuditEntry>,
-    /// Requests whose first answer was lost.
+    /// Requests whose first reply was lost.
     lost: Vec<acd::command::Request>,
     index: u64,
 }
 
 impl Inside {
-    /// Log time, as a node that hears the leader knows it.
+    /// Returns the current log time, as seen by a node in contact with the leader.
     pub fn now(&self) -> LogTime {
         self.centre.now().max(LogTime(wall_time().0.saturating_add_signed(self.ahead_ms)))
     }
 
-    /// Applies a command as an entry of its own.
+    /// Applies a command as its own log entry.
     pub fn apply(&mut self, submission: Submission) -> Result<Reply, Rejection> {
         self.index += 1;
         let (index, now, mut events) = (self.index, self.now(), Vec::new());
@@ -150,13 +150,13 @@ impl Inside {
         outcome
     }
 
-    /// Applies a command of the first operator.
+    /// Applies a command as the initial operator.
     pub fn configure(&mut self, command: impl Into<Command>) -> Result<Reply, Rejection> {
         self.apply(Submission::new(principal(ADMIN), command.into()))
     }
 }
 
-/// The impact of the loss of a site with some work, in a cluster of three cities.
+/// Returns the impact of losing a moderately busy site in a three-site cluster.
 fn impact() -> api::SiteImpact {
     let counts = |free, busy| Some(api::AgentCounts { free, busy, ..api::AgentCounts::default() });
     let queue = api::site_impact::QueueImpact {
@@ -194,7 +194,8 @@ fn impact() -> api::SiteImpact {
     }
 }
 
-/// The preview of a command that is refused with a code, or lets this become of customers.
+/// Returns a preview in which a command is rejected with a code or has the given effect on
+/// customers.
 pub fn previewed(outcome: Result<preview_response::Fate, &str>) -> api::PreviewResponse {
     use api::answer::{Answer, Committed, Refused};
     let (answer, fates) = match outcome {
@@ -207,13 +208,13 @@ pub fn previewed(outcome: Result<preview_response::Fate, &str>) -> api::PreviewR
     api::PreviewResponse { answers, fates, ..api::PreviewResponse::default() }
 }
 
-/// The clock of this machine, as log time.
+/// Returns the local wall clock as log time.
 pub fn wall_time() -> LogTime {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
     LogTime(now.as_millis() as u64)
 }
 
-/// A running node. It stops when it is dropped.
+/// A running test node, stopped on drop.
 pub struct Node {
     pub address: SocketAddr,
     inside: Arc<Mutex<Inside>>,
@@ -225,18 +226,18 @@ pub struct Node {
 }
 
 impl Node {
-    /// A node of a new centre with one site, `kyiv`, and one operator, [`ADMIN`].
+    /// Starts a node for a new centre with one site, `kyiv`, and one operator, [`ADMIN`].
     pub fn start() -> Self {
         Self::start_ahead(0)
     }
 
-    /// A node in a cluster whose clock is ahead of this machine's by this many ms.
+    /// Starts a node whose clock is `ahead_ms` ahead of the local clock.
     pub fn start_ahead(ahead_ms: i64) -> Self {
         let authority = Authority::create(CLUSTER, validity(), &mut rand::rng());
         Self::of(authority.expect("keys"), 1, ahead_ms)
     }
 
-    /// Another node of the same cluster, with its own centre in the initial state.
+    /// Starts another node of the same cluster, with its own fresh centre.
     pub fn another(&self) -> Self {
         let path = self.folder.path().join("ca.pem");
         self.authority.save(&path).expect("writable");
@@ -297,31 +298,31 @@ impl Node {
         }
     }
 
-    /// The state behind the API.
+    /// Locks and returns the internal state.
     pub fn inside(&self) -> MutexGuard<'_, Inside> {
         self.inside.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Updates the boards from the centre, and the audit trail.
+    /// Refreshes the dashboard data and audit log from the centre.
     pub fn show_acts(&self) {
         self.show();
         let mut inside = self.inside();
         inside.boards.audit = inside.acts.clone();
     }
 
-    /// Stops the node for good. Connections are cut.
+    /// Stops the node and drops its connections.
     pub fn kill(self) -> SocketAddr {
         self.address
     }
 
-    /// A file that only this test uses.
+    /// Writes a file in the test's temporary directory.
     pub fn file(&self, name: &str, content: &str) -> PathBuf {
         let path = self.folder.path().join(name);
         std::fs::write(&path, content).expect("writable");
         path
     }
 
-    /// An identity of this cluster that names `nodes`.
+    /// Creates an identity file for this cluster that lists `nodes`.
     pub fn identity(&self, name: &str, nodes: &[SocketAddr]) -> PathBuf {
         let number = self.identities.fetch_add(1, Ordering::Relaxed);
         let path = self.folder.path().join(format!("{name}-{number}.identity"));
@@ -331,14 +332,14 @@ impl Node {
         path
     }
 
-    /// Runs `quorumcall` as the first operator.
+    /// Runs `quorumcall` as the initial operator.
     pub fn run(&self, args: &[&str]) -> Ran {
         let identity = self.identity(ADMIN, &[self.address]);
         run_as(&identity, args)
     }
 }
 
-/// The output of a run of the program.
+/// The output of a CLI run.
 #[derive(Debug)]
 pub struct Ran {
     pub out: String,
@@ -351,7 +352,7 @@ impl Ran {
         serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error}: {self:?}"))
     }
 
-    /// The code of the printed error, with its exit code checked.
+    /// Returns the printed error code, after checking that the exit code matches.
     pub fn error(&self) -> &str {
         let code = self.err.strip_prefix("error ").and_then(|rest| rest.split(':').next());
         let code = code.unwrap_or_else(|| panic!("no error: {self:?}"));

@@ -1,4 +1,4 @@
-//! The answers of the node for tests to reads: its centre, and the boards that a test has set.
+//! The test node's read service, backed by its centre and the data set by the test.
 
 use acd::Centre;
 use acd::codec::{
@@ -197,7 +197,7 @@ impl Reads for Service {
         request: Request<api::ListAuditRequest>,
     ) -> Result<Response<api::ListAuditResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        // One on a page, so that the client has to request the next one.
+        // One item per page, to exercise pagination.
         let skip = request.get_ref().after.as_ref().map_or(0, |after| after.len());
         let all = &inside.boards.audit;
         let entries = all.iter().skip(skip).take(1).cloned().collect();
@@ -247,7 +247,7 @@ impl Reads for Service {
         if newest_first {
             all.reverse();
         }
-        // Small pages, so that a test sees how many the client requests.
+        // Small pages, so that tests can count the client's requests.
         let skip = after.map_or(0, |after| after.len());
         let next = (skip + 100 < all.len()).then(|| "x".repeat(skip + 100));
         let contacts = all.into_iter().skip(skip).take(100).collect();

@@ -1,4 +1,4 @@
-//! The API of the node for tests.
+//! The test node's API server.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -28,7 +28,7 @@ use tonic::{Request, Response, Status};
 
 use super::{CLUSTER, Fault, Inside};
 
-/// Serves the API. Returns its address.
+/// Starts serving the API and returns its address.
 pub(super) fn serve(runtime: &Runtime, inside: Arc<Mutex<Inside>>, identity: &Path) -> SocketAddr {
     let text = std::fs::read_to_string(identity).expect("just written");
     let parts = pem::parse_many(text).expect("PEM");
@@ -62,7 +62,7 @@ impl Service {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The state behind the API, for a read.
+    /// Returns the internal state for a read, applying any injected fault.
     pub(super) async fn read(&self, linearizable: bool) -> Result<MutexGuard<'_, Inside>, Status> {
         let fault = self.inside().fault;
         match fault {
@@ -96,7 +96,7 @@ impl Service {
                 api::answer::Answer::Unknown(api::answer::Unknown { message })
             }
             Fault::UnsureOfAll => {
-                // The command is carried out, but the client does not learn of it.
+                // Apply the command without reporting its outcome.
                 let _ = self.apply(call, request, reason, command)?;
                 let message = "the leader was lost".into();
                 api::answer::Answer::Unknown(api::answer::Unknown { message })

@@ -1,4 +1,4 @@
-//! Contact centres from files, tested on the state machine itself.
+//! Tests that run file-defined contact centres on the real state machine.
 
 mod opening_hours;
 mod pooling;

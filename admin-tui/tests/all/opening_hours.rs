@@ -1,4 +1,4 @@
-//! A queue with opening hours in `centre.toml`, tested in the contact centre itself.
+//! Tests of `centre.toml` opening hours against the state machine.
 
 use acd::Centre;
 use acd::channel::Channel;
@@ -40,7 +40,7 @@ name = "Billing"
 calendar = "office"
 "#;
 
-/// A centre and the number of entries in its log.
+/// A centre and its last log index.
 struct Scene {
     centre: Centre,
     index: u64,
@@ -55,7 +55,7 @@ impl Scene {
         reply.unwrap_or_else(|rejection| panic!("{who}: {rejection}"))
     }
 
-    /// Creates the centre of the file, compiled now.
+    /// Creates the centre from the file, compiled at `now`.
     fn open(now: LogTime) -> Self {
         let mut scene = Self { centre: Centre::new(), index: 0 };
         let init = ClusterCommand::Init {
@@ -80,7 +80,7 @@ impl Scene {
         scene
     }
 
-    /// Whether the queue accepts a call at this time.
+    /// Returns whether the queue accepts a call at the given time.
     fn lets_in(&mut self, text: &str) -> bool {
         let call = Enqueue {
             contact: ContactId::new(text).unwrap(),
@@ -109,36 +109,36 @@ fn at(text: &str) -> LogTime {
 }
 
 #[test]
-fn a_queue_is_closed_outside_its_local_hours() {
+fn queue_is_closed_outside_local_hours() {
     // A Thursday.
     let mut scene = Scene::open(at("2026-10-22T08:00:00+03:00"));
     let calls = [
-        // Before work, at work, at lunch, after work.
+        // Before opening, open, lunch break, after closing.
         ("2026-10-22T08:59:59.999+03:00", false),
         ("2026-10-22T09:00:00+03:00", true),
         ("2026-10-22T12:59:59.999+03:00", true),
         ("2026-10-22T13:00:00+03:00", false),
         ("2026-10-22T14:00:00+03:00", true),
         ("2026-10-22T18:00:00+03:00", false),
-        // Friday night lasts until Saturday.
+        // The Friday night shift runs into Saturday.
         ("2026-10-23T21:59:59+03:00", false),
         ("2026-10-23T22:00:00+03:00", true),
         ("2026-10-24T01:59:59.999+03:00", true),
         ("2026-10-24T02:00:00+03:00", false),
-        // On Sunday the clock goes back: on Monday, nine o'clock is an hour later.
+        // Daylight saving time ends on Sunday, so 09:00 on Monday is an hour later in UTC.
         ("2026-10-26T06:30:00Z", false),
         ("2026-10-26T07:00:00Z", true),
-        // A holiday on a Friday, and the night that would have followed.
+        // A Friday holiday also cancels the following night shift.
         ("2026-12-25T10:00:00+02:00", false),
         ("2026-12-25T23:00:00+02:00", false),
         ("2026-12-26T01:00:00+02:00", false),
         // The last day of the year.
         ("2026-12-31T11:59:59+02:00", true),
         ("2026-12-31T14:00:00+02:00", false),
-        // In spring it is an hour earlier again.
+        // In spring, opening is an hour earlier in UTC again.
         ("2027-03-29T06:00:00Z", true),
-        // The last known night, and the midnight after it. Nobody applied the file again, and a
-        // queue should rather be open than closed for good.
+        // The last compiled night and the following midnight. The file was never reapplied, and the
+        // queue fails open rather than closing permanently.
         ("2027-11-25T23:59:59.999+02:00", false),
         ("2027-11-26T00:00:00+02:00", true),
     ];
@@ -148,10 +148,10 @@ fn a_queue_is_closed_outside_its_local_hours() {
 }
 
 #[test]
-fn a_file_applied_again_changes_nothing_for_those_who_call() {
+fn reapplying_file_does_not_affect_callers() {
     let mut scene = Scene::open(at("2026-10-23T21:00:00+03:00"));
     assert!(scene.lets_in("2026-10-23T23:58:00+03:00"));
-    // The clock of the operator who applies the file is some minutes ahead, over midnight.
+    // The operator's clock is a few minutes fast, and already past midnight.
     let file = CentreFile::parse(CENTRE).unwrap();
     for command in file.to_commands(at("2026-10-24T00:03:00+03:00")).unwrap() {
         scene.must(at("2026-10-23T23:58:30+03:00"), "olena", command);

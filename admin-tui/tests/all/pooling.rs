@@ -1,6 +1,8 @@
-//! The reason for one global queue: fed with random calls, the contact centre does what queueing
-//! theory says. Three cities of 10 erlangs with 12 agents each, apart and together. No caller gives
-//! up.
+//! Checks the case for a single global queue: with random calls, the centre matches queueing
+//! theory.
+//!
+//! Compares three sites of 10 erlangs and 12 agents each, with separate and pooled queues. No
+//! caller abandons.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -19,20 +21,21 @@ use acd::roles::{Role, Roles};
 use acd::text::{Attributes, Label};
 use acd::time::{LogTime, Millis};
 
-/// Mean conversation, in seconds.
+/// Mean handling time, in seconds.
 const HANDLING_S: f64 = 180.0;
-/// Offered load of one city, in erlangs.
+/// Offered load per site, in erlangs.
 const LOAD: f64 = 10.0;
-/// Target time for an answer, in seconds.
+/// Target answer time, in seconds.
 const TARGET_S: f64 = 20.0;
 const CITIES: usize = 3;
 const CALLS: usize = 30_000;
-/// Calls until the queue is as full as it usually is.
+/// Warm-up calls before the queue reaches steady state.
 const WARM_UP: usize = 2_000;
 
-/// Erlang C: the probability of waiting (Erlang 1917), then service level and mean wait from it.
+/// Returns the service level and mean wait, derived from the Erlang C waiting probability (Erlang
+/// 1917).
 fn erlang_c(agents: u32, load: f64) -> (f64, f64) {
-    // Erlang B by its recursion, which does not overflow.
+    // Use the Erlang B recurrence, which does not overflow.
     let blocked = (1..=agents).fold(1.0, |b, n| load * b / (f64::from(n) + load * b));
     let spare = f64::from(agents) - load;
     let waits = f64::from(agents) * blocked / (spare + load * blocked);
@@ -40,7 +43,7 @@ fn erlang_c(agents: u32, load: f64) -> (f64, f64) {
     (level, waits * HANDLING_S / spare)
 }
 
-/// Random numbers that are the same on every run.
+/// A deterministic random number generator.
 struct Dice(u64);
 
 impl Dice {
@@ -58,9 +61,9 @@ struct Simulation {
     now: u64,
     events: Vec<Event>,
     dice: Dice,
-    /// Ends of conversations.
+    /// Scheduled conversation ends.
     ends: BinaryHeap<Reverse<(u64, ContactId, OfferToken)>>,
-    /// Seconds each call waited, in the order of the answers.
+    /// Each call's wait in seconds, in answer order.
     waits: Vec<f64>,
 }
 
@@ -69,7 +72,7 @@ fn slug<T>(new: impl Fn(&str) -> Result<T, acd::rejection::Rejection>, text: &st
 }
 
 impl Simulation {
-    /// `agents` in each of `queues`.
+    /// Creates `queues` queues with `agents` agents each.
     fn new(queues: usize, agents: usize) -> Self {
         let mut s = Self {
             centre: Centre::new(),
@@ -188,7 +191,7 @@ impl Simulation {
 }
 
 #[test]
-fn erlang_c_agrees_with_the_published_numbers() {
+fn erlang_c_matches_published_values() {
     let (level, asa) = erlang_c(12, 10.0);
     assert!((level - 0.6402).abs() < 1e-4 && (asa - 40.4).abs() < 0.1, "{level} {asa}");
     let (level, asa) = erlang_c(36, 30.0);
@@ -196,7 +199,7 @@ fn erlang_c_agrees_with_the_published_numbers() {
 }
 
 #[test]
-fn three_cities_together_answer_faster_than_apart_and_both_as_theory_says() {
+fn pooled_and_separate_queues_match_erlang_c() {
     for (queues, agents) in [(3, 12), (1, 36)] {
         let (level, asa) = Simulation::new(queues, agents).run(queues);
         let (expected, expected_asa) =
@@ -204,7 +207,7 @@ fn three_cities_together_answer_faster_than_apart_and_both_as_theory_says() {
         println!(
             "{queues} queues: {level:.4} (theory {expected:.4}), {asa:.1} s ({expected_asa:.1} s)"
         );
-        // 28,000 calls that depend on each other: a few points of chance remain.
+        // With 28,000 correlated calls, a sampling error of a few points remains.
         assert!((level - expected).abs() < 0.04, "{queues}: {level} {expected}");
         assert!((asa / expected_asa - 1.0).abs() < 0.3, "{queues}: {asa} {expected_asa}");
     }

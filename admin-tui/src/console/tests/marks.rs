@@ -1,4 +1,4 @@
-//! Many rows at once: marks in a list that moves.
+//! Tests for marking multiple rows in a list that is being reordered.
 
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::Rows;
@@ -9,7 +9,7 @@ use crate::console::pointer::Pointed;
 use crate::console::update::Message;
 use crate::failure::{ErrorCode, Failure};
 
-/// An answer with these agents, in this order.
+/// Returns a response that lists these agents in order.
 fn told(ids: &[&str]) -> api::FollowResponse {
     let few = sample::few();
     let agent = |id: &&str| {
@@ -21,7 +21,7 @@ fn told(ids: &[&str]) -> api::FollowResponse {
     api::FollowResponse { agents: ids.iter().map(agent).collect(), ..sample::answer() }
 }
 
-/// The list of these agents.
+/// Returns a session showing a list of these agents.
 fn listed(ids: &[&str]) -> Session {
     let mut session = Session::begun();
     session.press("4");
@@ -30,22 +30,22 @@ fn listed(ids: &[&str]) -> Session {
 }
 
 #[test]
-fn rows_that_are_marked_one_after_the_other_stand_below_each_other() {
+fn list_order_is_frozen_while_marking() {
     let mut session = listed(&["anna", "ben", "dana", "ihor", "olha"]);
     session.press(" ");
-    // Everybody does something else now.
+    // The agents change state, which reverses their order.
     session.tell(told(&["olha", "ihor", "dana", "ben", "anna"]));
     session.press("  ");
     assert_eq!(session.model.marked(), ["anna", "ben", "dana"]);
     assert!(session.shows("FROZEN while you mark"), "{}", session.text());
     session.press("M");
     assert!(!session.shows("FROZEN") && !session.shows("marked"), "{}", session.text());
-    // The cursor has stayed with ihor.
+    // The cursor stays on ihor.
     assert_eq!(session.model.selected().as_deref(), Some("ihor"));
 }
 
 #[test]
-fn whoever_reads_a_plan_and_says_no_goes_on_marking_at_once() {
+fn marking_resumes_immediately_after_declined_plan() {
     let mut session = listed(&["anna", "ben", "dana", "ihor"]);
     session.press(" r");
     assert!(session.shows("agent ready anna --dry-run"), "{}", session.text());
@@ -60,19 +60,19 @@ fn whoever_reads_a_plan_and_says_no_goes_on_marking_at_once() {
         request: None,
     };
     session.happens(Message::Ended { task: 1, text: String::new(), failure: Some(failure) });
-    // No node has told anything since.
+    // No update has arrived since.
     session.press("  ");
     assert_eq!(session.model.marked(), ["anna", "ben", "dana"]);
 }
 
 #[test]
-fn a_range_is_marked_by_a_key_or_with_the_mouse() {
+fn range_is_marked_by_key_or_mouse() {
     let all = ["anna", "ben", "dana", "ihor", "olha"];
     let mut session = listed(&all);
     session.press("j jV");
     assert_eq!(session.model.marked(), all[1..4]);
     session.press("M");
-    // A new range begins where somebody marks again.
+    // The next mark starts a new range.
     session.press("gV");
     assert_eq!(session.model.marked(), ["anna"]);
     session.press("M");
@@ -88,7 +88,7 @@ fn a_range_is_marked_by_a_key_or_with_the_mouse() {
 }
 
 #[test]
-fn a_range_that_is_not_here_as_a_whole_is_refused() {
+fn partially_loaded_range_is_rejected() {
     let mut session = Session::begun();
     session.press("4");
     session.tell(api::FollowResponse { total: 900, ..told(&["anna", "ben"]) });
@@ -100,7 +100,7 @@ fn a_range_that_is_not_here_as_a_whole_is_refused() {
 }
 
 #[test]
-fn all_rows_are_marked_that_the_filter_leaves_also_those_that_are_not_here_yet() {
+fn mark_all_includes_filtered_rows_not_yet_loaded() {
     let mut session = Session::begun();
     session.press("4/is:not-ready<enter>");
     session.tell(api::FollowResponse { total: 4, ..told(&["anna", "ben"]) });
@@ -111,7 +111,7 @@ fn all_rows_are_marked_that_the_filter_leaves_also_those_that_are_not_here_yet()
     session.tell(told(&["anna", "ben", "dana", "ihor"]));
     assert!(session.shows("4 marked"), "{}", session.text());
 
-    // Whoever looks at something else meanwhile finds no marks later.
+    // Switching views cancels the pending mark-all.
     let mut session = Session::begun();
     session.press("4");
     session.tell(api::FollowResponse { total: 4, ..told(&["anna", "ben"]) });
@@ -127,7 +127,7 @@ fn all_rows_are_marked_that_the_filter_leaves_also_those_that_are_not_here_yet()
 }
 
 #[test]
-fn a_cursor_whose_row_has_gone_says_so_and_finds_another_one() {
+fn cursor_reports_removed_row_and_moves_on() {
     let mut session = listed(&["anna", "ben", "dana"]);
     session.tell(told(&["ben", "dana"]));
     assert!(session.shows("0 of 2"), "{}", session.text());

@@ -1,4 +1,4 @@
-//! The core of the console: screens, and the effects of keys.
+//! Tests for the console core: rendered screens and the effects of keys.
 
 mod alarms;
 mod cost;
@@ -37,7 +37,7 @@ use super::view;
 use super::views::View;
 
 #[test]
-fn a_terminal_without_a_locale_is_drawn_on_with_more_than_ascii() {
+fn missing_locale_is_treated_as_utf8() {
     for (locale, takes_it) in [
         (None, true),
         (Some("uk_UA.UTF-8"), true),
@@ -49,8 +49,8 @@ fn a_terminal_without_a_locale_is_drawn_on_with_more_than_ascii() {
     }
 }
 
-/// Each kind of terminal that has snapshots: the end of their names, the language, the look and the
-/// size. The letters of other languages need more than ASCII.
+/// Returns the snapshot name suffix, language, look and size of each tested terminal. Languages
+/// other than English require Unicode.
 fn terminals() -> impl Iterator<Item = (String, Language, Look, (u16, u16))> {
     const LOOKS: [(&str, Language, bool); 4] = [
         ("unicode", Language::English, true),
@@ -68,13 +68,13 @@ fn terminals() -> impl Iterator<Item = (String, Language, Look, (u16, u16))> {
     })
 }
 
-/// A session with its operator.
+/// A console session driven by a simulated operator.
 pub(super) struct Session {
     pub model: Model,
     pub now: Duration,
-    /// All effects since the last look.
+    /// Effects emitted since the test last cleared them.
     pub effects: Vec<Effect>,
-    /// The number of keys that were pressed.
+    /// Number of keys pressed.
     pub keys: usize,
 }
 
@@ -84,7 +84,7 @@ impl Session {
         Self { model, now: Duration::ZERO, effects: Vec::new(), keys: 0 }
     }
 
-    /// A session in a usual terminal that shows the sample.
+    /// Creates a 120x30 session showing the sample data.
     pub fn begun() -> Self {
         let mut session = Self::new(Look { theme: Theme::Default, unicode: true }, (120, 30));
         session.tell(sample::answer());
@@ -95,7 +95,8 @@ impl Session {
         self.effects.extend(update(&mut self.model, self.now, message));
     }
 
-    /// An answer to the last request for rows that arrives now. Unless it says otherwise, there are no more.
+    /// Wraps `answer` as the response to the latest row request. Unless `answer` says otherwise, it
+    /// holds all rows.
     pub fn told(&self, answer: api::FollowResponse) -> Message {
         let api::FollowRequest { rows, tag, .. } = &self.model.looked_at;
         let rows = match rows {
@@ -151,7 +152,7 @@ impl Session {
         buffer
     }
 
-    /// The screen as text, a line a row.
+    /// Returns the screen contents as text, one line per row.
     pub fn text(&self) -> String {
         let buffer = self.buffer();
         let width = usize::from(buffer.area.width);
@@ -174,7 +175,7 @@ impl Session {
         text
     }
 
-    /// Whether a text is on the screen.
+    /// Returns whether the screen contains `what`.
     pub fn shows(&self, what: &str) -> bool {
         self.text().contains(what)
     }

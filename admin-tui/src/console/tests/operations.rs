@@ -1,4 +1,5 @@
-//! What is running: drills, drains, nodes that come and go, and agents who help out elsewhere.
+//! Tests for the operations view: drills, drains, membership changes and temporary queue
+//! assignments.
 
 use language::{Language, tr};
 use proto::api::v1 as api;
@@ -10,7 +11,8 @@ use super::{Session, failover, sample};
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// An answer during a drill. Meanwhile a node joins, another one may, and two agents help out in other queues.
+/// Returns a response with a running drill, a joining node, a node allowed to join, and two agents
+/// temporarily assigned to other queues.
 pub(super) fn under_drill() -> api::FollowResponse {
     let mut answer = sample::answer();
     let cluster = answer.cluster.as_mut().expect("a cluster");
@@ -36,7 +38,8 @@ pub(super) fn under_drill() -> api::FollowResponse {
     answer
 }
 
-/// An answer while two cities are emptied: dnipro has no work left and loses its node, and lviv still has some.
+/// Returns a response with two sites being evacuated: dnipro is idle and its node is leaving, while
+/// lviv still has work.
 pub(super) fn evacuation() -> api::FollowResponse {
     let mut answer = sample::draining();
     let cluster = answer.cluster.as_mut().expect("a cluster");
@@ -53,12 +56,12 @@ pub(super) fn evacuation() -> api::FollowResponse {
 }
 
 #[test]
-fn a_cordon_that_stays_after_its_time_has_no_time_left() {
+fn expired_cordon_shows_no_remaining_time() {
     let mut answer = evacuation();
     let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
     let drains: Vec<_> = sites.iter_mut().filter_map(|site| site.drain.as_mut()).collect();
     let count = drains.len();
-    // The deadline waits for a city that is lost.
+    // The deadline is deferred while a site is down.
     for (drain, deadline_passed) in drains.into_iter().zip([true, false]) {
         (drain.deadline_ms, drain.expiry_ms) = (sample::NOW_MS - HOUR_MS, sample::NOW_MS - 1);
         (drain.deadline_passed, drain.expired) = (deadline_passed, true);
@@ -75,7 +78,7 @@ fn a_cordon_that_stays_after_its_time_has_no_time_left() {
 }
 
 #[test]
-fn operations_are_whole_on_a_usual_terminal_in_every_language() {
+fn operations_fit_standard_terminal_in_every_language() {
     for language in Language::ALL {
         language.within(|| {
             for (answer, count) in [(under_drill(), 6), (evacuation(), 4)] {
@@ -83,11 +86,11 @@ fn operations_are_whole_on_a_usual_terminal_in_every_language() {
                 session.press("6");
                 session.tell(answer);
                 let text = session.text();
-                // Below the header, the banner, the path of views and the names of columns.
+                // Skip the header, banner, breadcrumbs and column headings.
                 let rows: Vec<_> = text.lines().skip(4).take(count + 1).collect();
                 assert!(rows[count].is_empty(), "{text}");
                 for row in &rows[..count] {
-                    // There is no room for what a node becomes.
+                    // A node's target role does not fit.
                     let is_node = [5, 6].iter().any(|node| row.contains(&tr!("node {node}", node)));
                     assert_eq!(row.contains('…'), is_node, "{text}");
                 }

@@ -1,4 +1,4 @@
-//! Commands that ended: what the command line and a node say of them in each language.
+//! Localised output of finished commands, produced by the CLI against a node.
 
 use std::sync::LazyLock;
 
@@ -9,18 +9,19 @@ use crate::failure::Failure;
 use crate::options::Options;
 use crate::testing::{ADMIN, Node};
 
-/// Lines as operators type them, with what is added where nobody is asked. The node refuses the first one.
+/// Command lines as typed, each with the extra flags needed to run non-interactively. The node
+/// rejects the first.
 const LINES: [(&str, &str); 2] =
     [("alarm acknowledge site-lost:lviv", ""), ("agent not-ready anna --reason training", "--yes")];
 
-/// The end of a command.
+/// The outcome of a command.
 pub(super) struct Ended {
     pub line: Vec<String>,
     pub text: String,
     pub failure: Option<Failure>,
 }
 
-/// All of them for each language, in the order of [`Language::ALL`].
+/// The outcomes of `LINES` per language, in the order of [`Language::ALL`].
 static ENDED: LazyLock<[Vec<Ended>; 3]> =
     LazyLock::new(|| Language::ALL.map(|language| language.within(end_all)));
 
@@ -31,14 +32,14 @@ fn end_all() -> Vec<Ended> {
     let end = |(line, more): (&str, &str)| {
         let whole = words(&format!("{line} {more}"));
         let (text, failure) = carry_out(&options, None, &whole, &mut Nobody);
-        // The age of the data, in the last line, is not always the same.
+        // Drop the last line, because the data age varies.
         let text = text.trim_end().rsplit_once('\n').map_or("", |(table, _)| table);
         Ended { line: words(line), text: text.to_owned(), failure }
     };
     LINES.map(end).into()
 }
 
-/// The commands in the present language.
+/// Returns the command outcomes in the current language.
 pub(super) fn ended() -> &'static [Ended] {
     let at = Language::ALL.iter().position(|language| *language == Language::current());
     &ENDED[at.expect("one of them")]

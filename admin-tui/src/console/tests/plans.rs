@@ -1,4 +1,4 @@
-//! Plans as the operator reads them, in every language.
+//! Tests for plan rendering in every language.
 
 use language::{Language, tr};
 use unicode_width::UnicodeWidthStr;
@@ -9,11 +9,11 @@ use crate::console::text_input::TextInput;
 use crate::console::update::Message;
 use crate::testing::Node;
 
-/// The plan of a command, as a node makes it.
+/// Returns the plan of a command, from a dry run against `node`.
 fn plan(node: &Node, line: &str) -> String {
     let args: Vec<_> = line.split(' ').chain(["--dry-run"]).collect();
     let plan = node.run(&args).ok().out;
-    // The age of the data, in the last line, is not always the same.
+    // Drop the last line, because the data age varies.
     let (plan, _) = plan.trim_end().rsplit_once('\n').expect("a plan");
     plan.to_owned()
 }
@@ -26,7 +26,7 @@ fn a_plan_at_every_size() {
             let plan = plan(&node, "site drain kyiv");
             let queue = plan.lines().find(|line| line.starts_with("billing ")).expect("a queue");
             assert!(queue.width() < 80, "{queue}");
-            // The second one is read to its end.
+            // The second prompt is scrolled to the end.
             for (name, answer, scrolled) in [
                 ("text", Answer::Text(TextInput::new("ky")), 0),
                 ("yes-or-no", Answer::YesOrNo, usize::MAX),

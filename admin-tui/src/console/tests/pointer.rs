@@ -1,4 +1,4 @@
-//! The mouse, and copying.
+//! Tests for mouse input and copying.
 
 use std::io;
 use std::time::Duration;
@@ -19,7 +19,7 @@ use crate::console::view;
 use crate::console::views::View;
 
 impl Session {
-    /// Clicks on the first line that begins with a text.
+    /// Clicks the first line that starts with `begins`.
     fn click(&mut self, begins: &str) {
         self.now += Duration::from_secs(1);
         let text = self.text();
@@ -34,12 +34,12 @@ impl Session {
 }
 
 #[test]
-fn a_click_chooses_a_row_and_the_next_one_opens_it() {
+fn first_click_selects_row_and_second_opens_it() {
     let mut session = Session::begun();
     session.press("2");
     session.click("lviv");
     assert_eq!(session.model.selected().as_deref(), Some("lviv"));
-    // On the names of the columns, it sorts.
+    // Clicking a column heading sorts the list.
     session.click("CITY");
     assert_eq!(
         (session.model.selected().as_deref(), session.model.crumbs().len()),
@@ -54,7 +54,7 @@ fn a_click_chooses_a_row_and_the_next_one_opens_it() {
 }
 
 #[test]
-fn a_list_is_sorted_by_the_heading_that_is_clicked() {
+fn clicking_heading_sorts_list() {
     let mut session = Session::begun();
     let click_heading = |session: &mut Session, name: &str| {
         session.now += Duration::from_secs(1);
@@ -82,7 +82,7 @@ fn a_list_is_sorted_by_the_heading_that_is_clicked() {
     answer.agents[0].metrics = Some(metrics);
     session.tell(answer);
     let text = session.text();
-    // Numbers end below the ends of their headings.
+    // Numbers are right-aligned with their headings.
     let end = |row: &str, what: &str| {
         let line = text.lines().find(|line| line.contains(row)).expect("a line");
         let before = line.split(what).next().expect("a part");
@@ -96,8 +96,8 @@ fn a_list_is_sorted_by_the_heading_that_is_clicked() {
 }
 
 #[test]
-fn lists_are_sorted_by_each_column_that_has_an_order() {
-    // The others.
+fn lists_sort_by_every_sortable_column() {
+    // The unsortable columns of each view.
     for (key, names) in [
         ("2", "LEADER RTT LAG"),
         ("3", "LAST 8 HOURS"),
@@ -114,7 +114,7 @@ fn lists_are_sorted_by_each_column_that_has_an_order() {
         session.tell(sample::answer());
         let listing = view::listing(&session.model, session.model.view(), &session.model.place());
         let listing = listing.expect("a list");
-        // Rows come in the order of the first one.
+        // The first column is the default order.
         let others = (1..).zip(&listing.columns[1..]);
         let others = others.filter(|(at, _)| !listing.orders.contains(at));
         let others: Vec<_> = others.map(|(_, column)| column.name).collect();
@@ -123,7 +123,7 @@ fn lists_are_sorted_by_each_column_that_has_an_order() {
 }
 
 #[test]
-fn a_list_of_the_first_screen_opens_its_view() {
+fn clicking_wallboard_list_opens_its_view() {
     let mut session = Session::begun();
     session.click("▲ service level");
     assert_eq!(*session.model.view(), View::Wallboard);
@@ -133,7 +133,7 @@ fn a_list_of_the_first_screen_opens_its_view() {
     let y = session.text().lines().position(|line| line.contains("support")).expect("a row") as u16;
     session.happens(Message::Pointed(Pointed::Click(4, y)));
     assert_eq!(session.model.selected().as_deref(), Some("billing"), "that was a double click");
-    // On a usual terminal there is no room to list the agents.
+    // A standard terminal has no room for the agent list.
     session.press("1");
     session.happens(Message::Resized(80, 24));
     session.click("4 AGENTS");
@@ -141,7 +141,7 @@ fn a_list_of_the_first_screen_opens_its_view() {
 }
 
 #[test]
-fn the_mouse_answers_nothing() {
+fn mouse_cannot_answer_prompts() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2d");
@@ -154,7 +154,7 @@ fn the_mouse_answers_nothing() {
 }
 
 #[test]
-fn the_id_of_a_row_is_copied_as_it_is() {
+fn row_id_is_copied_verbatim() {
     let mut session = Session::begun();
     session.press("4y");
     let copied = session.effects.iter().find_map(|effect| match effect {
@@ -170,7 +170,7 @@ fn the_id_of_a_row_is_copied_as_it_is() {
 }
 
 #[test]
-fn the_other_fields_of_a_row_are_copied_one_by_one_without_symbols() {
+fn repeated_copy_cycles_through_fields_without_symbols() {
     let mut session = Session::begun();
     session.press("4");
     session.tell(sample::answer());
@@ -183,11 +183,11 @@ fn the_other_fields_of_a_row_are_copied_one_by_one_without_symbols() {
     };
     let fields = ["anna", "Анна Шевченко", "kyiv", "talking"];
     assert_eq!(fields.map(|_| copied("y")), fields);
-    // After another key, the name comes first again.
+    // Any other key restarts the cycle at the first field.
     assert_eq!(copied("jky"), "anna");
 }
 
-/// The output to a terminal.
+/// Returns the bytes that `act` writes to the terminal.
 fn written(act: impl FnOnce(&mut Screen<&mut Vec<u8>>) -> io::Result<()>) -> Vec<u8> {
     let mut bytes = Vec::new();
     act(&mut Screen::new(&mut bytes, (80, 24))).expect("nothing can fail");
@@ -195,7 +195,7 @@ fn written(act: impl FnOnce(&mut Screen<&mut Vec<u8>>) -> io::Result<()>) -> Vec
 }
 
 #[test]
-fn the_terminal_has_the_mouse_until_it_is_taken_and_when_it_is_given_back() {
+fn mouse_capture_is_enabled_and_released() {
     let mut terminal = vt100::Parser::new(24, 80, 0);
     let mut mode = |bytes: Vec<u8>| {
         terminal.process(&bytes);
@@ -209,12 +209,12 @@ fn the_terminal_has_the_mouse_until_it_is_taken_and_when_it_is_given_back() {
 }
 
 #[test]
-fn a_terminal_gets_what_is_copied_and_nothing_else() {
+fn copy_emits_only_osc52_sequence() {
     assert_eq!(written(|screen| screen.copy("anna")), b"\x1b]52;c;YW5uYQ==\x07");
 }
 
 #[test]
-fn the_left_button_and_the_wheel_are_of_use() {
+fn only_left_button_and_wheel_are_handled() {
     let pointed =
         |kind| Pointed::of(&MouseEvent { kind, column: 4, row: 7, modifiers: KeyModifiers::NONE });
     let click = pointed(MouseEventKind::Down(MouseButton::Left));

@@ -1,5 +1,5 @@
-//! A sample answer of a node: a centre in three cities, a minute after one of them was lost, with names
-//! that others wrote.
+//! Sample node responses: a three-site centre one minute after a site loss, with untrusted display
+//! names.
 
 use api::explain_contact_response::Exclusion;
 use language::{fixed, tr};
@@ -16,7 +16,7 @@ use crate::console::timeline::Past;
 use crate::output::{AgentCounts, Facts, time};
 use crate::reconcile::Field;
 
-/// The question of a command that drains a city.
+/// Returns the confirmation prompt of a site drain.
 pub(super) fn question(task: u64, answer: Answer) -> Question {
     Question {
         task,
@@ -32,18 +32,18 @@ pub(super) fn question(task: u64, answer: Answer) -> Question {
 }
 
 pub(super) const NOW_MS: u64 = 1_801_476_000_000;
-/// Nothing was heard of lviv from then on.
+/// Time at which lviv became unreachable.
 const SILENT_MS: u64 = NOW_MS - 60_000;
 
-// -- Cities and nodes -----------------------------------------------------------------------------
+// -- Sites and nodes ------------------------------------------------------------------------------
 
 struct City {
     id: &'static str,
     name: &'static str,
     nodes: &'static [u64],
-    /// Agents by what they do: free, busy, not ready.
+    /// Agent counts: available, busy, not ready.
     agents: [u32; 3],
-    /// Numbers of busy agents who talk, have an offer, and wrap up.
+    /// Busy agent counts: talking, ringing, in wrap-up.
     busy: [u32; 3],
     waiting: u32,
 }
@@ -107,7 +107,8 @@ fn site(city: &City, is_lost: bool) -> api::SiteStatus {
     }
 }
 
-/// Who has the contacts of a lost city. Conversations there go on as long as its phones do.
+/// Returns the sites whose agents handle the lost site's contacts. Its own conversations continue
+/// as long as its phones work.
 fn carriers(lost: &str) -> api::Carriers {
     let others = ["kyiv", "lviv", "dnipro"].into_iter().filter(|site| *site != lost);
     let carriers = std::iter::once(lost).chain(others).zip([14, 3, 2]);
@@ -138,7 +139,7 @@ fn node(node: u64, site: &str, is_lost: bool) -> api::NodeStatus {
     }
 }
 
-/// The lines between the cities. A lost one reports nothing, and the others do not reach it.
+/// Returns the inter-site links. A lost site reports no links and is unreachable from the others.
 fn lines(lost: Option<&str>) -> Vec<api::LineStatus> {
     let ends = CITIES.iter().flat_map(|from| CITIES.iter().map(move |to| (from, to)));
     let told = ends.filter(|(from, to)| from.id != to.id && lost != Some(from.id));
@@ -151,7 +152,7 @@ fn lines(lost: Option<&str>) -> Vec<api::LineStatus> {
     told.map(line).collect()
 }
 
-/// `lost`: the city that is lost.
+/// Returns the cluster status, with site `lost` down if given.
 fn cluster(lost: Option<&str>) -> api::ClusterStatus {
     let alarm = |id: String, text: String, critical: bool, since_ms: u64| stored::Alarm {
         id,
@@ -185,14 +186,14 @@ fn cluster(lost: Option<&str>) -> api::ClusterStatus {
     }
 }
 
-/// The text of the alarm.
+/// Returns the text of the site-loss alarm.
 fn loss_of(site: &str) -> String {
     acd::alarm::site_lost(site)
 }
 
 // -- Queues, contacts and agents ------------------------------------------------------------------
 
-/// `oldest`: the longest wait in seconds. 0: nobody waits.
+/// Returns a queue status. `oldest` is the longest wait in seconds, or 0 if the queue is empty.
 fn queue(id: &str, name: &str, (waiting, oldest): (u32, u64), in_target: u32) -> api::QueueStatus {
     let counters = |offered: u32, in_target: u32| {
         let (answered, abandoned) = (offered - offered / 25, offered / 25);
@@ -236,7 +237,7 @@ fn queue(id: &str, name: &str, (waiting, oldest): (u32, u64), in_target: u32) ->
     }
 }
 
-/// The queues, which all agents serve.
+/// Returns the queues. Every agent serves all of them.
 fn queues(sites: &[api::SiteStatus], has_lost: bool) -> Vec<api::QueueStatus> {
     let sum = |count: fn(&api::AgentCounts) -> u32| -> u32 {
         sites.iter().flat_map(|site| &site.agents).map(count).sum()
@@ -249,7 +250,7 @@ fn queues(sites: &[api::SiteStatus], has_lost: bool) -> Vec<api::QueueStatus> {
         offline: sum(|agents| agents.offline),
         out_of_service: sum(|agents| agents.out_of_service),
     };
-    // One of the callers came in where now everything is gone.
+    // One contact arrived through the lost site and is stranded.
     let billing = match has_lost {
         true => api::QueueStatus { stranded: 1, ..queue("billing", "Рахунки", (9, 85), 61) },
         false => queue("billing", "Рахунки", (10, 85), 61),
@@ -264,7 +265,7 @@ fn queues(sites: &[api::SiteStatus], has_lost: bool) -> Vec<api::QueueStatus> {
     all.map(|queue| api::QueueStatus { agents: Some(agents), ..queue }).into()
 }
 
-/// An agent who has done something for so many seconds.
+/// Returns an agent that has been in state `doing` for `seconds`.
 fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::AgentStatus {
     let stage = match doing {
         "talking" => Some("connected"),
@@ -312,7 +313,7 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
     }
 }
 
-/// An agent for each thing that agents do, and two who talk.
+/// Returns one agent per state, plus a second talking agent.
 pub(super) fn few() -> Vec<api::AgentStatus> {
     vec![
         agent("anna", "Анна Шевченко", "kyiv", "talking", 760),
@@ -325,7 +326,7 @@ pub(super) fn few() -> Vec<api::AgentStatus> {
     ]
 }
 
-/// All who are logged in, as the node sorts them: by what they do, then the longest first.
+/// Returns all logged-in agents in the node's order: by state, then longest in that state first.
 fn agents() -> Vec<api::AgentStatus> {
     const FIRST: [(&str, &str); 8] = [
         ("oksana", "Оксана"),
@@ -346,7 +347,8 @@ fn agents() -> Vec<api::AgentStatus> {
         ("s", "Савченко"),
         ("t", "Ткачук"),
     ];
-    // So many others do the same: the first one for so many seconds, each next one for less.
+    // Further agents: state, count, seconds in state of the first, and decrement for each
+    // subsequent one.
     let others = [
         ("talking", 26, 130, 5),
         ("ringing", 2, 9, 5),
@@ -373,7 +375,7 @@ fn agents() -> Vec<api::AgentStatus> {
     all
 }
 
-/// Reasons for which agents do not get a contact in billing.
+/// Returns the reasons why agents are ineligible for a billing contact.
 fn excluded() -> Vec<Exclusion> {
     let excluded = |rule: &str, about: &str, agents| Exclusion {
         rule: rule.into(),
@@ -389,12 +391,12 @@ fn excluded() -> Vec<Exclusion> {
     ]
 }
 
-/// The reason why contacts wait in the worst queue.
+/// Returns the reason why contacts are waiting in the worst queue.
 pub(super) fn reason() -> Reason {
     Reason { queue: "billing".into(), stage: "queued".into(), excluded: excluded() }
 }
 
-/// A contact that waits in billing, by its place.
+/// Returns the contact at queue position `place` in billing.
 fn contact(place: u64) -> api::WaitingContact {
     let (site, stage) = match place {
         3 => ("lviv", "stranded"),
@@ -415,9 +417,9 @@ fn contact(place: u64) -> api::WaitingContact {
     api::WaitingContact { contact: Some(contact), excluded: excluded(), place }
 }
 
-// -- Answers --------------------------------------------------------------------------------------
+// -- Responses ------------------------------------------------------------------------------------
 
-/// An answer without rows of agents and contacts. `lost`: the city that is lost.
+/// Returns a response without agent or contact rows, with site `lost` down if given.
 fn told(lost: Option<&str>) -> api::FollowResponse {
     let cluster = cluster(lost);
     api::FollowResponse {
@@ -445,13 +447,13 @@ fn told(lost: Option<&str>) -> api::FollowResponse {
     }
 }
 
-/// The answer of a node, with rows of every kind: lviv was lost a minute ago.
+/// Returns a response with rows of every kind, one minute after lviv was lost.
 pub(super) fn answer() -> api::FollowResponse {
     let contacts = (1..=10).map(contact).collect();
     api::FollowResponse { agents: agents(), contacts, ..told(Some("lviv")) }
 }
 
-/// The answer while lviv is being drained, and no city is lost.
+/// Returns a response in which lviv is draining and no site is lost.
 pub(super) fn draining() -> api::FollowResponse {
     use stored::site_state::{Draining, State};
     let mut answer = told(None);
@@ -466,7 +468,7 @@ pub(super) fn draining() -> api::FollowResponse {
     answer
 }
 
-/// The answer while drill 3 keeps lviv out.
+/// Returns a response in which drill 3 isolates lviv.
 pub(super) fn drilled() -> api::FollowResponse {
     let mut answer = answer();
     let scenario = stored::drill_plan::Scenario::SiteLoss(stored::SiteLoss { site: "lviv".into() });
@@ -477,7 +479,7 @@ pub(super) fn drilled() -> api::FollowResponse {
     answer
 }
 
-/// The page of the first city.
+/// Returns the detail page of the first site.
 pub(super) fn page() -> String {
     let agents = api::AgentCounts { busy: 17, not_ready: 1, offline: 3, ..Default::default() };
     let agents = AgentCounts::of(Some(agents));
@@ -493,7 +495,7 @@ pub(super) fn page() -> String {
     facts.text()
 }
 
-/// The course of the loss of lviv. Another city led all the time.
+/// Returns the timeline of the loss of lviv, during which another site held leadership.
 pub(super) fn loss() -> Course {
     Course {
         site: "lviv".into(),
@@ -505,7 +507,7 @@ pub(super) fn loss() -> Course {
     }
 }
 
-/// Service levels of the last hours: one queue got worse, one had no contacts for a while.
+/// Returns recent service levels, in which one queue deteriorates and another is idle for a while.
 pub(super) fn hours() -> Vec<api::ReportRow> {
     const QUARTER_MS: u64 = 900_000;
     let row = |queue: &str, back: u64, in_target: u32| api::ReportRow {
@@ -524,7 +526,7 @@ pub(super) fn hours() -> Vec<api::ReportRow> {
     billing.chain(support).collect()
 }
 
-/// What happened lately, the latest first: dnipro was lost for a few minutes, and now lviv.
+/// Returns recent events, newest first: a brief loss of dnipro and the ongoing loss of lviv.
 pub(super) fn happened() -> Vec<api::PastEvent> {
     use stored::event::{AlarmRaised, Event, SiteChanged, TermStarted};
     use stored::site_state::{Active, Lost, State, Suspect};
@@ -553,7 +555,7 @@ pub(super) fn happened() -> Vec<api::PastEvent> {
     ]
 }
 
-/// The past of twenty minutes ago: dnipro was lost, and more contacts waited.
+/// Returns the state twenty minutes ago, when dnipro was lost and more contacts were waiting.
 pub(super) fn past() -> Past {
     const AT_MS: u64 = NOW_MS - 1_200_000;
     use stored::event::{AlarmRaised, Event, SiteChanged, TermStarted};
@@ -598,7 +600,7 @@ pub(super) fn past() -> Past {
     }
 }
 
-/// An act in the audit trail: somebody closed a queue.
+/// Returns an audit entry for closing a queue.
 pub(super) fn act() -> Act {
     Act {
         at_ms: NOW_MS - 600_000,

@@ -1,4 +1,4 @@
-//! Every view at four sizes, in Unicode and in ASCII, and the warnings that every view must show.
+//! Tests every view at four sizes, in Unicode and ASCII, and the warnings that all views must show.
 
 use std::time::Duration;
 
@@ -16,7 +16,7 @@ use crate::console::views::View;
 
 pub(super) const LOOK: Look = Look { theme: Theme::Default, unicode: true };
 
-/// Each view, with the keys that lead there.
+/// Each view and the keys that open it.
 const VIEWS: [(&str, &str); 16] = [
     ("wallboard", "1"),
     ("wall", "W"),
@@ -32,12 +32,12 @@ const VIEWS: [(&str, &str); 16] = [
     ("page", "2<enter>"),
     ("loss", "f"),
     ("outcome", "v"),
-    // Of the command before.
+    // The outcome of the previous command.
     ("failure", "vv"),
     ("command-line", ":site "),
 ];
 
-/// Ends two commands: one was refused, and the other one was carried out.
+/// Finishes two commands, one rejected and one successful.
 fn end_commands(session: &mut Session) {
     for Ended { line, text, failure } in ended() {
         let task = session.model.begin(line.clone());
@@ -152,7 +152,7 @@ fn a_drain_at_every_size() {
                 let mut session = Session::new(look, size);
                 session.tell(answer.clone());
                 session.press(keys);
-                // Other rows than the first board had.
+                // The first dashboard snapshot had different rows.
                 session.tell(answer);
                 session.text()
             });
@@ -163,11 +163,11 @@ fn a_drain_at_every_size() {
 }
 
 #[test]
-fn a_light_terminal_gets_no_light_letters() {
+fn light_theme_uses_no_light_text() {
     for (name, keys) in VIEWS.into_iter().chain([("timeline", "t")]) {
         let session = opened(keys, (130, 40), Look { theme: Theme::Light, unicode: true });
         for cell in session.buffer().content() {
-            // White letters have a dark ground.
+            // White text must have a dark background.
             let is_dark = match cell.fg {
                 Color::White => matches!(cell.bg, Color::Blue | Color::Red),
                 letters => matches!(letters, Color::Reset | Color::Blue | Color::Red),
@@ -178,7 +178,7 @@ fn a_light_terminal_gets_no_light_letters() {
 }
 
 #[test]
-fn colours_are_changed_while_the_console_is_open() {
+fn theme_can_be_changed_at_runtime() {
     let mut session = Session::begun();
     let has = |session: &Session, color: Color| {
         session.buffer().content().iter().any(|cell| cell.fg == color)
@@ -189,7 +189,7 @@ fn colours_are_changed_while_the_console_is_open() {
 }
 
 #[test]
-fn the_alarm_of_a_queue_says_what_it_reaches_now_and_what_is_its_target() {
+fn queue_alarm_shows_current_service_level_and_target() {
     for (size, words) in [
         ((40, 10), "▲ billing: 61 % in 20s, target 80 %\n"),
         ((80, 24), "▲ billing: 61 % answered within 20s, target 80 %\n"),
@@ -198,7 +198,7 @@ fn the_alarm_of_a_queue_says_what_it_reaches_now_and_what_is_its_target() {
         session.tell(sample::answer());
         assert!(session.shows(words), "{}", session.text());
     }
-    // A quarter of an hour that has just begun says too little without the one before.
+    // An interval that has just begun has too few contacts, so the previous one is included.
     let mut session = Session::begun();
     let mut answer = sample::answer();
     for (offered, level) in [(100, 90), (10, 53)] {
@@ -210,19 +210,19 @@ fn the_alarm_of_a_queue_says_what_it_reaches_now_and_what_is_its_target() {
         session.tell(answer.clone());
         let words = format!("billing: {level} % answered within 20s");
         assert!(session.shows(&words), "{}", session.text());
-        // The list of queues says the same.
+        // The queue list shows the same value.
         let text = session.text();
         let row = text.lines().find(|line| line.contains("  billing  ")).expect("a row");
         assert!(row.contains(&format!(" {level}.")), "{text}");
     }
-    // Nothing is left of it but the alarm.
+    // Without metrics, only the alarm text is available.
     answer.queues[0].metrics = None;
     session.tell(answer);
     assert!(session.shows("billing misses its target of 80 % answered"), "{}", session.text());
 }
 
 #[test]
-fn shelved_alarms_are_not_forgotten() {
+fn shelved_alarms_are_counted() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     for alarm in &mut answer.cluster.as_mut().expect("a cluster").alarms {
@@ -233,11 +233,11 @@ fn shelved_alarms_are_not_forgotten() {
 }
 
 #[test]
-fn the_worst_alarm_is_read_on_the_smallest_screen() {
+fn worst_alarm_is_visible_on_smallest_screen() {
     let mut session = Session::new(LOOK, (40, 10));
     session.tell(sample::answer());
     let line = |session: &Session, y| session.text().lines().nth(y).expect("a line").to_owned();
-    // Below the header and the path of views.
+    // Below the header and breadcrumbs.
     assert!(line(&session, 2).starts_with("✖ lviv is lost: nobody"), "{}", session.text());
     assert!(!session.shows("● abandoned"), "good news comes last: {}", session.text());
     session.press("7");
@@ -245,7 +245,7 @@ fn the_worst_alarm_is_read_on_the_smallest_screen() {
 }
 
 #[test]
-fn each_queue_has_its_target() {
+fn each_queue_shows_its_own_target() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
     let config = answer.queues[1].config.as_mut().expect("a configuration");
@@ -257,7 +257,7 @@ fn each_queue_has_its_target() {
     assert!(line("billing").contains(" 80/20 ") && line("support").contains(" 80/4h "), "{text}");
 }
 
-/// The list of a few agents.
+/// Returns a session showing a short agent list.
 fn few_agents(size: (u16, u16)) -> Session {
     let mut session = Session::new(LOOK, size);
     session.press("4");
@@ -266,7 +266,7 @@ fn few_agents(size: (u16, u16)) -> Session {
 }
 
 #[test]
-fn an_agent_who_takes_long_is_marked() {
+fn agent_too_long_in_state_is_flagged() {
     for size in [(40, 10), (80, 24)] {
         let text = few_agents(size).text();
         for (agent, does, is_long) in [
@@ -278,7 +278,7 @@ fn an_agent_who_takes_long_is_marked() {
         ] {
             let line = text.lines().find(|line| line.contains(agent)).expect("a row");
             assert!(line.contains(does), "{does}: {line}");
-            // There is no room for the word on the smallest screen, but for the time.
+            // The smallest screen has room for the duration but not the label.
             assert_eq!(line.contains("long"), is_long && size.0 > 40, "{line}");
         }
         assert!(text.contains("41m 10s"), "{text}");
@@ -286,7 +286,7 @@ fn an_agent_who_takes_long_is_marked() {
 }
 
 #[test]
-fn the_same_agents_take_long_on_the_board_of_a_node_that_does_not_tell_it() {
+fn long_state_flag_works_without_node_support() {
     let mut session = few_agents((80, 24));
     let told = session.text();
     let untold = |agent| api::AgentStatus { long_from_ms: None, ..agent };
@@ -296,7 +296,7 @@ fn the_same_agents_take_long_on_the_board_of_a_node_that_does_not_tell_it() {
 }
 
 #[test]
-fn no_line_of_a_text_is_covered_by_how_many_more_there_are() {
+fn overflow_hint_covers_no_text() {
     let mut session = Session::new(LOOK, (40, 10));
     session.tell(sample::answer());
     session.press("?");
@@ -306,7 +306,7 @@ fn no_line_of_a_text_is_covered_by_how_many_more_there_are() {
 }
 
 #[test]
-fn a_note_from_outside_stays_until_a_key_is_pressed() {
+fn external_notice_stays_until_key_press() {
     let mut session = Session::begun();
     session.happens(Message::Noted("Olena in Lviv answered".into()));
     assert!(session.shows("Olena in Lviv answered"));
@@ -315,7 +315,7 @@ fn a_note_from_outside_stays_until_a_key_is_pressed() {
 }
 
 #[test]
-fn what_others_wrote_cannot_move_the_screen() {
+fn untrusted_text_cannot_break_layout() {
     let text = few_agents((120, 30)).text();
     assert!(!text.contains(['\u{1b}', '\u{202e}']), "{text}");
     let column = |id: &str| {
@@ -327,7 +327,7 @@ fn what_others_wrote_cannot_move_the_screen() {
 }
 
 #[test]
-fn a_drill_cannot_be_missed() {
+fn drill_banner_appears_in_every_view() {
     let answer = sample::drilled();
     for (name, keys) in VIEWS {
         for size in [(40, 10), (120, 30)] {
@@ -343,7 +343,7 @@ fn a_drill_cannot_be_missed() {
 }
 
 #[test]
-fn what_is_old_says_so_and_is_dim() {
+fn stale_data_is_labelled_and_dimmed() {
     let mut session = Session::begun();
     session.press("2");
     let dim = |session: &Session| {
@@ -370,7 +370,7 @@ fn what_is_old_says_so_and_is_dim() {
 }
 
 #[test]
-fn cities_that_do_not_answer_the_last_one_are_silent_and_not_active() {
+fn unreachable_sites_are_not_shown_active_without_leader() {
     let mut answer = sample::draining();
     answer.freshness.as_mut().expect("freshness").leader = None;
     let cluster = answer.cluster.as_mut().expect("a cluster");
@@ -391,7 +391,7 @@ fn cities_that_do_not_answer_the_last_one_are_silent_and_not_active() {
             }
         });
     }
-    // Nor is all well on the first screen, as nobody raises an alarm.
+    // The wallboard must not look healthy either, although there is no leader to raise alarms.
     answer.cluster.as_mut().expect("a cluster").alarms.clear();
     for language in Language::ALL {
         language.within(|| {
@@ -410,7 +410,7 @@ fn cities_that_do_not_answer_the_last_one_are_silent_and_not_active() {
 }
 
 #[test]
-fn colour_is_never_alone() {
+fn colour_is_never_the_only_cue() {
     let mut session = Session::begun();
     session.tell(sample::draining());
     session.press("2");
@@ -419,19 +419,19 @@ fn colour_is_never_alone() {
     let line = text.lines().nth(y).expect("a row");
     assert!(line.contains("▲ draining"), "{line}");
     let x = line.chars().position(|c| c == '▲').expect("a symbol") as u16;
-    // Under the cursor the colour would be reversed.
+    // The selected row would have reversed colours.
     assert_eq!(session.buffer()[(x, y as u16)].fg, Color::Yellow);
 }
 
 #[test]
-fn a_terminal_that_is_too_small_says_so_and_keys_do_nothing() {
+fn undersized_terminal_shows_warning_and_ignores_keys() {
     let mut session = Session::begun();
     session.happens(Message::Resized(39, 9));
     assert!(session.shows("40x10"), "{}", session.text());
     session.effects.clear();
     session.press("2d:site drain lviv<enter>");
     assert!(session.effects.is_empty(), "{:?}", session.effects);
-    // What `ssh -tt` asks for in a script.
+    // The size that `ssh -tt` requests when run from a script.
     session.happens(Message::Resized(0, 0));
     session.tell(sample::answer());
     assert!(session.buffer().content().is_empty());

@@ -1,4 +1,4 @@
-//! The past: its first screen, and its events.
+//! Tests for the timeline view: the historical wallboard and its events.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use crate::console::views::View;
 use crate::failure::{ErrorCode, Failure};
 
 impl Session {
-    /// The last request for the past.
+    /// Returns the number and window of the latest history request.
     fn asked(&self) -> (u64, Window) {
         let asked = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::ReadPast { number, window, .. } => Some((*number, *window)),
@@ -22,7 +22,7 @@ impl Session {
         asked.expect("a question about the past")
     }
 
-    /// Answers the request. Returns its window.
+    /// Answers the latest history request and returns its window.
     fn remember(&mut self) -> Window {
         let (number, window) = self.asked();
         self.happens(Message::Past { number, past: Ok(Box::new(sample::past())) });
@@ -47,7 +47,7 @@ fn the_past_at_every_size() {
 }
 
 #[test]
-fn the_past_cannot_be_taken_for_the_present_and_one_key_leads_back() {
+fn past_is_clearly_labelled_and_one_key_returns() {
     let mut session = Session::begun();
     session.press("t");
     assert_eq!(session.remember().at_ms, sample::NOW_MS);
@@ -56,7 +56,7 @@ fn the_past_cannot_be_taken_for_the_present_and_one_key_leads_back() {
     assert!(before < sample::NOW_MS);
     assert!(session.shows("THE PAST: ") && session.shows("n: back to now"), "{}", session.text());
     assert_eq!(session.text().matches("dnipro is lost").count(), 1, "{}", session.text());
-    // Time passes, but not in the past.
+    // The selected moment does not advance with the clock.
     session.wait(Duration::from_secs(2));
     assert!(session.shows("THE PAST: "));
     session.press("n");
@@ -65,8 +65,8 @@ fn the_past_cannot_be_taken_for_the_present_and_one_key_leads_back() {
 }
 
 #[test]
-fn the_past_has_agents_by_what_they_did() {
-    // There are bars beside the numbers if there is room.
+fn timeline_shows_agents_by_state() {
+    // Bars accompany the numbers if there is room.
     for (size, bar) in [((80, 24), ""), ((130, 40), " █")] {
         let mut session = Session::begun();
         session.happens(Message::Resized(size.0, size.1));
@@ -81,7 +81,7 @@ fn the_past_has_agents_by_what_they_did() {
 }
 
 #[test]
-fn the_past_says_who_carried_the_load_of_a_city_that_was_lost() {
+fn timeline_shows_which_sites_absorbed_lost_site_load() {
     for size in [(80, 24), (130, 40), (200, 50)] {
         let mut session = Session::begun();
         session.happens(Message::Resized(size.0, size.1));
@@ -93,7 +93,7 @@ fn the_past_says_who_carried_the_load_of_a_city_that_was_lost() {
 }
 
 #[test]
-fn curves_of_queues_reach_back_from_the_chosen_moment() {
+fn queue_time_series_end_at_selected_moment() {
     let mut session = Session::begun();
     session.press("t");
     session.remember();
@@ -114,7 +114,7 @@ fn curves_of_queues_reach_back_from_the_chosen_moment() {
 }
 
 #[test]
-fn from_what_happened_one_gets_to_what_it_is_about() {
+fn event_row_opens_its_subject() {
     let mut session = Session::begun();
     session.press("t");
     session.remember();
@@ -123,7 +123,7 @@ fn from_what_happened_one_gets_to_what_it_is_about() {
     assert_eq!(session.model.view(), &page);
     session.press("<esc>");
     assert_eq!(session.model.view(), &View::Timeline);
-    // The moment of the row, with events of contacts only.
+    // Jump to the row's time, then switch to contact events.
     session.press(" ");
     let there = session.remember();
     assert_eq!(there.at_ms, sample::NOW_MS - 1_202_000);
@@ -132,7 +132,7 @@ fn from_what_happened_one_gets_to_what_it_is_about() {
 }
 
 #[test]
-fn from_an_event_of_a_contact_one_gets_to_its_whole_way() {
+fn contact_event_opens_full_contact_history() {
     use stored::contact_event::Event;
     let mut session = Session::begun();
     session.press("t");
@@ -151,7 +151,7 @@ fn from_an_event_of_a_contact_one_gets_to_its_whole_way() {
 }
 
 #[test]
-fn who_took_an_alarm_is_among_what_happened_with_their_note() {
+fn timeline_lists_alarm_acknowledgement_with_note() {
     let mut session = Session::begun();
     session.press("t");
     let (number, _) = session.asked();
@@ -174,19 +174,19 @@ fn who_took_an_alarm_is_among_what_happened_with_their_note() {
 }
 
 #[test]
-fn a_click_on_the_curve_goes_to_that_moment() {
+fn clicking_chart_jumps_to_that_moment() {
     let mut session = Session::begun();
     session.press("t");
     let window = session.remember();
     session.now += Duration::from_secs(1);
-    // The first cell is right of the names of the curves.
+    // The first cell is to the right of the series labels.
     session.happens(Message::Pointed(Pointed::Click(9, 3)));
     let clicked = session.remember();
     assert!(clicked.at_ms - window.from_ms < 300_000, "{clicked:?}");
 }
 
 #[test]
-fn nodes_that_keep_no_history_say_so() {
+fn missing_history_support_is_reported() {
     let mut session = Session::begun();
     session.press("t");
     let (number, _) = session.asked();

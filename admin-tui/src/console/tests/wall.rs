@@ -1,4 +1,4 @@
-//! The screen on the wall: everything has its place for good.
+//! Tests for the wall display, which has a fixed layout.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use super::{Session, sample};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 
-/// The wall with a centre on it.
+/// Returns a session showing `answer` on the wall display.
 fn wall(size: (u16, u16), answer: api::FollowResponse) -> Session {
     let mut session = Session::new(LOOK, size);
     session.tell(answer);
@@ -19,7 +19,7 @@ fn wall(size: (u16, u16), answer: api::FollowResponse) -> Session {
     session
 }
 
-/// The line and the column of each text.
+/// Returns the line and column of each text.
 fn places(session: &Session, texts: &[&str]) -> Vec<(usize, usize)> {
     let screen = session.text();
     let place = |text: &&str| {
@@ -34,7 +34,7 @@ fn places(session: &Session, texts: &[&str]) -> Vec<(usize, usize)> {
 }
 
 #[test]
-fn nothing_on_the_wall_moves() {
+fn wall_layout_is_stable() {
     let texts = ["● dnipro", "● kyiv", " lviv", "billing  ", "support  ", "vip  "];
     for size in [(80, 24), (130, 40), (200, 50)] {
         let mut calm = sample::draining();
@@ -43,7 +43,7 @@ fn nothing_on_the_wall_moves() {
         let before = places(&session, &texts);
         let mut busy = sample::answer();
         let cluster = busy.cluster.as_mut().expect("a cluster");
-        // None of them names a city or a queue.
+        // None of these alarms names a site or queue.
         let alarm = |id: &str| stored::Alarm {
             id: id.into(),
             text: "something is wrong".into(),
@@ -58,7 +58,7 @@ fn nothing_on_the_wall_moves() {
 }
 
 #[test]
-fn numbers_side_by_side_are_not_read_as_one() {
+fn adjacent_numbers_are_separated() {
     let session = wall((80, 24), sample::answer());
     assert!(session.shows("vip  opens in 80m  "), "{}", session.text());
     Language::Russian.within(|| {
@@ -68,12 +68,12 @@ fn numbers_side_by_side_are_not_read_as_one() {
 }
 
 #[test]
-fn numbers_are_large_where_there_is_room_and_all_queues_are_there_where_there_is_little() {
+fn wall_uses_large_digits_only_when_all_queues_fit() {
     let mut answer = sample::answer();
     answer.queues[1].waiting = 7;
     let session = wall((200, 50), answer.clone());
     assert!(session.shows("██████") && session.shows("8h ago"), "{}", session.text());
-    // A centre with more queues than digits fit for has a line for each.
+    // With too many queues for large digits, each gets a single line.
     let one = answer.queues[1].clone();
     answer.queues = (10..30)
         .map(|number| {
@@ -88,7 +88,7 @@ fn numbers_are_large_where_there_is_room_and_all_queues_are_there_where_there_is
 }
 
 #[test]
-fn the_wall_reads_the_last_hours_and_no_rows_and_escape_leaves_it() {
+fn wall_requests_statistics_without_rows_and_exits_on_escape() {
     let mut session = wall((200, 50), sample::answer());
     let reads = |effect: &Effect| matches!(effect, Effect::ReadHours { to_ms: None, .. });
     assert!(session.effects.iter().any(reads), "{:?}", session.effects);
@@ -101,7 +101,7 @@ fn the_wall_reads_the_last_hours_and_no_rows_and_escape_leaves_it() {
 }
 
 #[test]
-fn a_notice_goes_by_itself_where_nobody_presses_a_key() {
+fn wall_notice_expires_without_key_press() {
     let mut session = wall((130, 40), sample::answer());
     session.happens(Message::Noted("kyiv-1 was silent, so lviv-1 was asked".into()));
     for (seconds, stays) in [(59, true), (1, false)] {
@@ -111,7 +111,7 @@ fn a_notice_goes_by_itself_where_nobody_presses_a_key() {
 }
 
 #[test]
-fn what_is_wrong_is_said_once_and_keys_that_nobody_presses_are_not_named() {
+fn wall_shows_alarms_once_and_omits_key_hints() {
     let mut answer = sample::answer();
     answer.cluster.as_mut().expect("a cluster").alarms[0].id = "queue-unserved:support".into();
     let session = wall((200, 50), answer);

@@ -1,4 +1,4 @@
-//! Agents: sorted and filtered by the node, a window at a time.
+//! The agent list, which the node sorts, filters and paginates.
 
 use language::tr;
 
@@ -12,7 +12,7 @@ use crate::console::theme::Tone;
 use crate::labels::NotReady;
 use crate::output::{AgentMetrics, duration};
 
-/// The columns; the node sorts by those that have an order ([`crate::console::subscription`]).
+/// The columns. Sorting is done by the node; see [`crate::console::subscription`].
 const COLUMNS: Columns = [&columns(0), &columns(MORE)];
 
 const fn columns(more: u16) -> [Column; 10] {
@@ -24,7 +24,7 @@ const fn columns(more: u16) -> [Column; 10] {
         number("SINCE", 7 + more, 0),
         text("", 5, 2),
         number("CONTACTS", 8, 4),
-        // Contacts of today that rang in vain.
+        // Offers missed today (RONA).
         number("LET RING", 8, 6),
         wide("QUEUES", 10, 3),
         text("MOVED UNTIL", 11 + more, 6),
@@ -62,7 +62,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
             let lasts = holds_until_ms.saturating_sub(agent.doing_since_ms);
             let is_long = agent.long_from_ms.is_some_and(|from| holds_until_ms >= from);
             let tone = tone(agent, is_long);
-            // Without a symbol there is a gap, so that the words stand below each other.
+            // Pad with a space to keep the labels aligned.
             let symbol = match tone {
                 Tone::Warning | Tone::Critical => look.symbol(tone),
                 _ => " ",

@@ -1,4 +1,4 @@
-//! The list of alarms, with what to do about the selected one below it.
+//! The alarm list, with guidance for the selected alarm below it.
 
 mod details;
 
@@ -49,7 +49,7 @@ const SHAPE: Shape<stored::Alarm> = Shape {
     },
 };
 
-/// All alarms: critical ones first, then the latest first. Shelved ones are last.
+/// Returns all alarms: critical first, then newest first, with shelved alarms last.
 pub(super) fn worst_first(board: &Board) -> Vec<&stored::Alarm> {
     let mut alarms: Vec<_> = board.alarms.iter().collect();
     alarms.sort_by_key(|alarm| {
@@ -58,13 +58,13 @@ pub(super) fn worst_first(board: &Board) -> Vec<&stored::Alarm> {
     alarms
 }
 
-/// The text of an alarm, if possible in at most `width` cells.
+/// Returns an alarm's text, shortened to `width` cells if possible.
 pub(super) fn words<'a>(board: &Board, alarm: &'a stored::Alarm, width: u16) -> Cow<'a, str> {
     let with_number = behind(board, alarm, width).or_else(|| unserved(board, alarm, width));
     with_number.map_or_else(|| received(&alarm.text), Cow::Owned)
 }
 
-/// The same where no column says since when it stands: that of a lost city says it, if there is room.
+/// Like `words`, but adds the age of a site loss if it fits. For views without an age column.
 pub(super) fn words_with_time<'a>(
     model: &Model,
     board: &Board,
@@ -75,13 +75,15 @@ pub(super) fn words_with_time<'a>(
     lost.map_or_else(|| words(board, alarm, width), Cow::Owned)
 }
 
-/// The loss of a city with its time and the agents whom it cut off, which the alarm's own text lacks, so that it stays the
-/// same while it stands. None: another alarm, or a city that was switched off as planned.
+/// Returns the text of a site-loss alarm with its age and the number of unreachable agents.
+///
+/// The stored text omits both so that it stays constant while raised. Returns `None` for other
+/// alarms and for planned shutdowns.
 fn lost(model: &Model, board: &Board, alarm: &stored::Alarm) -> Option<String> {
     let site = alarm.id.strip_prefix("site-lost:").filter(|_| alarm.critical)?;
     let time = lasting(model, board.now_ms(model.now).saturating_sub(alarm.since_ms));
     let row = board.sites.iter().find(|row| row.id == site);
-    // Those who have logged in elsewhere count there.
+    // Agents who have logged in at another site are counted there.
     Some(match row.map_or(0, |row| row.agents_by_state.unreachable) {
         0 => tr!("{site} was lost {time} ago: nobody is offered anything there", site, time),
         count => tr!(
@@ -94,8 +96,10 @@ fn lost(model: &Model, board: &Board, alarm: &stored::Alarm) -> Option<String> {
     })
 }
 
-/// What a queue that misses its target reaches now. The alarm itself has the target only, so that it stays the same
-/// while it stands. None: another alarm, or nothing is known of the queue.
+/// Returns the text of a service level alarm with the current level.
+///
+/// The stored text has only the target so that it stays constant while raised. Returns `None` for
+/// other alarms or if the queue has no data.
 fn behind(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> {
     let queue = alarm.id.strip_prefix("queue-behind:")?;
     let row = board.queues.iter().find(|row| row.id == queue)?;
@@ -117,8 +121,9 @@ fn behind(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> {
     })
 }
 
-/// How many wait in a queue that nobody serves, which the alarm itself does not say. None: another alarm, or somebody has
-/// just come.
+/// Returns the text of an unserved-queue alarm with the number of waiting contacts.
+///
+/// Returns `None` for other alarms or if the queue has just become served.
 fn unserved(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> {
     let queue = alarm.id.strip_prefix(UNSERVED)?;
     let row = board.queues.iter().find(|row| row.id == queue)?;
@@ -130,8 +135,8 @@ fn unserved(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> 
     })
 }
 
-/// Who has an alarm, for how long, and their note for the next shift, each to stand behind the one before. Empty: nobody has
-/// it, or nobody knows.
+/// Returns who acknowledged an alarm, how long ago, and their handover note, formatted for
+/// concatenation. Missing parts are empty.
 pub(super) fn known_to(model: &Model, board: &Board, alarm: &stored::Alarm) -> [String; 3] {
     let who = alarm.acknowledged_by.as_ref().map(|by| format!(" · {by}"));
     let since = alarm.acknowledged_since_ms.map(|since| {
@@ -145,7 +150,7 @@ pub(super) fn known_to(model: &Model, board: &Board, alarm: &stored::Alarm) -> [
 pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {
     let now_ms = board.now_ms(model.now).saturating_add(board.freshness.frozen_ms());
     let look = model.look;
-    // About the column's part of the screen.
+    // Approximate width of the column.
     let width = model.size.0 / 2;
     let mut listing = SHAPE.list(worst_first(board), place, move |alarm| {
         let tone = match (alarm.shelved_until_ms, alarm.critical) {

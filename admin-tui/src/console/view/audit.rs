@@ -1,4 +1,4 @@
-//! The audit trail, the latest act first, each with the command that undoes it.
+//! The audit log view, newest first, with the undo command for each entry.
 
 use std::borrow::Cow;
 
@@ -11,17 +11,17 @@ use crate::console::theme::Tone;
 use crate::output::{one_of, time};
 use crate::reconcile::Field;
 
-/// What all commands of the act have in common, or else its position in the log.
+/// Returns the id shared by all commands of the action, or else its log position.
 pub(super) fn id(act: &Act) -> String {
     act.act().map_or_else(|| format!("{}.{}", act.index, act.ordinal), str::to_owned)
 }
 
-/// The id by which the command line finds the act. None: it has none.
+/// Returns the id by which the CLI finds the action, if it has one.
 pub(super) fn request(act: &Act) -> Option<&str> {
     if act.others.is_empty() { act.request.as_deref() } else { act.act() }
 }
 
-/// The command that takes it back, with the program's name. None: nothing does.
+/// Returns the undo command, including the binary name, or `None` if the action cannot be undone.
 pub(super) fn undo(act: &Act) -> Option<String> {
     match act.others.is_empty() {
         true => act.undo.clone(),
@@ -33,7 +33,7 @@ pub(super) fn undo(act: &Act) -> Option<String> {
     }
 }
 
-/// What it was about: `anna to support for 2h`, or `6 agents to support for 2h`.
+/// Returns the action's subject, such as `anna to support for 2h` or `6 agents to support for 2h`.
 fn subject(act: &Act) -> Cow<'_, str> {
     match act.others.len() {
         0 => Cow::Borrowed(&act.subject),
@@ -53,7 +53,7 @@ fn outcome(act: &Act) -> Cell<'_> {
     }
 }
 
-/// The old and the new values of all that it changed: `wrap_up: "20s" → "45s"`.
+/// Formats the old and new value of every changed field, such as `wrap_up: "20s" → "45s"`.
 fn changes(act: &Act) -> String {
     let fields = act.all().flat_map(|one| &one.changes);
     fields.map(Field::to_string).collect::<Vec<_>>().join(", ")
@@ -66,7 +66,8 @@ const COLUMNS: &[Column] = &[
     wide("TO", 14, 0),
     wide("OUTCOME", 10, 2).up_to(14),
     wide("WHY", 12, 1),
-    // Wide enough for the old and the new value, and with all before it just as wide as a terminal of 130 cells.
+    // Fits an old and a new value. With the preceding columns, it exactly fills a 130-cell
+    // terminal.
     wide("CHANGES", 30, 4),
     wide("CAME BY", 16, 6),
     wide("TAKEN BACK BY", 16, 5),

@@ -1,4 +1,4 @@
-//! The contacts that wait in a queue, in order, each with the reason.
+//! A queue's waiting contacts in queue order, each with the reason it is waiting.
 
 use api::explain_contact_response::Exclusion;
 use language::{fixed, tr};
@@ -28,8 +28,8 @@ const fn columns(more: u16) -> [Column; 8] {
     ]
 }
 
-/// Rules by how much they explain: first the loss of agents, then obstacles between a contact and an agent, then
-/// reasons why an agent is out of the question anyway.
+/// Exclusion rules, most informative first: lost agents, then mismatches between contact and agent,
+/// then reasons why an agent is unavailable anyway.
 const TELLING: [&str; 11] = [
     "unreachable",
     "site-out-of-service",
@@ -43,12 +43,13 @@ const TELLING: [&str; 11] = [
     "cooling-down",
     "not-ready",
 ];
-/// Rules that keep no free agent of the queue from a contact.
+/// Rules that never exclude an available agent of the queue.
 const NOT_OF_FREE: [&str; 5] = ["offline", "unreachable", "not-ready", "busy", "queue-not-served"];
-/// The most reasons that are shown.
+/// Maximum number of reasons shown.
 pub(super) const REASONS: usize = 3;
 
-/// The city whose agents a rule excludes. None: it is not about a loss, or about that of several cities.
+/// Returns the site whose agents `rule` excludes, or `None` unless the rule concerns the loss of
+/// exactly one site.
 fn city<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
     let has_excluded = |site: &&SiteRow| {
         let agents = &site.agents_by_state;
@@ -65,8 +66,10 @@ fn city<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
     found.next().is_none().then_some(first.id.as_str())
 }
 
-/// The reason why free agents do not get a contact. None: nobody is free, or there are several reasons, and the node
-/// does not say whose they are.
+/// Returns the reason why available agents are not offered a contact.
+///
+/// Returns `None` if no agent is available, or if there are several candidate reasons, since the
+/// node does not say which agents each applies to.
 fn of_free(excluded: &[Exclusion], free: u32) -> Option<&Exclusion> {
     let mut others = excluded.iter().filter(|other| !NOT_OF_FREE.contains(&other.rule.as_str()));
     match (others.next(), others.next()) {
@@ -75,8 +78,8 @@ fn of_free(excluded: &[Exclusion], free: u32) -> Option<&Exclusion> {
     }
 }
 
-/// At most so many reasons why a contact waits, in a line: why its queue's `free` agents do not get it, then the most
-/// telling ones.
+/// Formats up to `reasons` reasons why a contact is waiting. The reason that excludes the queue's
+/// `free` agents comes first, then the most informative ones.
 pub(super) fn why(
     stage: &str,
     excluded: &[Exclusion],
@@ -117,12 +120,12 @@ pub(super) fn why(
     }
 }
 
-/// All reasons that [`why`] may tell, each by its word for nodes. Those about a skill, an agent or a city lack it, unless this
-/// console adds it.
+/// Returns every reason that [`why`] can produce, keyed by the node's rule name. The texts omit the
+/// skill, agent or site unless the console itself adds it.
 pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
     let rule = |rule| {
         let why = labels::rule_in_short(rule, city(rule, sites).unwrap_or_default());
-        // In all forms that the word for agents has, and without the number.
+        // Include every plural form of "agent", without the count.
         let form = |agents: u32| so_many(agents, &why).replacen(&agents.to_string(), "", 1);
         (rule, [1, 2, 5].map(form).join(" "))
     };
@@ -162,7 +165,8 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 cell(duration(now_ms.saturating_sub(contact.arrived_ms))),
                 cell((contact.step + 1).to_string()),
                 cell(&contact.site),
-                // Its column is narrow: what keeps most agents away comes first.
+                // The column is narrow, so lead with the main reasons rather than with available
+                // agents.
                 cell(why(&contact.stage, &row.excluded, &board.sites, 0, REASONS)),
             ]
         }),
@@ -190,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn lost_agents_are_told_before_busy_ones() {
+    fn lost_agents_are_listed_before_busy_agents() {
         let excluded = [
             ("busy", "", 25),
             ("skill-missing", "english", 4),
@@ -203,20 +207,20 @@ mod tests {
     }
 
     #[test]
-    fn what_keeps_free_agents_from_a_contact_comes_first_if_it_is_known() {
+    fn reason_excluding_available_agents_comes_first_if_known() {
         let mut excluded =
             vec![("offline", "", 9), ("skill-missing", "english", 4), ("busy", "", 25)];
         let told = |free, excluded: &[_]| told_beside_free(free, "queued", excluded);
         assert_eq!(told(2, &excluded), "2 free without english, 25 busy");
         assert_eq!(told(0, &excluded), "25 agents busy, 4 without english");
-        // Nobody tells which of them are free.
+        // With two candidate reasons, it is unknown which applies to the available agents.
         excluded.push(("skill-missing", "gold", 6));
         assert_eq!(told(2, &excluded), "25 agents busy, 4 without english, 6 without gold");
         assert_eq!(told(1, &[("none", "", 1), ("busy", "", 3)]), "3 agents busy");
     }
 
     #[test]
-    fn the_reasons_that_say_most_come_first() {
+    fn most_informative_reasons_come_first() {
         let excluded = [
             ("offline", "", 90),
             ("not-ready", "", 2),

@@ -1,4 +1,4 @@
-//! The dialog of a command that asks before it changes anything: the plan, and the question.
+//! The confirmation dialog, which shows a command's plan and its prompt.
 
 use std::borrow::Cow;
 
@@ -11,14 +11,14 @@ use crate::console::canvas::Canvas;
 use crate::console::model::{Answer, Model, Question};
 use crate::console::theme::Tone;
 
-/// Lines beside the plan and the question: the command, a rule, the answer, the keys.
+/// Lines other than the plan and prompt: the command, a rule, the input and the key hints.
 const OTHERS: u16 = 4;
 
-/// The wrapped lines of a window.
+/// The dialog's wrapped text.
 struct Contents<'a> {
     plan: Vec<Cow<'a, str>>,
     question: Vec<Cow<'a, str>>,
-    /// Lines of the plan that are seen at once.
+    /// Number of plan lines visible at once.
     room: u16,
 }
 
@@ -29,9 +29,9 @@ impl<'a> Contents<'a> {
             text.lines().flat_map(wrap).map(|(line, _)| line).collect()
         };
         let (plan, mut question) = (fitting(&question.text), fitting(&question.question));
-        // The name of the cluster and the banner stay visible.
+        // Keep the cluster name and banner visible.
         let room = usize::from(height - 2 - OTHERS);
-        // So does a line of the plan.
+        // Keep at least one line of the plan visible.
         if question.len() >= room {
             question.truncate(room - 1);
             if let Some(last) = question.last_mut() {
@@ -43,7 +43,7 @@ impl<'a> Contents<'a> {
     }
 }
 
-/// Most lines that can be above the window while the end of the plan is in it.
+/// Returns the maximum scroll offset of the plan.
 pub(crate) fn scroll_max(size: (u16, u16), question: &Question) -> usize {
     let Contents { plan, room, .. } = Contents::new(size, question);
     plan.len() - usize::from(room)

@@ -1,4 +1,4 @@
-//! A drill or a failover while it happens: each phase with its time since the failure, beside its goal.
+//! Live view of a drill or failover, showing each phase's time since the failure and its goal.
 
 mod drain;
 
@@ -25,7 +25,7 @@ const COLUMNS: Columns = [&columns(0), &columns(MORE)];
 
 const fn columns(more: u16) -> [Column; 4] {
     [
-        // Both are whole on 40 cells, and there is room for the remark on 80, in every language.
+        // In every language, the first two columns fit in 40 cells and the remark in 80.
         wide("PHASE", 27 - more * 2, 0),
         number("AFTER", 9 + more * 2, 0),
         wide("REMARK", 36, 1),
@@ -33,13 +33,13 @@ const fn columns(more: u16) -> [Column; 4] {
     ]
 }
 
-/// Height of a view with room for several lines above the phases.
+/// Minimum view height for a multi-line summary above the phases.
 const HEIGHT_ROOMY: u16 = 16;
-/// Width of the bar that shows the progress of a drill.
+/// Width of the drill progress bar.
 const BAR: u16 = 20;
 
-/// What takes a city out of service now: a drill first, then a loss, then a drain. None: all cities
-/// serve.
+/// Returns the current site outage, preferring a drill, then a loss, then a drain. Returns `None`
+/// if all sites are in service.
 pub(crate) fn present(model: &Model) -> Option<Loss> {
     let board = model.latest()?;
     if let Some(drill) = &board.drill {
@@ -51,7 +51,7 @@ pub(crate) fn present(model: &Model) -> Option<Loss> {
     lost.or_else(|| drained().map(|site| Loss::Drain(site.id.clone())))
 }
 
-/// The loss that an alarm is about. None: another kind of alarm.
+/// Returns the site loss that an alarm refers to, if any.
 pub(super) fn of_alarm(board: &Board, id: &str) -> Option<Loss> {
     let (kind, site) = id.split_once(':')?;
     if !matches!(kind, "site-lost" | "site-silent" | "site-returning-by-hand") {
@@ -64,12 +64,12 @@ pub(super) fn of_alarm(board: &Board, id: &str) -> Option<Loss> {
 struct Phase {
     id: &'static str,
     what: String,
-    /// Time when the phase was reached. None: not reached, or unknown.
+    /// When the phase was reached. `None` if not reached or unknown.
     at_ms: Option<u64>,
-    /// Time since the failure, or a text instead.
+    /// Time since the failure, or a placeholder.
     after: String,
     remark: String,
-    /// What a key does about it, for the screen only. Empty: nothing.
+    /// Key hint, shown only on screen. May be empty.
     hint: &'static str,
     tone: Tone,
 }
@@ -91,7 +91,7 @@ impl Phase {
         Self { id, what: what.into(), at_ms, after, remark: remark.into(), hint: "", tone }
     }
 
-    /// The remark with the hint, as the screen shows them.
+    /// Returns the remark and key hint as displayed.
     fn remark_and_hint(&self) -> String {
         let colon = if self.remark.is_empty() || self.hint.is_empty() { "" } else { ": " };
         format!("{}{colon}{}", self.remark, self.hint)
@@ -103,7 +103,7 @@ impl Phase {
     }
 }
 
-/// The phases in the order in which they were reached, then those to come.
+/// Returns the phases reached so far in chronological order, followed by the pending ones.
 fn phases(model: &Model, board: &Board, course: &Course) -> Vec<Phase> {
     if let View::Failover(Loss::Drain(_)) = model.view() {
         return drain::phases(board, course, board.now_ms(model.now));
@@ -132,7 +132,7 @@ fn phases(model: &Model, board: &Board, course: &Course) -> Vec<Phase> {
             let remark = tr!("only if the leader was there");
             all.push(phase("leader", None, tr!("another leader"), remark));
         }
-        // The leader that noted the silence led all the time.
+        // The leader that detected the failure never lost leadership.
         None => {}
     }
     all.push(first_offer(course));
@@ -170,7 +170,8 @@ fn first_offer(course: &Course) -> Phase {
     let mut phase = Phase::new(course, "offer", course.offer_ms, what, &remark);
     if let (Some(at), false) = (course.offer_ms, went_on) {
         let after = at.saturating_sub(course.began_ms);
-        // Between the strictest goal and the laxest one, the tone depends on the profile.
+        // Between the strictest and laxest goals the verdict depends on the profile, so stay
+        // neutral.
         phase.tone = match OFFER_GOALS_MS.map(|(_, goal)| after <= goal) {
             [true, ..] => Tone::Good,
             [.., false] => Tone::Warning,
@@ -180,7 +181,7 @@ fn first_offer(course: &Course) -> Phase {
     phase
 }
 
-/// The phase in which offers to agents of a drilled city move on. None: there were no offers.
+/// Returns the phase in which the drilled site's offers are rerouted, or `None` if there were none.
 fn moved(course: &Course) -> Option<Phase> {
     let drill = course.drill.as_ref()?;
     let at_ms = drill.moved_offer.as_ref().map(|moved| moved.at_ms);
@@ -194,13 +195,13 @@ fn moved(course: &Course) -> Option<Phase> {
         .then(|| Phase::new(course, "moved", at_ms, tr!("its calls ring elsewhere"), &remark))
 }
 
-/// The phase in which all contacts are served that waited at the loss. None: the city never counted
-/// as lost.
+/// Returns the phase in which the backlog present at the loss is cleared, or `None` if the site was
+/// never declared lost.
 fn served(model: &Model, board: &Board, course: &Course) -> Option<Phase> {
     if course.lost_ms.is_none() && course.is_over() {
         return None;
     }
-    // Contacts that rang in the lost city wait again from then on.
+    // Contacts ringing at the site are requeued only once it is declared lost.
     let served = course.lost_ms.map_or(Served::NotYet, |_| model.waits.served(course.began_ms));
     let what = tr!("all who waited are served");
     let phase = |at_ms, remark: &str| Phase::new(course, "served", at_ms, what, remark);
@@ -229,13 +230,13 @@ fn served(model: &Model, board: &Board, course: &Course) -> Option<Phase> {
     })
 }
 
-/// The queue with the longest wait, and that wait in ms.
+/// Returns the queue with the longest wait, and that wait in milliseconds.
 fn longest(board: &Board) -> Option<(&str, u64)> {
     let waits = board.queues.iter().filter_map(|queue| Some((&*queue.id, queue.oldest_wait_ms?)));
     waits.max_by_key(|(_, wait)| *wait)
 }
 
-/// The end of the failure of a drill.
+/// Returns the phase in which a drill's simulated failure ends.
 fn over(course: &Course, now_ms: u64) -> Option<Phase> {
     let drill = course.drill.as_ref()?;
     let what = tr!("the failure is over");
@@ -255,7 +256,7 @@ fn over(course: &Course, now_ms: u64) -> Option<Phase> {
     })
 }
 
-/// The return of the city.
+/// Returns the phases of the site's return to service.
 fn back(model: &Model, board: &Board, course: &Course) -> [Phase; 2] {
     let site = &course.site;
     let back = tr!("{site} is back", site);
@@ -311,14 +312,14 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
     }
 }
 
-/// The view of the object that a phase is about.
+/// Returns the view of the object that a phase refers to.
 pub(super) fn object(model: &Model, id: &str) -> Option<View> {
     let course = model.page.course.as_ref()?;
     match id {
         "leader" => Some(View::of_object("node", &course.leader.as_ref()?.node.to_string())),
         "moved" => {
             let contact = &course.drill.as_ref()?.moved_offer.as_ref()?.contact;
-            // The id of a contact can look like an option.
+            // A contact id may look like an option.
             let line = ["contact", "show", "--", contact].map(str::to_owned);
             Some(View::Page(vec![line.to_vec()]))
         }
@@ -329,15 +330,15 @@ pub(super) fn object(model: &Model, id: &str) -> Option<View> {
     }
 }
 
-/// The name of a phase, for copying: `drill 3: lviv counts as lost, 3.1s`.
+/// Returns a phase's text for copying, such as `drill 3: lviv counts as lost, 3.1s`.
 pub(super) fn name(model: &Model, id: &str) -> Option<String> {
     let phases = phases(model, model.board()?, model.page.course.as_ref()?);
     let Phase { what, after, .. } = phases.into_iter().find(|phase| phase.id == id)?;
     Some(format!("{}: {what}, {after}", model.view().title()))
 }
 
-/// All phases as a table in Markdown, without hints about keys: the cluster keeps reports of drills only. None: they
-/// were not read yet.
+/// Returns the phases as a Markdown table without key hints, or `None` if they are not loaded yet.
+/// This is useful because the cluster keeps reports only for drills.
 pub(crate) fn phases_text(model: &Model) -> Option<String> {
     let all = phases(model, model.board()?, model.page.course.as_ref()?);
     let headings = ["PHASE", "AFTER", "TIME", "REMARK"].map(fixed).join(" | ");
@@ -351,7 +352,7 @@ pub(crate) fn phases_text(model: &Model) -> Option<String> {
     Some(text)
 }
 
-/// The report of the open drill, as the command line prints it. None: the loss was unplanned.
+/// Returns the CLI report view for the displayed drill, or `None` if the outage is not a drill.
 pub(crate) fn report(model: &Model) -> Option<View> {
     match model.view() {
         View::Failover(Loss::Drill(drill)) => Some(View::of_object("drill", &drill.to_string())),
@@ -359,7 +360,8 @@ pub(crate) fn report(model: &Model) -> Option<View> {
     }
 }
 
-/// The command that cancels the open drain, or ends the failure of the open drill. None: there is nothing to end.
+/// Returns the command that cancels the displayed drain or aborts the displayed drill, if still
+/// running.
 pub(super) fn undo(model: &Model) -> Option<String> {
     if let View::Failover(Loss::Drain(site)) = model.view() {
         let row = model.latest()?.sites.iter().find(|row| row.id == *site)?;
@@ -372,7 +374,7 @@ pub(super) fn undo(model: &Model) -> Option<String> {
 
 // -- Drawing ----------------------------------------------------------------------------------------
 
-/// Lines above the phases.
+/// Returns the height of the summary above the phases.
 fn lines_above(height: u16) -> u16 {
     if height < HEIGHT_ROOMY { 1 } else { 4 }
 }
@@ -382,7 +384,7 @@ fn below(area: Rect) -> Rect {
     Rect { y: area.y + above, height: area.height.saturating_sub(above), ..area }
 }
 
-/// The area of the phases on the screen.
+/// Returns the screen area of the phase list.
 pub(super) fn list_area(size: (u16, u16)) -> Rect {
     below(body(size))
 }
@@ -397,7 +399,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
         }
         _ => lines.extend(model.page.lines.first().map(|why| (why.clone(), Tone::Warning))),
     }
-    // The line below them is empty.
+    // Leave a blank line below the summary.
     let room = lines_above(area.height).saturating_sub(1).max(1);
     for (y, (line, tone)) in (0..room).zip(&lines) {
         canvas.text(0, y, area.width, line, *tone);
@@ -405,7 +407,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
     list::draw(&mut canvas.part(below(area)), listing, place);
 }
 
-/// The present state, in a line.
+/// Returns a one-line summary of the current state.
 fn state(model: &Model, board: &Board, course: &Course) -> (String, Tone) {
     let site = &course.site;
     let now_ms = board.now_ms(model.now);
@@ -454,7 +456,7 @@ fn state(model: &Model, board: &Board, course: &Course) -> (String, Tone) {
     (format!("{done}{left} {}", tr!("{some} of {all}", some, all)), Tone::Warning)
 }
 
-/// The service to callers, beside the limits that would end the drill.
+/// Returns a line with the current service figures and the thresholds that would abort the drill.
 fn service(board: &Board, course: &Course) -> (String, Tone) {
     let waiting: u64 = board.queues.iter().map(|queue| u64::from(queue.all_waiting())).sum();
     let (_, wait_ms) = longest(board).unwrap_or_default();
@@ -481,7 +483,7 @@ fn service(board: &Board, course: &Course) -> (String, Tone) {
     (line, Tone::Plain)
 }
 
-/// The objective of a drill.
+/// Returns the drill's objective.
 fn purpose(course: &Course) -> (String, Tone) {
     let plan = course.drill.as_ref().and_then(|drill| drill.plan.as_ref());
     let objective = plan.and_then(|plan| plan.objective.as_ref());

@@ -1,4 +1,4 @@
-//! What a command found: contacts, agents, queues, cities and codes.
+//! Search results: contacts, agents, queues, sites and codes.
 
 use super::shape::{Key, MORE, Shape};
 use crate::cli::{Found, Hit, HitKind, NOTHING_FOUND};
@@ -46,7 +46,7 @@ const SHAPE: Shape<Hit> = Shape {
     },
 };
 
-/// The id of a row: a queue and a city may have the same one, and front ends use those of contacts again.
+/// Returns a unique row id. A queue and a site can share an id, and ingresses reuse contact ids.
 fn id(hit: &Hit) -> String {
     format!("{:?} {} {}", hit.kind, hit.arrived_ms.unwrap_or(0), hit.id)
 }
@@ -55,7 +55,7 @@ pub(super) fn listing<'a>(found: &'a Found, place: &Place) -> Listing<'a> {
     SHAPE.list(&found.found, place, move |hit| {
         let time = |ms: Option<u64>| ms.map(duration).unwrap_or_default();
         let live = hit.kind == HitKind::Contact && hit.talk_ms.is_none();
-        // A code has no other name.
+        // A code has no name other than its id.
         let unnamed = if hit.kind == HitKind::Code { hit.id.as_str() } else { "" };
         vec![
             cell(hit.kind_text()),
@@ -77,7 +77,7 @@ fn find<'a>(model: &'a Model, row: &str) -> Option<&'a Hit> {
     found.found.iter().find(|hit| id(hit) == row)
 }
 
-/// The view with all about a row.
+/// Returns the detail view for a row.
 pub(super) fn object(model: &Model, row: &str) -> Option<View> {
     let hit = find(model, row)?;
     let id = &*hit.id;
@@ -90,7 +90,7 @@ pub(super) fn object(model: &Model, row: &str) -> Option<View> {
     })
 }
 
-/// The id of what a row is about, for copying.
+/// Returns the id of a row's object, for copying.
 pub(super) fn name(model: &Model, row: &str) -> Option<String> {
     find(model, row).map(|hit| hit.id.clone())
 }

@@ -1,11 +1,11 @@
-//! The frame around every view: header, banner, path of views, and hints.
+//! The frame around every view: header, banner, breadcrumbs and key hints.
 //!
 //! ```text
-//! cluster · node and city · person and role             read-only or time left to change · age
-//! banner: a drill, no leader, nothing heard, a frozen screen (or the path of views)
-//! the path of views, the filter                        (on a line of its own from 16 lines on)
+//! cluster · node and site · user and role          read-only or write access left · data age
+//! banner: drill, no leader, no response, frozen screen (or the breadcrumbs)
+//! breadcrumbs and filter                           (on their own line from a height of 16)
 //! … the view …
-//! typed text, a notice, or hints
+//! input line, notice or key hints
 //! ```
 
 use std::time::Duration;
@@ -31,13 +31,13 @@ use crate::console::views::View;
 use crate::labels;
 use crate::output::duration;
 
-/// Below this width the header is shortened: the cluster, the city and the role come first.
+/// Below this width the header is abbreviated, with the cluster, site and role first.
 const WIDTH_USUAL: u16 = 70;
-/// From this width on, the header shows the node's part in the cluster.
+/// Minimum width at which the header shows the node's cluster role.
 const WIDTH_ROOMY: u16 = 100;
-/// Time for which the last message of a running command takes room from the keys.
+/// How long a running command's latest message displaces key hints.
 const HEARD_FOR: Duration = Duration::from_secs(5);
-/// Longest name of a view beside the key that leads back to it.
+/// Maximum length of the view name in the back-key hint.
 const BACK_TO: usize = 16;
 
 /// Draws the whole screen.
@@ -56,7 +56,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     match model.board() {
         Some(board) => {
             draw_header(canvas, model, board);
-            // Also while the screen is frozen.
+            // Use the latest snapshot even while the screen is frozen.
             let banner = banner(model, model.latest().unwrap_or(board));
             has_way = height >= HEIGHT_ROOMY || banner.is_empty();
             if has_way {
@@ -112,14 +112,14 @@ fn draw_view(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     }
 }
 
-/// Cluster, node, city, person and age, all from one answer.
+/// Draws the cluster, node, site, user and data age, all from the same snapshot.
 fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let width = canvas.area.width;
     let freshness = &board.freshness;
     let is_narrow = width < WIDTH_USUAL;
     let (age_ms, up_to_ms) = (board.age_ms(model.now), age_up_to(model.view()).as_millis() as u64);
     let age = match age_ms {
-        // It is not drawn again before that.
+        // The screen is not redrawn sooner, so show an upper bound.
         Some(ms) if ms < up_to_ms => duration(up_to_ms),
         Some(ms) if ms < 10_000 => {
             tr!("{whole}.{tenths} s", whole = ms / 1_000, tenths = ms % 1_000 / 100)
@@ -143,7 +143,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     };
     let taken = (right.chars().count() + age.chars().count() + 3) as u16;
     let start = width.saturating_sub(taken);
-    // Roles are in the order of their permissions: the last says most.
+    // Roles are ordered by privilege, so show the highest.
     let role = board.viewer.roles().max();
     let role = role.map_or_else(|| tr!("without a role"), |role| fixed(labels::role(role)));
     let (node, site) = (tr!("node {node}", node = freshness.node), freshness.site.as_str());
@@ -151,7 +151,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let cluster = (freshness.cluster.as_str(), Tone::Title);
     let mut left = canvas.part(Rect { width: start.saturating_sub(1), height: 1, ..canvas.area });
     if is_narrow {
-        // The end is cut off, so the cluster and the city come first.
+        // The end may be truncated, so the cluster and site come first.
         let rest = format!(" {site} {role} {node}");
         left.parts(0, 0, &[cluster, (&rest, Tone::Plain)]);
     } else {
@@ -165,7 +165,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     canvas.parts(start, 0, &[(&right, right_tone), (" · ", Tone::Dim), (&age, age_tone)]);
 }
 
-/// Warnings that nobody may miss, shortened if there is no room. Empty: there are none.
+/// Returns the banner's warnings, abbreviated if they do not fit. Empty if there are none.
 fn banner(model: &Model, board: &Board) -> String {
     let mut all: Vec<(String, String)> = Vec::new();
     let mut say = |short: String, more: String| all.push((short, more));
@@ -212,7 +212,7 @@ fn banner(model: &Model, board: &Board) -> String {
     } else if board.is_old(model.now) {
         say(tr!("OLD").into(), tr!("OLD: node {node} says nothing new", node));
     }
-    // These views have the alarms themselves.
+    // These views already show alarms.
     if !matches!(model.view(), View::Wallboard | View::Wall | View::Alarms) {
         let open = board.alarms.iter().filter(|alarm| alarm.shelved_until_ms.is_none());
         let unserved: Vec<_> = open.filter_map(|alarm| alarm.id.strip_prefix(UNSERVED)).collect();
@@ -266,17 +266,17 @@ fn draw_way(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
         x += canvas.text(x, y, canvas.area.width - x, &age, Tone::Warning);
     }
     draw_choice(canvas, x, y, &place);
-    // The path of the first screen is short.
+    // The wallboard's short breadcrumb leaves room for hints.
     if *model.view() == View::Wallboard && wallboard::has_lists(model) {
         wallboard::draw_hints(canvas, x + 2, y, model);
     }
 }
 
-/// Draws the number of marked rows and the filter. Returns the column after them.
+/// Draws the marked-row count and the filter. Returns the next free column.
 fn draw_choice(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &Place) -> u16 {
     let marked = match place.marked.len() {
         0 => String::new(),
-        // The next command is about them only if the cursor is on one.
+        // The next command applies to these rows only if the cursor is on one of them.
         marked if place.is_done => format!("  {}", tr!("{marked} marked before", marked)),
         marked => format!("  {}", tr!("{marked} marked", marked)),
     };
@@ -287,7 +287,7 @@ fn draw_choice(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &Place) -> u16 {
     canvas.parts(x, y, &[(&marked, Tone::Key), (&filter, Tone::Warning)])
 }
 
-/// The closure of a queue, and its end. Empty: the queue is open.
+/// Returns a label saying that the queue is closed and when it reopens. Empty if the queue is open.
 fn closed(model: &Model, board: &Board, queue: &str) -> String {
     let shown = board.queues.iter().find(|row| row.id == queue && !row.open);
     let Some(shown) = shown else { return String::new() };
@@ -301,7 +301,8 @@ fn closed(model: &Model, board: &Board, queue: &str) -> String {
     format!("  {words}")
 }
 
-/// Draws typed text, the notice or hints. `has_way`: marks and filter are shown above.
+/// Draws the input line, notice or key hints. `has_way` is set if the breadcrumb line already shows
+/// the marks and filter.
 fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
     let Rect { width, height, .. } = canvas.area;
     let y = height - 1;
@@ -315,7 +316,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
             if found.is_empty() {
                 found.extend(expected(typing.before()));
             }
-            // Suggestions must not cover the top lines.
+            // Suggestions must not cover the header.
             found.truncate(usize::from(y.saturating_sub(2 + u16::from(notice.is_some()))));
             let lines = found.len() as u16 + u16::from(notice.is_some());
             let mut above = y.saturating_sub(lines);
@@ -351,7 +352,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
         (None, None) => {
             let mut x = match model.tasks() {
                 [] => 0,
-                // Shows that a key had an effect, before there is a plan.
+                // Give immediate feedback for a key press, before the plan arrives.
                 [.., task] if model.now.saturating_sub(task.heard_at) < HEARD_FOR => {
                     let words = tr!("under way: {task}", task = task.words());
                     canvas.text(0, y, width / 2, &words, Tone::Good) + 2
@@ -371,7 +372,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
     }
 }
 
-/// The keys that stay in sight, however many others there are: the way back, and help.
+/// Returns the key hints that are always visible: back and help.
 fn last_hints(model: &Model) -> Vec<(&'static str, String)> {
     let is_narrow = model.size.0 < WIDTH_USUAL;
     let back = match model.behind() {
@@ -386,7 +387,7 @@ fn last_hints(model: &Model) -> Vec<(&'static str, String)> {
     back.into_iter().chain([("?", fixed("help").to_owned())]).collect()
 }
 
-/// The column at which these begin.
+/// Returns the column at which the always-visible hints start.
 fn last_hints_at(model: &Model) -> u16 {
     let width = |(key, name): &(&str, String)| key.width() + 1 + name.width();
     let all = last_hints(model);
@@ -403,7 +404,7 @@ fn draw_last_hints(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
 
 fn draw_hints(canvas: &mut Canvas<'_>, mut x: u16, y: u16, model: &Model) {
     draw_last_hints(canvas, y, model);
-    // Nobody touches the screen on the wall.
+    // The wall display is unattended.
     if *model.view() == View::Wall {
         return;
     }
@@ -413,11 +414,11 @@ fn draw_hints(canvas: &mut Canvas<'_>, mut x: u16, y: u16, model: &Model) {
         .filter(|action| match action.does {
             Does::Move(_) | Does::Go(_) | Does::Stop => false,
             Does::Wall | Does::Timeline | Does::Failover => false,
-            // Before the first answer there are no rows.
+            // There are no rows before the first snapshot.
             Does::Open => model.board().is_some(),
-            // On the first screen, the room is for keys that newcomers need.
+            // On the wallboard, keep the space for keys that new users need.
             Does::Copy => !is_first,
-            // Other views have keys of their own.
+            // Other views need the space for their own keys.
             Does::Lose(_) => is_first,
             _ => true,
         })

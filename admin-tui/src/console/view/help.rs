@@ -1,5 +1,5 @@
-//! Help: first the keys of the view from which it was opened, with the row under the cursor, then every key and every
-//! command, from the tables that define them.
+//! The help view, generated from the key and command tables. It lists the keys of the originating
+//! view and row first, then all other keys and commands.
 
 use language::{fixed, tr};
 
@@ -13,7 +13,7 @@ use crate::console::theme::Tone;
 use crate::console::typed::commands;
 use crate::console::views::View;
 
-/// What all keys and commands have in common.
+/// Returns general notes that apply to all keys and commands.
 fn how() -> [&'static str; 3] {
     [
         tr!(
@@ -28,12 +28,12 @@ fn how() -> [&'static str; 3] {
     ]
 }
 
-/// The view from which help was opened, and the row under the cursor there.
+/// Returns the view from which help was opened, and its selected row.
 fn place(model: &Model) -> (View, Option<String>) {
     let view = model.behind().cloned().unwrap_or(View::Wallboard);
     let row = match &view {
         View::Wallboard => model.spot.clone().or_else(|| wallboard::chosen(model)),
-        // Their rows are moments and phases.
+        // Rows in these views are moments and phases, not objects.
         View::Timeline | View::Failover(_) => None,
         list => model.place_in(list).selected.map(|id| (list.clone(), id)),
     };

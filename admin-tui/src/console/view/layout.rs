@@ -1,24 +1,24 @@
-//! The layout of the screen around a view.
+//! Screen layout around a view.
 
 use ratatui::layout::Rect;
 
-/// The smallest terminal in which a view can be read.
+/// Minimum usable terminal size.
 pub(super) const WIDTH_MIN: u16 = 40;
 pub(super) const HEIGHT_MIN: u16 = 10;
-/// From this height on, the path of views has a line of its own.
+/// Minimum height at which the breadcrumbs get their own line.
 pub(super) const HEIGHT_ROOMY: u16 = 16;
 
-/// Whether the terminal is too small to be of use. Keys must not act then.
+/// Returns whether the terminal is too small to use, in which case keys must be ignored.
 pub(crate) fn is_too_small((width, height): (u16, u16)) -> bool {
     width < WIDTH_MIN || height < HEIGHT_MIN
 }
 
-/// Lines above the view.
+/// Returns the number of lines above the view.
 pub(super) fn top(height: u16) -> u16 {
     if height < HEIGHT_ROOMY { 2 } else { 3 }
 }
 
-/// The area of a view on the screen.
+/// Returns the screen area of the view.
 pub(crate) fn body((width, height): (u16, u16)) -> Rect {
     Rect { x: 0, y: top(height), width, height: body_height((width, height)) }
 }

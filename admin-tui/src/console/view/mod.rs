@@ -1,4 +1,4 @@
-//! Draws every view. Nothing here changes anything.
+//! Rendering of all views. Nothing here mutates the model.
 
 mod agents;
 mod alarms;
@@ -42,7 +42,7 @@ pub(crate) use wallboard::{
     chosen, chosen_alarm, has_agents, has_events, has_lists, list_at, spots,
 };
 
-/// The list of a view. None: it is no list, or no board has arrived yet.
+/// Returns a view's list, or `None` if the view is not a list or no snapshot has arrived.
 pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &Place) -> Option<Listing<'a>> {
     let board = model.board()?;
     let is_told = matches!(view, View::Agents | View::Contacts(_) | View::Operations);
@@ -74,7 +74,7 @@ pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &Place) -> Optio
 }
 
 impl Model {
-    /// The row that keys act on. None: there is none in sight.
+    /// Returns the selected row, if it is visible.
     pub(crate) fn selected(&self) -> Option<String> {
         let place = self.place();
         let listing = listing(self, self.view(), &place)?;
@@ -82,7 +82,7 @@ impl Model {
     }
 }
 
-/// The area of the list on the screen, with its column names.
+/// Returns the screen area of the list, including its headings.
 pub(crate) fn list_area(model: &Model) -> Rect {
     match model.view() {
         View::Timeline => timeline::list_area(model.size),
@@ -92,7 +92,7 @@ pub(crate) fn list_area(model: &Model) -> Rect {
     }
 }
 
-/// The view that a row of a view opens.
+/// Returns the view opened by row `id` of `view`.
 pub(crate) fn closer(model: &Model, view: &View, id: &str) -> Option<View> {
     let page =
         |words: &[&str]| View::Page(vec![words.iter().map(|word| (*word).to_owned()).collect()]);
@@ -125,14 +125,14 @@ pub(crate) fn closer(model: &Model, view: &View, id: &str) -> Option<View> {
     })
 }
 
-/// The name of a row whose id is the console's own. None: the id is the name.
+/// Returns the display name of a row with a console-internal id, or `None` if the id is the name.
 fn name(model: &Model, view: &View, id: &str) -> Option<String> {
     match view {
         View::Operations => {
             let operation = model.operations.iter().find(|operation| operation.id() == id)?;
             Some(operation.what.clone())
         }
-        // An act can be looked up by its request.
+        // An audit entry can be looked up by its request id.
         View::Audit => {
             let act = model.trail.iter().flatten().find(|act| audit::id(act) == id)?;
             Some(audit::request(act).unwrap_or(&act.subject).to_owned())
@@ -145,10 +145,10 @@ fn name(model: &Model, view: &View, id: &str) -> Option<String> {
     }
 }
 
-/// The fields of a row without frame and symbols: its name, then all that have words or numbers. Never empty.
+/// Returns a row's name followed by its alphanumeric fields, stripped of symbols. Never empty.
 pub(crate) fn fields(model: &Model, (list, id): &Spot) -> Vec<String> {
     let mut fields = vec![name(model, list, id).unwrap_or_else(|| id.clone())];
-    // Lists of the first screen have the rows of their views, and no filter.
+    // Wallboard panels show the unfiltered rows of their views.
     let place = if list == model.view() { model.place() } else { Place::default() };
     let Some(listing) = listing(model, list, &place) else { return fields };
     let at = listing.ids.iter().position(|other| other == id);
@@ -162,7 +162,7 @@ pub(crate) fn fields(model: &Model, (list, id): &Spot) -> Vec<String> {
     fields
 }
 
-/// The command that undoes a row.
+/// Returns the command that undoes a row.
 pub(crate) fn undo(model: &Model, id: &str) -> Option<String> {
     match model.view() {
         View::Operations => {

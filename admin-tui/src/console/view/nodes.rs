@@ -1,4 +1,4 @@
-//! The list of nodes, with the state of Raft.
+//! The node list, with Raft state.
 
 use acd::alarm::{CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN};
 use language::{fixed, tr};
@@ -55,7 +55,7 @@ const SHAPE: Shape<NodeRow> = Shape {
     },
 };
 
-/// A round trip: `0.35ms`.
+/// Formats a round-trip time, such as `0.35ms`.
 pub(super) fn round_trip(us: u64) -> String {
     let hundredths = format!("{:02}", us % 1_000 / 10);
     tr!("{whole}.{hundredths}ms", whole = us / 1_000, hundredths)

@@ -5,7 +5,7 @@ use crate::console::list::{Column, Listing, Place, cell, text, toned, wide};
 use crate::console::model::Model;
 use crate::console::operations::Operation;
 
-/// On the smallest terminal, the progress says what kind of operation it is.
+/// The kind column is dropped on the smallest terminal, where the progress text implies it.
 const fn columns(more: u16) -> [Column; 4] {
     [
         text("KIND", 6 + more * 2, 1),

@@ -1,4 +1,4 @@
-//! Texts: output of commands, outcomes, and help.
+//! Text views: command output, outcomes and help.
 
 use std::borrow::Cow;
 
@@ -14,7 +14,7 @@ use crate::console::theme::Tone;
 use crate::console::views::View;
 use crate::output::plain;
 
-/// The open text, wrapped to the width of the screen.
+/// Returns the displayed text, wrapped to the screen width.
 fn lines(model: &Model) -> Vec<StyledLine<'_>> {
     let width = usize::from(model.size.0);
     let mut all = text(model);
@@ -32,13 +32,13 @@ fn lines(model: &Model) -> Vec<StyledLine<'_>> {
     all.into_iter().flat_map(|(line, tone)| wrapped(line, width, tone)).collect()
 }
 
-/// Whether a line has the names of the columns of a table: several words in capitals.
+/// Returns whether a line is a table header, that is, several upper-case words.
 fn names_columns(line: &str) -> bool {
     line.contains("  ") && line.contains(char::is_uppercase) && !line.contains(char::is_lowercase)
 }
 
-/// Wraps a line and indents the rest. A word wider than the screen continues at the left edge, so
-/// that it can be copied.
+/// Wraps a line with a hanging indent. Words wider than the screen continue unindented so that they
+/// can be copied.
 pub(super) fn wrapped(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<StyledLine<'_>> {
     const SET_IN: &str = "    ";
     if line.width() <= width || width <= SET_IN.len() * 2 {
@@ -50,7 +50,7 @@ pub(super) fn wrapped(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<Style
         if row.width() + word.trim_end().width() > width && !row.trim().is_empty() {
             all.push(std::mem::replace(&mut row, SET_IN.into()));
         }
-        // A gap between columns of a table does not go on in the next row.
+        // Do not carry column padding over to the next row.
         if word == " " && !all.is_empty() && row.trim().is_empty() {
             continue;
         }
@@ -84,8 +84,10 @@ fn text(model: &Model) -> Vec<StyledLine<'_>> {
     }
 }
 
-/// The whole open text, as it was printed. None: there is none yet. Others wrote parts of it, so
-/// control characters are removed: a terminal would obey them when the text is pasted.
+/// Returns the full, unwrapped text of the view, or `None` if it has not loaded.
+///
+/// Control characters are stripped: the text is partly untrusted, and a terminal would interpret
+/// them on paste.
 pub(crate) fn page_text(model: &Model) -> Option<String> {
     let lines: Vec<StyledLine<'_>> = match model.view() {
         View::Page(_) if model.page.lines.is_empty() => return None,
@@ -95,13 +97,15 @@ pub(crate) fn page_text(model: &Model) -> Option<String> {
     Some(lines.iter().map(|(line, _)| format!("{}\n", plain(line))).collect())
 }
 
-/// The number of wrapped lines.
+/// Returns the number of lines after wrapping.
 pub(crate) fn page_lines(model: &Model) -> usize {
     lines(model).len()
 }
 
-/// Highlights warnings and errors of the command line. In every language, a warning is a sentence whose first word is
-/// in capitals, and the code of an error is the second word. Tables have wide gaps.
+/// Returns the tone that highlights CLI warnings and errors.
+///
+/// In every language, a warning starts with an upper-case word and an error has its code as the
+/// second word. Tables are recognised by their wide gaps.
 fn tone(line: &str) -> Tone {
     let mut words = line.split(' ');
     let first = words.next().unwrap_or_default().trim_end_matches(':');
@@ -121,7 +125,7 @@ fn of_outcome(outcome: &Outcome) -> Vec<StyledLine<'_>> {
     all
 }
 
-/// A command that still runs, with what it has said.
+/// Returns a running command and its output so far.
 fn of_task(task: &Task) -> Vec<StyledLine<'_>> {
     let mut all = vec![(format!("$ {}", shell_line(&task.line)).into(), Tone::Title)];
     all.extend(task.said.iter().map(|line| (line.into(), tone(line))));
@@ -134,7 +138,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     let (width, height) = (canvas.area.width, usize::from(canvas.area.height));
     let from = model.page.scrolled.min(lines.len().saturating_sub(1));
     let left = lines.get(from..).unwrap_or_default();
-    // If there is more, the last line only says so.
+    // Reserve the last line for the overflow hint.
     let shown = if left.len() > height { height.saturating_sub(1) } else { left.len() };
     for (y, (line, tone)) in (0..).zip(&left[..shown]) {
         canvas.text(0, y, width, line, *tone);
@@ -156,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn warnings_stand_out_in_every_language() {
+    fn warnings_are_highlighted_in_every_language() {
         for loud in [
             "STALE: node 1 led, and hears no majority: this may be out of date",
             "NO LEADER that node 2 knows of: this may be out of date",
@@ -173,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_filter_leaves_the_names_of_columns() {
+    fn filter_keeps_table_headers() {
         assert!(names_columns("FROM       AGENT  RANG IN VAIN") && names_columns("ВІД  ОПЕРАТОР"));
         for other in ["anna  12", "  +380441234567  12", "VIP", ""] {
             assert!(!names_columns(other), "{other}");
@@ -181,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn no_letter_of_a_long_line_is_lost() {
+    fn wrapping_loses_no_characters() {
         assert_eq!(rows("one two three four", 13), ["one two three", "    four"]);
         let token = "a".repeat(30);
         let line = format!("token: {token} end");

@@ -14,10 +14,10 @@ use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::output::{duration, percent};
 
-/// The column of the present service level.
+/// Index of the current service level column.
 const LEVEL_NOW: usize = 5;
 
-/// Curves by their quarters of an hour, a cell each, with the columns beside them. The longest comes first.
+/// Sparkline widths (one cell per 15 minutes) with their column sets, widest first.
 const CURVES: [(u16, Columns); 3] = [
     (QUARTERS, [&columns(0, "LAST 8 HOURS", QUARTERS), &columns(MORE, "LAST 8 HOURS", QUARTERS)]),
     (16, [&columns(0, "LAST 4 HOURS", 16), &columns(MORE, "LAST 4 HOURS", 16)]),
@@ -47,7 +47,7 @@ const fn columns(more: u16, curve: &'static str, quarters: u16) -> [Column; 18] 
     ]
 }
 
-/// The columns in a list of this width, with the longest curve that takes no other column away.
+/// Returns the widest sparkline that displaces no other column at `width`, with its column set.
 fn columns_in(width: u16) -> (u16, &'static [Column]) {
     let [long, middle, short] = CURVES.map(|(quarters, columns)| (quarters, fitting(columns)));
     let most = list::columns_in(width, short.1);
@@ -86,18 +86,18 @@ const SHAPE: Shape<QueueRow> = Shape {
         15 => Key::Number(queue.agents.unreachable.into()),
         16 => Key::Number(queue.agents.offline.into()),
         17 => Key::Number(queue.opens().unwrap_or(u64::MAX)),
-        // They come in that order.
+        // The rows are already in this order.
         WORST_FIRST => Key::Number(0),
         _ => Key::Text(queue.id.clone()),
     },
 };
 
-/// The present service level, by which the leader raises alarms, and which the pages of supervisors show, too.
+/// Returns the current service level, as used by the leader's alarms and the supervisor web app.
 pub(super) fn judged(queue: &QueueRow) -> Ratio {
     queue.metrics.now().service_level().negative
 }
 
-/// Whether it takes contacts, or when it will again: `in 80m`.
+/// Returns whether the queue is open or when it reopens, as text such as `in 80m`.
 pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
     let Some(until_ms) = queue.opens() else {
         return if queue.open { tr!("open") } else { tr!("closed") }.into();
@@ -111,45 +111,46 @@ pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
     tr!("in {count}{unit}", count, unit = fixed(unit))
 }
 
-/// Whether a contact waits, with or without its front end.
+/// Returns whether any contact is waiting, including stranded ones.
 pub(crate) fn has_waiting(queue: &QueueRow) -> bool {
     queue.all_waiting() > 0
 }
 
-/// All queues: those in trouble first, then by id.
+/// Returns all queues, most troubled first, then by id.
 pub(super) fn worst_first<'a>(model: &Model, board: &'a Board) -> Vec<&'a QueueRow> {
     let mut queues: Vec<_> = board.queues.iter().collect();
     queues.sort_by_key(|queue| model.troubles.of(board, queue));
     queues
 }
 
-/// The first of these in which somebody waits, or else the first one. None: there are no queues.
+/// Returns the worst queue with waiting contacts, or else the worst queue. Returns `None` if there
+/// are no queues.
 pub(crate) fn worst<'a>(model: &Model, board: &'a Board) -> Option<&'a QueueRow> {
     let queues = worst_first(model, board);
     queues.iter().find(|queue| has_waiting(queue)).or(queues.first()).copied()
 }
 
-/// The service levels of the hours before a board.
+/// Returns the service levels leading up to `board`.
 pub(super) fn hours<'a>(model: &'a Model, board: &Board) -> &'a Hours {
     if board.is_past { &model.timeline.hours } else { &model.hours }
 }
 
-/// The expected wait of a new contact, from the estimator that knows more.
+/// Returns the expected wait of a new contact, preferring the queue-length estimator.
 fn expected(queue: &QueueRow) -> Option<u64> {
     queue.expected_wait.queue_length_ms.or(queue.expected_wait.head_of_line_ms)
 }
 
-/// The target as people say it: `80/20` is 80 % within 20 seconds.
+/// Formats the service level target conventionally: `80/20` means 80 % within 20 seconds.
 pub(super) fn target(queue: &QueueRow) -> String {
     let within = match queue.target.within_ms {
         ms @ 1_000..120_000 => (ms / 1_000).to_string(),
-        // With its unit.
+        // Other durations need an explicit unit.
         ms => duration(ms),
     };
     format!("{}/{within}", queue.target.percent)
 }
 
-/// `width`: of the list, in cells.
+/// Returns the queue list for a width of `width` cells.
 pub(super) fn listing<'a>(
     model: &'a Model,
     board: &'a Board,
@@ -199,7 +200,7 @@ pub(super) fn listing<'a>(
             cell(queue.agents.free.to_string()),
             cell(queue.agents.busy.to_string()),
             cell(queue.agents.not_ready.to_string()),
-            // Agents whose sessions are unreachable.
+            // Agents with unreachable sessions.
             cell(queue.agents.unreachable.to_string()),
             cell(queue.agents.offline.to_string()),
             cell(queue.opens().map(opens_in).unwrap_or_default()),
@@ -215,7 +216,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_curve_is_as_long_as_the_other_columns_let_it_be() {
+    fn sparkline_grows_without_displacing_columns() {
         assert_eq!([80, 130, 200].map(|width| columns_in(width).0), [12, 16, 32]);
         Language::Ukrainian.within(|| {
             assert_eq!([80, 130, 200].map(|width| columns_in(width).0), [12, 12, 32]);

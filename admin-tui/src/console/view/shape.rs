@@ -1,4 +1,4 @@
-//! Lists that are loaded as a whole, so that the console filters and sorts them.
+//! Fully loaded lists, which the console filters and sorts locally.
 
 use acd::metrics::Ratio;
 use language::{CollationKey, Language, Sought, fold};
@@ -9,66 +9,68 @@ use crate::console::model::Model;
 use crate::console::views::View;
 use crate::output::{duration, in_steps, percent};
 
-/// The columns of a list: those for English, and those for languages with longer words.
+/// A list's columns, for English and for languages with longer words.
 pub(super) type Columns = [&'static [Column]; 2];
 
-/// The text of a list of which the filter leaves nothing.
+/// Placeholder shown when the filter matches nothing.
 pub(super) const NO_MATCH: &str = "nothing matches the filter";
 
-/// Cells that a word or a duration needs more in those: `12m 23s` is `12мин 23с`.
+/// Extra cells that words and durations need outside English: `12m 23s` becomes `12мин 23с`.
 pub(super) const MORE: u16 = 2;
 
-/// Cells that it needs more in the present language.
+/// Returns the extra cells needed in the current language.
 pub(super) fn more() -> u16 {
     if Language::current() == Language::English { 0 } else { MORE }
 }
 
-/// The columns for the present language.
+/// Returns the columns for the current language.
 pub(super) fn fitting([english, others]: Columns) -> &'static [Column] {
     if more() == 0 { english } else { others }
 }
 
-/// A share for a column of 7 cells.
+/// Formats a ratio for a 7-cell column.
 pub(super) fn share(ratio: Ratio) -> String {
     or_dash(ratio.per_mille(), &percent(ratio), 7).to_owned()
 }
 
-/// The text of a value. If there is none, a dash says so where the words for that do not fit.
+/// Returns `text`, or a dash if there is no value and the placeholder text does not fit.
 pub(super) fn or_dash(value: Option<u64>, text: &str, width: usize) -> &str {
     if value.is_none() && text.width() > width { "—" } else { text }
 }
 
-/// A time that still grows. It changes in steps on screens that stay open for hours, also over slow lines.
+/// Formats a running duration. Long-lived views update it in coarse steps, since they may run over
+/// slow links.
 pub(super) fn lasting(model: &Model, ms: u64) -> String {
     let stays_open = matches!(model.view(), View::Wallboard | View::Wall | View::Timeline);
     duration(if stays_open { in_steps(ms) } else { ms })
 }
 
-/// An order without a column: what is worst comes first.
+/// A sort order not tied to a column: worst first.
 pub(super) const WORST_FIRST: usize = usize::MAX;
 
-/// The value that rows are sorted by.
+/// A sort key.
 #[derive(Clone, Debug)]
 pub(super) enum Key {
     Number(u64),
     Text(String),
 }
 
-/// The definition of a list that is loaded as a whole.
+/// The definition of a fully loaded list.
 pub(super) struct Shape<T: 'static> {
     pub columns: Columns,
     pub nothing: &'static str,
     pub id: fn(&T) -> String,
-    /// What a filter searches beside the cells.
+    /// Text that the filter searches in addition to the cells.
     pub words: fn(&T) -> String,
-    /// Columns that rows can be sorted by.
+    /// The sortable columns.
     pub orders: &'static [usize],
-    /// The value of a row in a column, for sorting.
+    /// Returns a row's sort key for a column.
     pub key: fn(&T, usize) -> Key,
 }
 
 impl<T> Shape<T> {
-    /// The matching rows, sorted. `cells` is called for visible rows only.
+    /// Returns the matching rows, sorted. Without a filter, `cells` is called only for visible
+    /// rows.
     pub(super) fn list<'a>(
         &self,
         items: impl IntoIterator<Item = &'a T>,

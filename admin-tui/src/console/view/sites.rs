@@ -1,4 +1,4 @@
-//! The list of cities.
+//! The site list.
 
 use language::tr;
 
@@ -47,7 +47,7 @@ const SHAPE: Shape<SiteRow> = Shape {
     },
 };
 
-/// The tone of a city's state.
+/// Returns the tone for a site's state.
 pub(super) fn tone(site: &SiteRow) -> Tone {
     match site.state {
         _ if site.serves() => Tone::Good,
@@ -56,7 +56,7 @@ pub(super) fn tone(site: &SiteRow) -> Tone {
     }
 }
 
-/// The tone of a city's nodes.
+/// Returns the tone for the health of a site's nodes.
 fn nodes_tone(site: &SiteRow) -> Tone {
     if site.silent_nodes > 0 { Tone::Warning } else { Tone::Plain }
 }
@@ -91,9 +91,9 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
             cell(site.agents.to_string()),
             cell(site.agents_by_state.free.to_string()),
             cell(share(site.load)),
-            // Conversations of a lost city may go on or be over: nobody there can say it.
+            // It is unknown whether a lost site's conversations are still active.
             cell(match (site.state, island) {
-                // With those who wait there.
+                // Includes the island's waiting contacts.
                 (_, Some(island)) => island.contacts.to_string(),
                 ("lost", None) => tr!("was {count}", count = site.engaged),
                 _ => site.engaged.to_string(),

@@ -1,5 +1,5 @@
-//! The past: a curve of the last hours, events up to the selected moment, and the first screen of
-//! that moment.
+//! The timeline view: a chart of recent hours, the events up to the selected moment, and the
+//! wallboard at that moment.
 
 use language::{CollationKey, Sought, fold, received, tr};
 use proto::api::v1::get_curve_response::Point;
@@ -18,14 +18,14 @@ use crate::console::timeline::{HAPPENED_MAX, Window};
 use crate::console::views::View;
 use crate::output::{duration, time};
 
-/// Width of the names of curves.
+/// Width of the series labels.
 const NAMES: u16 = 9;
-/// Below this height the curve is one line, and there is no room for the first screen.
+/// Below this height the chart has a single series and the wallboard is omitted.
 const HEIGHT_ROOMY: u16 = 14;
 
 const COLUMNS: &[Column] =
     &[text("DAY", 10, 3), text("TIME", 11, 0), text("WHO", 12, 2), wide("WHAT HAPPENED", 20, 0)];
-/// Columns that events can be sorted by. They come in the order of their time.
+/// The sortable columns. The default order is by time.
 const WHO: usize = 2;
 const WHAT: usize = 3;
 
@@ -77,12 +77,12 @@ fn day_and_clock(at_ms: u64) -> (String, String) {
     }
 }
 
-/// The view of the object that a row is about.
+/// Returns the view of the object that a row refers to.
 pub(super) fn object(model: &Model, id: &str) -> Option<View> {
     find(model, id)?.object.clone()
 }
 
-/// The name of that object, for copying.
+/// Returns the name of a row's object, for copying.
 pub(super) fn name(model: &Model, id: &str) -> Option<String> {
     find(model, id).map(|event| event.name.clone())
 }
@@ -97,12 +97,12 @@ fn find<'a>(model: &'a Model, id: &str) -> Option<&'a PastEvent> {
 
 // -- Layout ---------------------------------------------------------------------------------------
 
-/// The width of the curve in cells.
+/// Returns the chart width in cells.
 pub(crate) fn cells(size: (u16, u16)) -> u32 {
     size.0.saturating_sub(NAMES + 1).max(1).into()
 }
 
-/// The areas of the curve, the events and the first screen. The last is empty if there is no room.
+/// The areas of the chart, event list and wallboard. The wallboard's is empty if there is no room.
 struct Areas {
     curve: Rect,
     happened: Rect,
@@ -116,18 +116,18 @@ fn areas(area: Rect) -> Areas {
     let events = if is_roomy { (left / 3).clamp(5, 12) } else { left };
     let curve = Rect { height: lines.min(area.height), ..area };
     let happened = Rect { y: area.y + lines, height: events.min(left), ..area };
-    // A line between.
+    // Leave a blank line.
     let above = lines + events + 1;
     let screen = Rect { y: area.y + above, height: area.height.saturating_sub(above), ..area };
     Areas { curve, happened, screen }
 }
 
-/// The area of the events on the screen.
+/// Returns the screen area of the event list.
 pub(super) fn list_area(size: (u16, u16)) -> Rect {
     areas(body(size)).happened
 }
 
-/// The cell of the curve at a position on the screen. None: there is no curve.
+/// Returns the chart cell at a screen position, or `None` if the position is outside the chart.
 pub(crate) fn cell_at(size: (u16, u16), x: u16, y: u16) -> Option<u16> {
     let Areas { curve, .. } = areas(body(size));
     let is_there = (curve.y..curve.y + curve.height).contains(&y);
@@ -136,7 +136,7 @@ pub(crate) fn cell_at(size: (u16, u16), x: u16, y: u16) -> Option<u16> {
 
 // -- Drawing ----------------------------------------------------------------------------------------
 
-/// A warning that the screen shows the past, in a few words and in full.
+/// Returns the short and long forms of the warning that the screen shows the past.
 pub(super) fn banner(model: &Model, now_ms: u64) -> Option<(String, String)> {
     let at_ms = model.timeline.window().filter(|_| *model.view() == View::Timeline)?.at_ms;
     let (_, clock) = day_and_clock(at_ms);
@@ -153,7 +153,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
     }
     list::draw(&mut canvas.part(happened), listing, place);
     let mut canvas = canvas.part(screen);
-    // The data is still that of the moment before.
+    // The data still belongs to the previously selected moment.
     canvas.stale |= !timeline.is_told();
     match (&timeline.board, &timeline.failure) {
         (_, Some(why)) if !timeline.is_told() => {
@@ -168,7 +168,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
     }
 }
 
-/// Draws the service level, the waiting contacts and whether all cities served, above the selected
+/// Draws the service level, waiting contacts and site availability, with a marker at the selected
 /// moment.
 fn draw_curve(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     let Rect { width, height, .. } = canvas.area;
@@ -212,7 +212,7 @@ fn draw_curve(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     let length = marked.chars().count() as u16;
     match at + length <= width {
         true => _ = canvas.text(at, last, length, &marked, Tone::Key),
-        // The sign stays at the cell of the moment.
+        // Flip the label so that the marker stays on the selected cell.
         false => {
             let marked = format!("{clock} {}", canvas.look.symbols().rises);
             canvas.text_right(0, last, at + 1, &marked, Tone::Key);

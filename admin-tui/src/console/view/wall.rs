@@ -1,10 +1,10 @@
-//! The screen on the wall: nobody touches it, each thing has its place for good, and it is read from four metres.
+//! The wall display: unattended, with a fixed layout that is legible from four metres.
 //!
 //! ```text
-//! alarms, in lines that are kept for them
-//! the centre: three large figures where there is room, and the others
+//! alarms, in reserved lines
+//! centre KPIs, three of them large if there is room
 //! ● dnipro        ● kyiv         ✖ lviv lost
-//! the queues, by id: how many wait, the share answered in time, and its curve of the last hours
+//! queues by id: waiting contacts, service level and its chart for recent hours
 //! ```
 
 use std::iter::repeat_n;
@@ -26,21 +26,21 @@ use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::output::duration;
 
-/// From this width and height on, the figures of the centre are large.
+/// Minimum width and height for large KPIs.
 const ROOMY: (u16, u16) = (100, 30);
-/// Smallest width with figures of the centre.
+/// Minimum width for showing KPIs.
 const WIDTH_WITH_FIGURES: u16 = 72;
-/// Figures of the centre that are drawn large: the service level, those who wait, and busy agents.
+/// The KPIs drawn large: service level, waiting contacts and occupancy.
 const LARGE: [usize; 3] = [0, 2, 4];
-/// Cells for the state of a city, behind its id.
+/// Cells reserved for a site's state after its id.
 const STATE: usize = 14;
-/// Smallest width and height of a queue with digits.
+/// Minimum width and height of a queue tile.
 const TILE: (u16, u16) = (26, 6);
-/// Width from which on a queue has larger digits, and the height that they need.
+/// Minimum width and height of a queue tile with large digits.
 const TILE_ROOMY: (u16, u16) = (50, 14);
-/// Width of a queue that has one line.
+/// Width of a single-line queue entry.
 const ROW: u16 = 38;
-/// Smallest height with a curve of several lines, and the most lines of one.
+/// Minimum height for a multi-line chart, and its maximum height.
 const CURVE_MIN: u16 = 4;
 const CURVE_MAX: u16 = 20;
 const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
@@ -64,7 +64,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     draw_queues(&mut canvas.part(below(y)), model, board);
 }
 
-/// Draws three figures of the centre large, and the others beside them. Returns the lines that they take.
+/// Draws three KPIs large with the others beside them. Returns the number of lines used.
 fn draw_large_figures(canvas: &mut Canvas<'_>, figures: &[Figure]) -> u16 {
     let Rect { x, y, width, .. } = canvas.area;
     let wide = width / (LARGE.len() as u16 + 1);
@@ -78,7 +78,7 @@ fn draw_large_figures(canvas: &mut Canvas<'_>, figures: &[Figure]) -> u16 {
     let (large, others): (Vec<_>, Vec<_>) =
         figures.iter().enumerate().partition(|(at, _)| LARGE.contains(at));
     for (place, (at, figure)) in (0..).zip(large) {
-        // All are shares in thousandths but the number of those who wait.
+        // All but the waiting count are per-mille ratios.
         let is_share = at != LARGE[1];
         let number = figure.value.map(|value| if is_share { value / 10 } else { value });
         let number = Number { name: figure.name, number, unit: if is_share { "%" } else { "" } };
@@ -92,12 +92,12 @@ fn draw_large_figures(canvas: &mut Canvas<'_>, figures: &[Figure]) -> u16 {
 
 struct Number {
     name: &'static str,
-    /// None: there is no data.
+    /// `None` if there is no data.
     number: Option<u64>,
     unit: &'static str,
 }
 
-/// Draws a number below its name, whose sign says how well it is.
+/// Draws a number below its label and status symbol.
 fn draw_number(canvas: &mut Canvas<'_>, number: &Number, tone: Tone) {
     let Rect { width, height, .. } = canvas.area;
     let Number { name, number, unit } = *number;
@@ -108,7 +108,7 @@ fn draw_number(canvas: &mut Canvas<'_>, number: &Number, tone: Tone) {
     if let Some(number) = number
         && lines.iter().any(|line| line.width() > usize::from(width))
     {
-        // There is no room for so many digits.
+        // Too wide for block digits; fall back to plain text.
         canvas.text(0, 2, width, &number.to_string(), tone);
         return;
     }
@@ -119,12 +119,12 @@ fn draw_number(canvas: &mut Canvas<'_>, number: &Number, tone: Tone) {
     canvas.text(end, size.lines(), width, unit, letters(tone));
 }
 
-/// The tone of what has many cells: the ground of the critical one would hide its form.
+/// Returns the tone for large glyphs, whose shape the critical tone's background would obscure.
 fn letters(tone: Tone) -> Tone {
     if tone == Tone::Critical { Tone::Warning } else { tone }
 }
 
-/// Draws all cities by id, each with its sign. Returns the lines that they take.
+/// Draws all sites by id, with status symbols. Returns the number of lines used.
 fn draw_cities(canvas: &mut Canvas<'_>, board: &Board) -> u16 {
     let longest = board.sites.iter().map(|site| site.id.width()).max().unwrap_or(0);
     let Rect { x, y, width, .. } = canvas.area;
@@ -141,11 +141,11 @@ fn draw_cities(canvas: &mut Canvas<'_>, board: &Board) -> u16 {
     (board.sites.len() as u16).div_ceil(across)
 }
 
-/// Draws the queues by id: with digits if all have room for them, and otherwise in a line each.
+/// Draws the queues by id: as tiles if all fit, otherwise one per line.
 fn draw_queues(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let Rect { x, y, width, height } = canvas.area;
     let count = board.queues.len() as u16;
-    // As few rows as possible, with equally many queues in each.
+    // Use as few rows as possible and balance the queues across them.
     let down = count.div_ceil((width / TILE.0).max(1)).max(1);
     let across = count.div_ceil(down).max(1);
     let (wide, tall) = (width / across, height / down);
@@ -174,13 +174,13 @@ fn draw_queues(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     }
 }
 
-/// The share of contacts that were answered in time lately, in percent, with its tone.
+/// Returns the current service level in percent, with its tone.
 fn level(queue: &QueueRow) -> (Option<u64>, Tone) {
     let level = queues::judged(queue);
     (level.per_mille().map(|level| level / 10), level_tone(level, queue.target.percent))
 }
 
-/// The tone of those who wait.
+/// Returns the tone for the waiting count.
 fn waiting_tone(queue: &QueueRow) -> Tone {
     match wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms) {
         _ if queue.unserved > 0 => Tone::Critical,
@@ -189,7 +189,7 @@ fn waiting_tone(queue: &QueueRow) -> Tone {
     }
 }
 
-/// Draws a queue in a line.
+/// Draws a queue on a single line.
 fn draw_row(canvas: &mut Canvas<'_>, model: &Model, queue: &QueueRow) {
     let width = canvas.area.width;
     let (waits, (level, level_tone)) = (waiting_tone(queue), level(queue));
@@ -204,7 +204,7 @@ fn draw_row(canvas: &mut Canvas<'_>, model: &Model, queue: &QueueRow) {
     canvas.text_right(right(8), 0, 8, &level.unwrap_or_default(), level_tone);
 }
 
-/// Draws a queue with digits and its curve.
+/// Draws a queue tile with block digits and a chart.
 fn draw_queue(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &QueueRow) {
     let Rect { x, y, width, height } = canvas.area;
     let is_roomy = width >= TILE_ROOMY.0 && height >= TILE_ROOMY.1;
@@ -220,7 +220,7 @@ fn draw_queue(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &Que
             format!("  {}", tr!("opens {when}", when))
         }
     };
-    // Where there is little room, the name goes first.
+    // The name is truncated first if space is short.
     let room = width.saturating_sub(oldest.width() as u16 + 2);
     canvas.part(Rect { x, y, width: room, height: 1 }).parts(
         0,
@@ -245,7 +245,7 @@ fn draw_queue(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &Que
     draw_curve(&mut canvas.part(area), model, board, queue, letters(tone));
 }
 
-/// Draws the service level of the last hours, with the target as a line.
+/// Draws the service level of recent hours, with a target line.
 fn draw_curve(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &QueueRow, tone: Tone) {
     let Rect { width, height, .. } = canvas.area;
     let quarters = width.min(QUARTERS);
@@ -256,7 +256,7 @@ fn draw_curve(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &Que
     }
     let cells = usize::from(width / quarters.max(1));
     let levels: Vec<_> = levels.into_iter().flat_map(|level| repeat_n(level, cells)).collect();
-    // One line is empty, and the last one has the time.
+    // Reserve a blank line and the time axis.
     let lines = (height - 2).min(CURVE_MAX);
     let target = u64::from(queue.target.percent) * 10;
     for (y, line) in (1..).zip(chart(canvas.look, &levels, target, lines.into())) {

@@ -1,5 +1,4 @@
-//! The first screen: alarms, six key figures, and as much of the cities, queues, agents and events
-//! as fits.
+//! The wallboard: alarms, six KPIs, and as many sites, queues, agents and events as fit.
 
 mod bars;
 mod charts;
@@ -27,21 +26,21 @@ use crate::console::views::{Spot, View};
 
 pub(crate) use panels::{has_agents, has_events};
 
-/// Smallest width and height with lists. Below it, each figure has a line.
+/// Minimum width and height for lists. Smaller screens show one KPI per line.
 const ROOMY: (u16, u16) = (72, 14);
-/// Smallest height below a timeline, which lists the events itself.
+/// Minimum height for lists below a timeline, which shows the events itself.
 const HEIGHT_OF_PAST: u16 = 8;
-/// Figures side by side.
+/// KPIs per row.
 const ACROSS: u16 = 3;
-/// Width of a figure with room for its target.
+/// Minimum KPI width for showing its target.
 const WIDTH_WITH_TARGET: u16 = 54;
-/// Cells of the symbol before an alarm.
+/// Width of an alarm's status symbol.
 const SYMBOL: u16 = 2;
-/// Lines for alarms on a tall screen. Those without room are counted in the last one.
+/// Alarm lines on a tall screen. The last line counts any alarms that do not fit.
 const ALARMS_MAX: usize = 3;
-/// Lines for them on others: one alarm, and how many more there are.
+/// Alarm lines on other screens: one alarm and the overflow count.
 const ALARMS_MIN: usize = 2;
-/// The column at which alarms begin, behind the key that opens their list.
+/// Column at which alarms start, after their key hint.
 const ALARMS_AT: u16 = 2;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
@@ -67,8 +66,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     }
 }
 
-/// The figures of a board. Without news, nobody knows which cities serve; a node without a leader still says which ones it
-/// hears itself.
+/// Returns the KPIs for a snapshot.
+///
+/// With stale data the number of sites in service is unknown, except that a leaderless node still
+/// reports the sites it can reach.
 pub(super) fn figures_of(model: &Model, board: &Board) -> [Figure; FIGURES] {
     let mut figures = figures(board);
     if model.lacks_news(board) && board.freshness.hears_a_leader() {
@@ -77,12 +78,12 @@ pub(super) fn figures_of(model: &Model, board: &Board) -> [Figure; FIGURES] {
     figures
 }
 
-/// The trend of a figure, which is known for the present only.
+/// Returns a KPI's trend, which is only available for live data.
 fn trend(model: &Model, board: &Board, at: u16, figure: &Figure) -> &'static str {
     if board.is_past { "" } else { model.trend(at.into(), figure.value) }
 }
 
-/// Draws the figures beside each other. Returns the lines that they take.
+/// Draws the KPIs in a grid. Returns the number of lines used.
 pub(super) fn draw_figures(
     canvas: &mut Canvas<'_>,
     model: &Model,
@@ -99,7 +100,7 @@ pub(super) fn draw_figures(
     (figures.len() as u16).div_ceil(ACROSS)
 }
 
-/// Draws alarms and figures below each other. The last ones may have no room, so good news comes last.
+/// Draws alarms and KPIs one per line. Healthy values come last, since the end may be cut off.
 fn draw_lines(canvas: &mut Canvas<'_>, model: &Model, board: &Board, figures: &[Figure]) {
     let has_alarms = !open_alarms(board).is_empty();
     let room = alarm_lines(canvas.area, board).into();
@@ -116,7 +117,7 @@ fn draw_lines(canvas: &mut Canvas<'_>, model: &Model, board: &Board, figures: &[
     mark_alarm(canvas, model, board);
 }
 
-/// Marks the alarm to which the operator went.
+/// Highlights the selected alarm.
 fn mark_alarm(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let chosen = if board.is_past { None } else { chosen(model) };
     let mut spots = alarm_spots(canvas.area, board).into_iter();
@@ -125,21 +126,21 @@ fn mark_alarm(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     }
 }
 
-/// The alarm to which the operator went on the first screen. None: they are elsewhere.
+/// Returns the alarm selected on the wallboard, if any.
 pub(crate) fn chosen_alarm(model: &Model) -> Option<String> {
     let (_, alarm) = chosen(model).filter(|(list, _)| *list == View::Alarms)?;
     Some(alarm).filter(|alarm| !alarm.is_empty())
 }
 
-/// The command with which to begin on that alarm, and what it means. None: there is none, or this release does not know such
-/// alarms.
+/// Returns the first-step command and the meaning of the selected alarm, or `None` if no alarm is
+/// selected or this release does not know its kind.
 fn advice(model: &Model) -> Option<(String, &'static str)> {
     let alarm = chosen_alarm(model)?;
     let line = first_step::of(model, &alarm)?;
     Some((line.replace(" _", " …"), first_step::meaning(model, &alarm)))
 }
 
-/// Says what to do about the alarm under the cursor, or else suggests the first keys to press.
+/// Draws advice for the selected alarm, or else introductory key hints.
 pub(super) fn draw_hints(canvas: &mut Canvas<'_>, x: u16, y: u16, model: &Model) {
     if let Some((line, meaning)) = advice(model) {
         let (command, meaning) = ((&*line, Tone::Title), (meaning, Tone::Plain));
@@ -159,7 +160,7 @@ pub(super) fn draw_hints(canvas: &mut Canvas<'_>, x: u16, y: u16, model: &Model)
     canvas.parts(x, y, &parts.collect::<Vec<_>>());
 }
 
-/// Lines at the bottom in which the caller of the console says something.
+/// Returns the number of bottom lines taken by the welcome text.
 fn welcome(model: &Model) -> u16 {
     model.welcome.len() as u16
 }
@@ -169,12 +170,13 @@ fn is_roomy(area: Rect, board: &Board) -> bool {
     area.width >= ROOMY.0 && area.height >= height
 }
 
-/// Whether there is room for lists.
+/// Returns whether there is room for lists.
 pub(crate) fn has_lists(model: &Model) -> bool {
     model.board().is_some_and(|board| is_roomy(body(model.size), board))
 }
 
-/// Lines for alarms. Where there are lists, they are kept while there are no alarms, so that nothing below them moves.
+/// Returns the number of alarm lines. In the list layout they are reserved even without alarms, so
+/// that nothing below moves.
 fn alarm_lines(area: Rect, board: &Board) -> u16 {
     let lines = match is_roomy(area, board) {
         false => usize::from(area.height).saturating_sub(FIGURES).max(ALARMS_MIN),
@@ -185,7 +187,7 @@ fn alarm_lines(area: Rect, board: &Board) -> u16 {
     lines as u16
 }
 
-/// The rows of the alarms.
+/// Returns the selectable alarm rows.
 fn alarm_spots(area: Rect, board: &Board) -> Vec<Spot> {
     let open = open_alarms(board);
     let shown = shown_of(open.len(), alarm_lines(area, board).into());
@@ -194,20 +196,20 @@ fn alarm_spots(area: Rect, board: &Board) -> Vec<Spot> {
     ids.chain(rest).map(|id| (View::Alarms, id)).collect()
 }
 
-/// The number of alarms that so many lines show. If there are more, the last line counts them.
+/// Returns how many alarms fit in `lines`, reserving the last line for an overflow count if needed.
 fn shown_of(alarms: usize, lines: usize) -> usize {
     if alarms > lines { lines - 1 } else { alarms }
 }
 
-/// The area of the lists, below the alarms, the figures and a line. That one has the agents by what they do, or is
-/// empty if these have a list.
+/// Returns the area of the lists, below the alarms, the KPIs and one further line. That line shows
+/// the agent state bars, or is blank if agents have their own list.
 fn lists(area: Rect, model: &Model, board: &Board) -> Rect {
     let above = alarm_lines(area, board) + (FIGURES as u16).div_ceil(ACROSS) + 1;
     let below = if board.is_past { 0 } else { welcome(model) };
     Rect { y: area.y + above, height: area.height.saturating_sub(above + below), ..area }
 }
 
-/// The view whose list is at a position on the screen, and the row there.
+/// Returns the view and row of the list at a screen position.
 pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<String>)> {
     let (board, area) = (model.board()?, body(model.size));
     let line = usize::from(y.checked_sub(area.y)?);
@@ -218,7 +220,7 @@ pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<Str
     panels::view_at(lists, model, board, Position { x, y })
 }
 
-/// The rows on the first screen, list by list: everything that Enter can open.
+/// Returns all selectable wallboard rows, list by list.
 pub(crate) fn spots(model: &Model) -> Vec<Spot> {
     let (area, Some(board)) = (body(model.size), model.board()) else { return Vec::new() };
     let mut spots = alarm_spots(area, board);
@@ -229,24 +231,23 @@ pub(crate) fn spots(model: &Model) -> Vec<Spot> {
     spots
 }
 
-/// The queue that needs somebody most.
+/// Returns the row of the queue most in need of attention.
 fn worst(model: &Model) -> Option<Spot> {
     Some((View::Queues, queues::worst(model, model.board()?)?.id.clone()))
 }
 
-/// The row that Enter opens: the one to which the operator went, while it is on the screen, or else
-/// the worst queue.
+/// Returns the row that Enter opens: the selected row if still visible, otherwise the worst queue.
 pub(crate) fn chosen(model: &Model) -> Option<Spot> {
     let chosen = model.spot.clone().filter(|spot| spots(model).contains(spot));
     chosen.or_else(|| worst(model))
 }
 
-/// The view of the object that an event is about.
+/// Returns the view of the object that an event refers to.
 pub(super) fn object(model: &Model, id: &str) -> Option<View> {
     find(model, id)?.object.clone()
 }
 
-/// The name of that object, for copying.
+/// Returns the name of an event's object, for copying.
 pub(super) fn name(model: &Model, id: &str) -> Option<String> {
     find(model, id).map(|event| event.name.clone())
 }
@@ -255,7 +256,7 @@ fn find<'a>(model: &'a Model, id: &str) -> Option<&'a PastEvent> {
     model.recent_events.events.iter().find(|event| event.id == id)
 }
 
-/// The target of Enter, in a few words. None: there is nothing yet.
+/// Returns a short description of what Enter opens, if anything.
 pub(super) fn opens(model: &Model) -> Option<String> {
     let has_waiting = |id: &str| {
         let mut rows = model.board().into_iter().flat_map(|board| &board.queues);
@@ -269,14 +270,15 @@ pub(super) fn opens(model: &Model) -> Option<String> {
     })
 }
 
-/// Alarms that are not shelved, the worst first.
+/// Returns the unshelved alarms, worst first.
 fn open_alarms(board: &Board) -> Vec<&stored::Alarm> {
     let mut open = alarms::worst_first(board);
     open.retain(|alarm| alarm.shelved_until_ms.is_none());
     open
 }
 
-/// The queues that somebody has closed, and what becomes of new contacts there: that is no alarm, and not all is well either.
+/// Describes manually closed queues and how they treat new contacts. A closure raises no alarm but
+/// should still be visible.
 fn closed(board: &Board) -> String {
     let closed = board.queues.iter().filter(|queue| queue.shut_until().is_some());
     let words = closed.map(|queue| {
@@ -286,7 +288,7 @@ fn closed(board: &Board) -> String {
     words.collect()
 }
 
-/// Draws a figure beside others. Its symbol shows its state.
+/// Draws one KPI of the grid, with its status symbol.
 pub(super) fn draw_figure(canvas: &mut Canvas<'_>, figure: &Figure, trend: &'static str) {
     const VALUE_AT: u16 = 15;
     const VALUE_WIDTH: u16 = 8;
@@ -294,7 +296,7 @@ pub(super) fn draw_figure(canvas: &mut Canvas<'_>, figure: &Figure, trend: &'sta
     let symbol = canvas.look.symbol(figure.tone);
     canvas.parts(0, 0, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
     let text = or_dash(figure.value, &figure.text, VALUE_WIDTH.into());
-    // A long duration takes the last cells of the name.
+    // A long duration overwrites the end of the label.
     canvas.text_right(VALUE_AT - more(), 0, VALUE_WIDTH + more(), text, figure.tone);
     let target = if canvas.area.width < WIDTH_WITH_TARGET { "" } else { &figure.target };
     let end = VALUE_AT + VALUE_WIDTH + 1;
@@ -307,7 +309,7 @@ fn draw_line(canvas: &mut Canvas<'_>, y: u16, figure: &Figure, trend: &'static s
     let symbol = canvas.look.symbol(figure.tone);
     canvas.parts(0, y, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
     canvas.text_right(18, y, 9, or_dash(figure.value, &figure.text, 9), figure.tone);
-    // A part of a target would say nothing.
+    // Omit the target rather than truncate it.
     let target = format!("  {}", figure.target);
     let target = if canvas.area.width < 60 { "" } else { target.as_str() };
     canvas.parts(
@@ -326,7 +328,7 @@ fn arrow(trend: &str, symbols: &'static crate::console::theme::Symbols) -> &'sta
     }
 }
 
-/// Draws the alarms in at most `lines` lines. Returns the line after them.
+/// Draws the alarms in at most `lines` lines. Returns the next free line.
 pub(super) fn draw_alarms(
     canvas: &mut Canvas<'_>,
     model: &Model,
@@ -346,7 +348,7 @@ pub(super) fn draw_alarms(
         let text = alarms::words_with_time(model, board, alarm, room);
         canvas.parts(0, y, &[(symbol, tone), (" ", Tone::Plain)]);
         let end = SYMBOL + canvas.text(SYMBOL, y, room, &text, tone);
-        // Each of them is there if it is whole. The note says more than the time.
+        // Show each part only if it fits entirely; the note takes priority over the time.
         let left = usize::from(canvas.area.width.saturating_sub(end));
         let mut left = left.saturating_sub(who.width());
         let mut whole = |text: String| match left.checked_sub(text.width()) {

@@ -1,14 +1,16 @@
 //! Removes comments from lines.
 
-/// Deepest nesting of comments, as in Asterisk.
+/// Maximum comment nesting, as in Asterisk.
 const COMMENTS_MAX: i32 = 128;
 
-/// The line without its comments: `;` to the end, and `;-- … --;`, which can span lines and contain
-/// others. `\;` is a semicolon. `open`: the number of open comments, before and after the line.
+/// Strips `;` line comments and nestable, multi-line `;-- … --;` block comments. `\;` is a literal
+/// semicolon.
+///
+/// `open` carries the nesting depth from line to line.
 pub(super) fn without_comments(line: &str, open: &mut i32) -> String {
     let mut kept = String::new();
-    // Asterisk also counts an end without a beginning: it hides the text after it, from the next
-    // line on.
+    // As in Asterisk, an unmatched terminator also counts, and hides the text from the next line
+    // on.
     let mut is_kept = *open == 0;
     let mut rest = line;
     while let Some(at) = rest.find(';') {

@@ -1,15 +1,17 @@
-//! Selects one of several sections with the same name: `(+type=endpoint)`.
+//! Filters such as `(+type=endpoint)`, which select among sections with the same name.
 
 use super::{Section, strip};
 
-/// `type=endpoint`: a setting whose name and value contain these texts.
+/// A condition such as `type=endpoint`, met by a setting whose name and value contain these
+/// patterns.
 pub(super) struct Condition<'a> {
     name: &'a str,
     value: &'a str,
 }
 
 impl<'a> Condition<'a> {
-    /// None: it is no condition, or an expression with special characters other than `^` and `$`.
+    /// Parses a condition. Returns `None` if it is malformed or uses regex syntax other than `^`
+    /// and `$`.
     pub(super) fn read(text: &'a str) -> Option<Self> {
         let (name, value) = text.split_once('=')?;
         let (name, value) = (strip(name), strip(value));
@@ -31,7 +33,7 @@ impl<'a> Condition<'a> {
     }
 }
 
-/// Whether a text contains an expression, which `^` and `$` bind to its ends.
+/// Returns whether `text` contains `expression`, honouring `^` and `$` anchors.
 fn is_in(expression: &str, text: &str) -> bool {
     let (expression, begins) = match expression.strip_prefix('^') {
         Some(rest) => (rest, true),

@@ -1,16 +1,17 @@
-//! Finds the files that an `#include` names.
+//! Resolves `#include` patterns.
 
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-/// The usual folder of Asterisk's files, which they use to name each other.
+/// Asterisk's default configuration directory, which absolute includes refer to.
 const USUAL_FOLDER: &str = "/etc/asterisk";
 
-/// The files of an `#include`, sorted by name. None: they are outside of the folder.
+/// Returns the files matching an `#include`, sorted by name, or `None` if the pattern is outside
+/// `folder`.
 pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
     let path = Path::new(pattern);
     let path = match path.is_absolute() {
-        // The folder can be a copy of the usual one.
+        // `folder` may be a copy of the default directory.
         true => path.strip_prefix(USUAL_FOLDER).or_else(|_| path.strip_prefix(folder)).ok()?,
         false => path,
     };
@@ -26,14 +27,14 @@ pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
             false => found.iter().map(|folder| folder.join(name)).collect(),
         };
     }
-    // A pipe would never end.
+    // Reading a pipe could block forever.
     found.retain(|path| path.is_file());
     Some(found)
 }
 
-/// The entries of a folder that match a name with `*` and `?`, in order.
+/// Returns the directory entries matching a `*` and `?` glob, sorted.
 fn fitting(folder: &Path, pattern: &str) -> Vec<PathBuf> {
-    // A missing folder has no matching entries.
+    // A missing directory has no matches.
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let mut names: Vec<_> = entries
         .filter_map(|entry| entry.file_name().into_string().ok())
@@ -43,8 +44,8 @@ fn fitting(folder: &Path, pattern: &str) -> Vec<PathBuf> {
     names.into_iter().map(|name| folder.join(name)).collect()
 }
 
-/// Whether a name matches a pattern. Only the last `*` is tried again, because it can take whatever
-/// earlier ones could.
+/// Returns whether `name` matches a glob. Backtracking to the last `*` suffices, because it can
+/// absorb anything that earlier ones could.
 pub(super) fn fits(pattern: &str, name: &str) -> bool {
     let (pattern, name): (Vec<_>, Vec<_>) = (pattern.chars().collect(), name.chars().collect());
     let (mut at, mut taken, mut star) = (0, 0, None);

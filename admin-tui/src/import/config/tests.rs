@@ -3,7 +3,7 @@ use super::reader::PASSED_OVER_MAX;
 use super::*;
 use crate::import::tests::folder;
 
-/// The sections of a file, each with its settings.
+/// Parses the first file and returns each section with its settings.
 fn read(files: &[(&str, &str)]) -> Result<Vec<String>, String> {
     let folder = folder(files);
     let config = Config::read(folder.path(), files[0].0).map_err(|error| error.to_string())?;
@@ -25,22 +25,22 @@ fn passed_over(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_section_has_the_settings_that_its_templates_had_by_then() {
+fn section_inherits_template_settings_defined_so_far() {
     let text = "[t](!)\na=1\n[s](t)\nb = 2\n[t](+TEMPLATES=include)\nc=3\n[u](t,s)\r\na => 4\n";
     assert_eq!(read_one(text), ["[s] a=1 b=2", "[u] a=1 c=3 a=1 b=2 a=4"]);
 }
 
 #[test]
-fn a_section_is_gone_on_with_by_name_and_setting() {
+fn section_is_continued_by_name_and_filter() {
     let text =
         "[1]\ntype=endpoint\n[1]\ntype=aor\n[t](!)\nz=0\n[1](t,+type=^aor$)\nx=1\n[1](+)\ny=2\n";
     assert_eq!(read_one(text), ["[1] type=endpoint y=2", "[1] type=aor z=0 x=1"]);
-    // After a space, brackets are no options.
+    // Parentheses after a space are not options.
     assert_eq!(read_one("[a]\nx=1\n[b] (a)\ny=1\n"), ["[a] x=1", "[b] y=1"]);
 }
 
 #[test]
-fn settings_are_names_with_values() {
+fn settings_parse_into_names_and_values() {
     let text = "[s]\nA = b = c \n x+=1\nx += 2\nx += 3\n\\[y=1\n\\=z=1\ne=\nempty\n=1\n";
     assert_eq!(read_one(text), ["[s] A=b = c x=1 2 3 [y=1 =z=1 e="]);
     assert_eq!(passed_over(text).len(), 2);
@@ -48,7 +48,7 @@ fn settings_are_names_with_values() {
 }
 
 #[test]
-fn comments_are_left_out() {
+fn comments_are_stripped() {
     for (text, left) in [
         ("a=1 ; b", "a=1"),
         (r"a=1 \; b", "a=1 ; b"),
@@ -62,7 +62,7 @@ fn comments_are_left_out() {
 }
 
 #[test]
-fn included_files_go_on_in_the_section_that_was_begun_last() {
+fn included_files_continue_current_section() {
     let main =
         "[a]\nx=1\n#include \"d/*.conf\"\ny=1\n#include <last.conf>\n#tryinclude none.conf\n";
     let files = [
@@ -78,7 +78,7 @@ fn included_files_go_on_in_the_section_that_was_begun_last() {
 }
 
 #[test]
-fn what_is_not_read_is_named() {
+fn ignored_lines_are_reported() {
     let text = "#exec touch here\n#include ../b.conf\n#include /b.conf\n#tryinclude /dev/*\n#if\n[s]\n#include\n";
     let long = "x".repeat(9_000);
     let notes = passed_over(&format!("{text}{long}=1\n"));
@@ -96,7 +96,7 @@ fn what_is_not_read_is_named() {
 }
 
 #[test]
-fn what_asterisk_does_not_load_is_refused_with_its_line() {
+fn invalid_config_is_rejected_with_line_number() {
     for (text, line, part) in [
         ("a=1", 1, "no [section]"),
         ("[a]\n[b", 2, "]"),
@@ -116,7 +116,7 @@ fn what_asterisk_does_not_load_is_refused_with_its_line() {
 }
 
 #[test]
-fn a_few_lines_do_not_fill_the_memory() {
+fn exponential_expansion_is_bounded() {
     let doubled = (1..40).map(|n| format!("[{n}]({0},{0})\n", n - 1)).collect::<String>();
     let error = read(&[("a.conf", &format!("[0]\na=1\n{doubled}"))]).expect_err("too many");
     assert!(error.contains("more than 2000000 settings"), "{error}");
@@ -125,7 +125,7 @@ fn a_few_lines_do_not_fill_the_memory() {
 }
 
 #[test]
-fn names_fit_patterns() {
+fn glob_patterns_match_names() {
     for (pattern, name, does) in [
         ("*", "", true),
         ("a*b*c", "a-b-b-c", true),

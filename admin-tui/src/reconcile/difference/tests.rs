@@ -22,7 +22,7 @@ mon = ["09:00-18:00"]
 thu = ["22:00-02:00"]
 "#;
 
-/// The objects of a file, compiled at a time.
+/// Compiles a file into objects as of `at`.
 fn compiled(toml: &str, at: LogTime) -> Vec<Whole> {
     CentreFile::parse(toml).expect("proper").to_objects(at).expect("proper")
 }
@@ -37,7 +37,7 @@ fn changes(before: &str, then: LogTime, after: &str, now: LogTime) -> Vec<Change
 }
 
 #[test]
-fn hours_that_reach_further_are_renewed_not_changed() {
+fn extended_hours_are_renewed_not_changed() {
     assert!(changes(HOURS, NOW, HOURS, LogTime(NOW.0 + 3_600_000)).is_empty(), "on the same day");
     let later = LogTime(NOW.0 + 30 * DAY);
     let found = changes(HOURS, NOW, HOURS, later);
@@ -50,7 +50,7 @@ fn hours_that_reach_further_are_renewed_not_changed() {
 }
 
 #[test]
-fn other_hours_are_a_change_however_far_they_reach() {
+fn different_hours_are_changed_regardless_of_horizon() {
     let later = LogTime(NOW.0 + 30 * DAY);
     let closed_early = HOURS.replace("09:00-18:00", "09:00-17:00");
     let found = changes(HOURS, NOW, &closed_early, later);
@@ -65,7 +65,7 @@ fn other_hours_are_a_change_however_far_they_reach() {
 }
 
 #[test]
-fn what_goes_and_what_comes_of_a_list_of_instants_is_told() {
+fn removed_and_added_instants_are_reported() {
     let holiday =
         HOURS.replace("[calendar.weekly]", "holidays = [\"2027-02-08\"]\n\n[calendar.weekly]");
     let found = changes(HOURS, NOW, &holiday, NOW);
@@ -86,7 +86,7 @@ fn what_goes_and_what_comes_of_a_list_of_instants_is_told() {
 }
 
 #[test]
-fn of_what_is_new_only_what_is_not_by_default_is_told() {
+fn new_object_reports_only_non_default_fields() {
     let toml =
         "[[queue]]\nid = \"q\"\nname = \"Q\"\nwrap_up = \"0s\"\nstrategy = \"longest-idle\"\n";
     let [queue] = &compiled(toml, NOW)[..] else { panic!("one object") };

@@ -1,4 +1,4 @@
-//! Breaks and dispositions, from which agents choose.
+//! Tests for break reasons and disposition codes.
 
 use super::*;
 
@@ -27,7 +27,7 @@ queues = ["a"]
 "#;
 
 #[test]
-fn breaks_and_dispositions_are_as_the_file_says() {
+fn breaks_and_dispositions_match_file() {
     let node = Node::start();
     let plan = diff_file(&node, &with(LISTS), &[]).ok();
     assert!(plan.out.contains("+ break lunch\n"), "{}", plan.out);
@@ -42,7 +42,7 @@ fn breaks_and_dispositions_are_as_the_file_says() {
     let change = "~ break lunch (revision 1)\n    work: false → true\n";
     assert!(plan.out.contains(change), "{}", plan.out);
 
-    // The queue of a disposition can be removed with it.
+    // A disposition and its queue can be removed together.
     apply_file(&node, TWO_QUEUES, &[]).ok();
     assert_eq!(listed(&node).len(), 2, "nothing was deleted");
     let other = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n";
@@ -52,7 +52,7 @@ fn breaks_and_dispositions_are_as_the_file_says() {
 }
 
 #[test]
-fn a_key_names_one_thing() {
+fn duplicate_key_and_unknown_queue_are_rejected() {
     let twice = LISTS.replace("[[disposition]]", "[[break]]").replace("queues = [\"a\"]", "");
     let refused = crate::centre_file::CentreFile::parse(&with(&twice)).unwrap_err();
     let why = "break sold: configuration refused: another one has this key";

@@ -1,4 +1,4 @@
-//! What a plan would do to customers and agents.
+//! Tests for the preview of a plan's effect on customers and agents.
 
 use acd::roles::{Role, Roles};
 
@@ -26,7 +26,7 @@ capacity = { voice = 2 }
 "#;
 
 #[test]
-fn a_plan_tells_what_it_would_do_to_customers_and_agents() {
+fn plan_previews_effect_on_customers_and_agents() {
     let node = Node::at_work();
     let tells = |args: &[&str], words: &str| {
         let plan = diff_file(&node, FILE, args).ok().out;
@@ -41,7 +41,7 @@ fn a_plan_tells_what_it_would_do_to_customers_and_agents() {
 }
 
 #[test]
-fn a_plan_tells_of_a_queue_that_would_take_nobody_any_more() {
+fn plan_warns_when_queue_would_reject_new_contacts() {
     let node = Node::at_work();
     let short = FILE.replace("name = \"Billing\"", "name = \"Billing\"\nlength_max = 1");
     let short = short.replace("voice = 2", "chat = 1");
@@ -50,7 +50,7 @@ fn a_plan_tells_of_a_queue_that_would_take_nobody_any_more() {
 }
 
 #[test]
-fn a_plan_says_that_a_front_end_which_goes_needs_a_new_certificate_if_it_comes_back() {
+fn plan_warns_that_removed_ingress_needs_new_certificate() {
     let node = Node::at_work();
     let (edge, roles) = (principal("edge-old"), Roles::of(&[Role::Gateway]));
     let put = ConfigCommand::PutPrincipal { principal: edge, roles, site: None, expected: None };
@@ -60,7 +60,7 @@ fn a_plan_says_that_a_front_end_which_goes_needs_a_new_certificate_if_it_comes_b
 }
 
 #[test]
-fn whoever_may_only_look_is_not_told_that_the_changes_would_be_refused() {
+fn viewer_sees_no_permission_rejection_in_plan() {
     let node = Node::at_work();
     let (vera, roles) = (principal("vera"), Roles::of(&[Role::Viewer]));
     let put = ConfigCommand::PutPrincipal { principal: vera, roles, site: None, expected: None };

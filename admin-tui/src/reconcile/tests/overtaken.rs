@@ -1,4 +1,4 @@
-//! Something changes in the centre while a file is applied.
+//! Tests for concurrent changes during `apply`.
 
 use acd::config;
 use acd::ids::{AgentId, Revision, TeamId};
@@ -9,13 +9,13 @@ use acd::time::Millis;
 use super::*;
 use crate::reconcile::send::REPEATS_MAX;
 
-/// An operator who agrees to a plan, while another one gives a command.
+/// An operator who confirms a plan while another operator issues a command.
 struct Late<'a> {
     node: &'a Node,
-    /// The number of commands of the plan that are carried out before the other one.
+    /// Number of plan commands applied before the concurrent one.
     after: usize,
     meanwhile: Option<Command>,
-    /// The plan and the question.
+    /// The plan and prompt shown.
     seen: String,
 }
 
@@ -45,8 +45,8 @@ impl Terminal for Late<'_> {
     }
 }
 
-/// Applies a file, with another command after so many of its plan. Returns what the operator saw, and
-/// the answer.
+/// Applies a file, injecting `meanwhile` after `after` commands. Returns what the operator saw and
+/// the result.
 fn apply_with(
     node: &Node,
     after: usize,
@@ -65,7 +65,7 @@ fn anna() -> AgentId {
 }
 
 #[test]
-fn a_plan_that_somebody_overtook_is_refused_as_stale() {
+fn concurrently_modified_plan_is_rejected_as_stale() {
     let node = Node::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     let changed = TWO_QUEUES
@@ -87,7 +87,7 @@ fn a_plan_that_somebody_overtook_is_refused_as_stale() {
     let again = apply_file(&node, &changed, &[]).ok();
     assert!(again.out.contains("done        ~ agent anna (revision 2)"), "{}", again.out);
 
-    // The teams of an agent are shown with the agent, also if they were set by a command of their own.
+    // Teams count as part of the agent, even when set by a separate command.
     let teams = vec![TeamId::new("night").expect("a slug")];
     let join = ConfigCommand::PutTeams { agent: anna(), teams, expected: None };
     let (_, answer) = apply_with(&node, 0, join, TWO_QUEUES);
@@ -95,13 +95,13 @@ fn a_plan_that_somebody_overtook_is_refused_as_stale() {
 }
 
 #[test]
-fn a_part_that_somebody_changed_just_after_its_agent_was_sent_is_not_overwritten() {
+fn concurrent_change_between_agent_parts_is_not_overwritten() {
     let node = Node::start();
     begin_anew(&node, 3);
     apply_file(&node, TWO_QUEUES, &[]).ok();
     let teams = vec![TeamId::new("night").expect("a slug")];
     let join = ConfigCommand::PutTeams { agent: anna(), teams, expected: None };
-    // An older cluster takes the roster entry before the teams.
+    // An older cluster receives the roster entry before the teams.
     let file = TWO_QUEUES.replace("\"Anna\"", "\"Ann\"") + "teams = [\"day\"]\n";
     let (_, answer) = apply_with(&node, 1, join, &file);
     let failure = answer.failure.expect("stale");
@@ -113,7 +113,7 @@ fn a_part_that_somebody_changed_just_after_its_agent_was_sent_is_not_overwritten
 }
 
 #[test]
-fn the_loss_of_another_city_does_not_make_a_plan_stale() {
+fn loss_of_another_site_does_not_make_plan_stale() {
     let node = Node::start();
     let lviv = "[[site]]\nid = \"lviv\"\nname = \"Lviv\"\n";
     apply_file(&node, &format!("{TWO_QUEUES}{lviv}"), &[]).ok();
@@ -133,12 +133,12 @@ fn the_loss_of_another_city_does_not_make_a_plan_stale() {
 }
 
 #[test]
-fn a_queue_may_be_closed_before_it_is_complete() {
+fn closing_partly_created_queue_does_not_stop_apply() {
     let node = Node::start();
     let a = QueueId::new("a").expect("a slug");
     let until = node.inside().now().plus(Millis::hours(1));
     let close = ConfigCommand::CloseQueue { queue: a.clone(), until, flush: false, expected: None };
-    // The site and the two queues are there. The queues do not name each other yet.
+    // The site and both queues exist, but the queues do not reference each other yet.
     let (_, answer) = apply_with(&node, 3, close, TWO_QUEUES);
     assert_eq!(answer.failure, None);
     assert_eq!(overflow_of(&node, "a"), Overflow::Queue(QueueId::new("b").expect("a slug")));
@@ -154,14 +154,14 @@ fn a_queue_may_be_closed_before_it_is_complete() {
 }
 
 #[test]
-fn nobody_gets_a_role_whose_limit_was_lifted_meanwhile() {
+fn role_is_not_granted_after_concurrent_scope_removal() {
     let node = Node::start();
     begin_anew(&node, 3);
     let only = "roles = [\"supervisor\"]\nonly = { queues = [\"a\"] }\n";
     let file = format!("{TWO_QUEUES}\n[[principal]]\nid = \"vera\"\n{only}");
     let (vera, scope) = (principal("vera"), Scope::default());
     let lift = ConfigCommand::PutScope { principal: vera.clone(), scope, expected: None };
-    // Only the role is left to do.
+    // Only the role remains to be granted.
     let (_, answer) = apply_with(&node, 8, lift, &file);
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::StalePlan));
     let inside = node.inside();
@@ -169,7 +169,7 @@ fn nobody_gets_a_role_whose_limit_was_lifted_meanwhile() {
 }
 
 #[test]
-fn a_change_that_is_overtaken_every_time_is_given_up() {
+fn repeatedly_stale_change_is_abandoned() {
     let node = Node::start();
     node.inside().fault = Fault::Overtakes;
     let refused = apply_file(&node, TWO_QUEUES, &[]);

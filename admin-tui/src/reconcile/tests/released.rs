@@ -1,4 +1,4 @@
-//! Clusters that go by rules older than version 4 take objects in parts.
+//! Tests for clusters below feature level 4, which accept objects in parts.
 
 use acd::command::{Command, ConfigCommand};
 use acd::config::Object;
@@ -7,7 +7,7 @@ use super::{TWO_QUEUES, apply_file, begin_anew, diff_file};
 use crate::centre_file::CentreFile;
 use crate::testing::Node;
 
-/// A file whose objects have what such clusters take by a command of its own.
+/// Returns a file with fields that such clusters set through separate commands.
 fn file() -> String {
     let queue = "name = \"A\"\n\
                  callbacks = { attempts = 2, pause = \"1h\" }\n\
@@ -44,7 +44,7 @@ client = "desk"
 }
 
 #[test]
-fn a_cluster_that_is_not_upgraded_yet_gets_the_same_objects() {
+fn older_cluster_gets_same_objects() {
     let made = |rules| -> Vec<Object> {
         let node = Node::start();
         begin_anew(&node, rules);
@@ -58,9 +58,9 @@ fn a_cluster_that_is_not_upgraded_yet_gets_the_same_objects() {
     assert_eq!(made(3), made(4));
 }
 
-/// As for the replay of a call log.
+/// Call log replay configures a centre this way.
 #[test]
-fn a_cluster_that_is_not_upgraded_yet_takes_a_new_centre_command_by_command() {
+fn older_cluster_accepts_new_centre_command_by_command() {
     let file = CentreFile::parse(&file()).expect("proper");
     let made = |rules| -> Vec<Object> {
         let node = Node::start();
@@ -76,7 +76,7 @@ fn a_cluster_that_is_not_upgraded_yet_takes_a_new_centre_command_by_command() {
 }
 
 #[test]
-fn nobody_holds_a_role_without_its_limit() {
+fn role_is_never_held_without_its_scope() {
     let node = Node::start();
     begin_anew(&node, 3);
     let apply = |roles: &str, queue: &str| {

@@ -1,4 +1,4 @@
-//! Objects with all their fields: the cluster has them as the file says.
+//! Tests that every field of an object reaches the cluster as written in the file.
 
 use acd::command::ConfigCommand;
 use acd::config::Calendar;
@@ -8,7 +8,7 @@ use super::{TWO_QUEUES, apply_file, begin_anew, diff_file, example};
 use crate::testing::{Node, run_as};
 
 #[test]
-fn the_cluster_keeps_by_which_rules_hours_go_on_and_how_customers_are_called_back() {
+fn cluster_stores_calendar_and_callback_rules() {
     for rules in [3, 4] {
         rules_of_hours_are_kept(rules);
     }
@@ -31,7 +31,7 @@ fn rules_of_hours_are_kept(rules: u32) {
     assert_eq!(kept(&node), (all.clone(), 2));
     let again = diff_file(&node, &file, &["--check"]).ok();
     assert!(again.out.starts_with("no changes: "), "{}", again.out);
-    // New hours need their rules again.
+    // Changed hours need their rules to be sent again.
     let other = file
         .replace("\"14:00-18:00\"]", "\"14:00-17:00\"]")
         .replace("attempts = 2", "attempts = 5");
@@ -40,7 +40,7 @@ fn rules_of_hours_are_kept(rules: u32) {
     assert!(plan.out.contains(change), "{}", plan.out);
     apply_file(&node, &other, &[]).ok();
     assert_eq!(kept(&node), (all.clone(), 5));
-    // A program that knows no rules sets other hours, and restores the old ones.
+    // A client unaware of the rules sets different hours, then restores the old ones.
     let office = acd::ids::CalendarId::new("office").unwrap();
     let hours = node.inside().centre.calendar(&office).expect("there").0.clone();
     for open in [Vec::new(), hours.open.clone()] {
@@ -57,7 +57,7 @@ fn rules_of_hours_are_kept(rules: u32) {
 }
 
 #[test]
-fn a_queue_is_recorded_as_the_file_says() {
+fn queue_recording_matches_file() {
     let node = Node::start();
     let with = |more: &str| {
         let callbacks = "callbacks = { attempts = 2, pause = \"1h\" }";
@@ -80,7 +80,7 @@ fn a_queue_is_recorded_as_the_file_says() {
 }
 
 #[test]
-fn a_queue_has_the_crm_that_the_file_names() {
+fn queue_crm_settings_match_file() {
     let node = Node::start();
     let with = |crm: &str| example().replace("wait_max = \"30m\"", crm);
     let page = "card_url = \"https://crm.example/?phone={from}\"";
@@ -105,7 +105,7 @@ fn a_queue_has_the_crm_that_the_file_names() {
 }
 
 #[test]
-fn people_sign_in_by_the_provider_that_the_file_names() {
+fn sign_in_provider_matches_file() {
     let node = Node::start();
     let with = |more: &str| {
         let provider = "name = \"ID\"\nissuer = \"https://id.example\"\nclient = \"desk\"\n";
@@ -130,7 +130,7 @@ fn people_sign_in_by_the_provider_that_the_file_names() {
 }
 
 #[test]
-fn customers_are_found_by_the_attributes_that_the_file_names() {
+fn customer_attributes_match_file() {
     let node = Node::start();
     let with = |names: &str| format!("{TWO_QUEUES}[settings]\norphan_after = \"9m\"\n{names}");
     let kept = |node: &Node| {
@@ -148,7 +148,7 @@ fn customers_are_found_by_the_attributes_that_the_file_names() {
     apply_file(&node, &with(""), &[]).ok();
     assert!(kept(&node).is_empty());
 
-    // A cluster that cannot keep them yet says so.
+    // A cluster whose feature level is too low rejects them.
     begin_anew(&node, 2);
     let refused = apply_file(&node, &file, &[]);
     assert_eq!(refused.error(), "E-REFUSED");
@@ -156,7 +156,7 @@ fn customers_are_found_by_the_attributes_that_the_file_names() {
 }
 
 #[test]
-fn a_group_is_limited_to_what_the_file_names() {
+fn group_scope_matches_file() {
     let node = Node::start();
     let with = |only: &str| {
         let provider = "name = \"ID\"\nissuer = \"https://id.example\"\nclient = \"desk\"\n";
@@ -180,7 +180,7 @@ fn a_group_is_limited_to_what_the_file_names() {
 }
 
 #[test]
-fn an_agent_has_the_phone_that_the_file_names() {
+fn agent_phone_matches_file() {
     let node = Node::start();
     let with = |phone: &str| format!("{TWO_QUEUES}{phone}");
     let kept = |node: &Node| {
@@ -206,7 +206,7 @@ fn an_agent_has_the_phone_that_the_file_names() {
 }
 
 #[test]
-fn an_agent_is_in_the_teams_that_the_file_names() {
+fn agent_teams_match_file() {
     let node = Node::start();
     let with = |teams: &str| format!("{TWO_QUEUES}teams = {teams}\n");
     let kept = |node: &Node| {
@@ -226,7 +226,7 @@ fn an_agent_is_in_the_teams_that_the_file_names() {
 }
 
 #[test]
-fn a_supervisor_is_limited_to_what_the_file_names() {
+fn supervisor_scope_matches_file() {
     let node = Node::start();
     let with = |only: &str| {
         format!("{TWO_QUEUES}\n[[principal]]\nid = \"vera\"\nroles = [\"supervisor\"]\n{only}")
@@ -249,7 +249,7 @@ fn a_supervisor_is_limited_to_what_the_file_names() {
 }
 
 #[test]
-fn a_supervisor_may_change_a_queue_whose_crm_stays() {
+fn supervisor_can_change_queue_if_crm_is_unchanged() {
     let node = Node::start();
     let queue = "name = \"A\"\ncard_url = \"https://crm.example/?phone={from}\"\n";
     let petro = "\n[[principal]]\nid = \"petro\"\nroles = [\"supervisor\"]\n";
@@ -266,7 +266,7 @@ fn a_supervisor_may_change_a_queue_whose_crm_stays() {
 }
 
 #[test]
-fn the_latest_fields_reach_the_cluster_or_are_refused_by_it() {
+fn newest_fields_are_applied_or_rejected() {
     let node = Node::start();
     let file = TWO_QUEUES.replace("name = \"A\"\n", "name = \"A\"\nring_again = true\n");
     apply_file(&node, TWO_QUEUES, &[]).ok();

@@ -1,4 +1,4 @@
-//! What the selected alarm means, what to do about it, who has it, and what they noted for the next shift.
+//! Details of the selected alarm: its meaning, first step, owner and handover note.
 
 use language::tr;
 use ratatui::layout::Rect;
@@ -13,20 +13,20 @@ use crate::console::theme::Tone;
 use crate::console::view::layout::body;
 use crate::console::view::page::wrapped;
 
-/// From this height of the view on, there is room for what an alarm means.
+/// Minimum view height for showing the alarm's meaning.
 const HEIGHT_ROOMY: u16 = 16;
-/// Lines below the list if there is room, and if there is little.
+/// Height of the details pane in tall and short views.
 const LINES: [u16; 2] = [8, 3];
-/// Lines for what it means: below them are a line above, the command, and who has it.
+/// Maximum lines for the meaning, leaving room for the rule, the command and the owner.
 const MEANING_MAX: usize = 5;
-/// The column behind the key that begins.
+/// Column at which the text after a key hint starts.
 const COMMAND_AT: u16 = 3;
 
 fn is_roomy(area: Rect) -> bool {
     area.height >= HEIGHT_ROOMY
 }
 
-/// The area of the list on the screen, above the details.
+/// Returns the screen area of the list, above the details.
 pub(in crate::console::view) fn list_area(size: (u16, u16)) -> Rect {
     above(body(size))
 }

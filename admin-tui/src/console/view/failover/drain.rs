@@ -1,4 +1,5 @@
-//! The phases of a drain. The board knows which ones were reached, and events have their times.
+//! The phases of a drain. The dashboard snapshot shows which were reached; events supply their
+//! times.
 
 use language::{fixed, tr};
 
@@ -9,7 +10,7 @@ use crate::console::failover::Course;
 use crate::console::theme::Tone;
 use crate::output::duration;
 
-/// A phase that was reached. Its time may be unknown.
+/// Marks a phase as reached, even if its time is unknown.
 fn reached(phase: Phase) -> Phase {
     match phase.at_ms {
         Some(_) => phase,
@@ -17,7 +18,7 @@ fn reached(phase: Phase) -> Phase {
     }
 }
 
-/// A phase that comes by itself.
+/// Marks a phase as due in `left_ms`.
 fn ahead(phase: Phase, left_ms: u64) -> Phase {
     let left = duration(left_ms.next_multiple_of(1_000));
     Phase { after: tr!("in {left}", left), ..phase }
@@ -65,7 +66,7 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
     vec![leader, reached(cordon), offers, drained, active]
 }
 
-/// The present state, in a line.
+/// Returns a one-line summary of the drain.
 pub(super) fn state(row: &SiteRow) -> (String, Tone) {
     let (site, state) = (&row.id, row.state_text());
     let line = tr!("{site} is {state}", site, state);

@@ -1,4 +1,4 @@
-//! Agents by what they do, as bars: one below the other where there is room, or else in a line.
+//! Bar chart of agents by state: stacked if there is room, otherwise on one line.
 
 use language::tr;
 use unicode_width::UnicodeWidthStr;
@@ -9,12 +9,12 @@ use crate::console::graph;
 use crate::console::theme::Tone;
 use crate::output::{AgentCounts, BusyCounts};
 
-/// Cells of the key that opens the list of agents.
+/// Width of the key hint for the agent list.
 const KEY: u16 = 1;
 /// Cells between two bars.
 const GAP: u16 = 2;
 
-/// The agents who do something.
+/// The agents in one state.
 struct Bar {
     words: String,
     count: u32,
@@ -22,13 +22,13 @@ struct Bar {
 }
 
 impl Bar {
-    /// The tone of the bar itself: a long one in the critical tone would hide everything else.
+    /// Returns the bar's tone. A long bar in the critical tone would dominate the screen.
     fn bar_tone(&self) -> Tone {
         if self.tone == Tone::Critical { Tone::Warning } else { self.tone }
     }
 }
 
-/// The agents of the whole centre who are logged in.
+/// All logged-in agents of the centre, by state.
 pub(super) struct Bars {
     all: Vec<Bar>,
     /// Whether each bar has a line of its own.
@@ -36,22 +36,22 @@ pub(super) struct Bars {
 }
 
 impl Bars {
-    /// `are_stacked`: whether each bar has a line of its own.
+    /// Creates the bars, each on its own line if `are_stacked`.
     pub(super) fn of(board: &Board, are_stacked: bool) -> Self {
         Self { all: all(board), are_stacked }
     }
 
-    /// The lines that they take.
+    /// Returns the number of lines used.
     pub(super) fn lines(&self) -> u16 {
         if self.are_stacked { self.all.len() as u16 } else { 1 }
     }
 
-    /// Puts all bars into one line.
+    /// Collapses the bars onto one line.
     pub(super) fn unstack(&mut self) {
         self.are_stacked = false;
     }
 
-    /// Draws them right of the key that opens the list of agents.
+    /// Draws the bars to the right of the key hint.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>) {
         match self.are_stacked {
             true => draw_stacked(canvas, &self.all),
@@ -78,7 +78,7 @@ fn all(board: &Board) -> Vec<Bar> {
             ]
         }
         None => {
-            // A node of an earlier release counts only all who are busy, and the contacts that ring.
+            // Older nodes report only the total of busy agents and the number of ringing contacts.
             let busy = sum(|agents| agents.busy);
             let ring = board.queues.iter().map(|queue| queue.offered).sum::<u32>().min(busy);
             let others = busy - ring;
@@ -96,7 +96,7 @@ fn all(board: &Board) -> Vec<Bar> {
         bar(tr!("{count} not ready", count = not_ready), not_ready, Tone::Plain),
         bar(tr!("{count} unreachable", count = unreachable), unreachable, Tone::Critical),
     ]);
-    // Only while a city is drained, lost or coming back.
+    // Non-zero only while a site is drained, lost or returning.
     let idle = sum(|agents| agents.out_of_service);
     if idle > 0 {
         bars.push(bar(tr!("{count} out of service", count = idle), idle, Tone::Warning));
@@ -104,7 +104,7 @@ fn all(board: &Board) -> Vec<Bar> {
     bars
 }
 
-/// Draws a line for each bar, also for what nobody does, so that the list below stays where it is:
+/// Draws one line per bar, including empty ones so that the list below does not move:
 ///
 /// ```text
 /// AGENTS  41 talking ████████████████
@@ -123,21 +123,22 @@ fn draw_stacked(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     }
 }
 
-/// `AGENTS  41 talking ████████  2 ringing █  9 ready ██  …`. Without room for bars:
-/// `AGENTS  41 talking, 2 ringing, 9 ready, …`.
+/// Draws `AGENTS  41 talking ████████  2 ringing █  9 ready ██  …`, or
+/// `AGENTS  41 talking, 2 ringing, 9 ready, …` if the bars do not fit.
 fn draw_line(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let all: u32 = bars.iter().map(|bar| bar.count).sum();
     let bars: Vec<_> = bars.iter().filter(|bar| bar.count > 0).collect();
     let width = canvas.area.width;
     let taken: u16 = bars.iter().map(|bar| bar.words.width() as u16 + GAP).sum();
-    // There is no gap after the last one.
+    // No gap follows the last bar.
     let taken = taken.saturating_sub(GAP);
-    // Large numbers take the room of the heading.
+    // Drop the heading if the numbers need the space.
     let heading = format!(" {}  ", tr!("AGENTS"));
     let fits = KEY + heading.width() as u16 + taken <= width;
     let heading = if fits { heading.as_str() } else { ": " };
     let mut x = canvas.parts(KEY, 0, &[(heading, Tone::Title)]);
-    // Each bar has a space before it, and at least one cell. If there is too little room, the numbers have to do.
+    // Each bar needs a leading space and at least one cell. If they do not fit, show only the
+    // numbers.
     let room = width.checked_sub(x + taken + 2 * bars.len() as u16);
     let gap = if room.is_some() { "  " } else { ", " };
     for (at, bar) in bars.into_iter().enumerate() {

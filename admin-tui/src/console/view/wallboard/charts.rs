@@ -1,4 +1,4 @@
-//! The service levels of the worst queues as large curves, where the lists leave room for them.
+//! Large service level charts for the worst queues, drawn in the space left by the lists.
 
 use std::iter::repeat_n;
 
@@ -13,12 +13,12 @@ use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::console::view::queues;
 
-/// Lines above a curve: what it is, and the queue.
+/// Lines above a chart: the title and the queue.
 const ABOVE: u16 = 2;
-/// Fewer lines say no more than the curve in the list.
+/// A shorter chart would add nothing to the sparkline in the list.
 const LINES_MIN: u16 = 4;
 const LINES_MAX: u16 = 14;
-/// Cells left of a curve.
+/// Left margin of a chart, in cells.
 const GAP: u16 = 2;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
@@ -32,7 +32,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let words = tr!("answered in time in the last 8 hours, with the target as a line");
     canvas.text(GAP, 0, width, words, Tone::Title);
     let each = width / across;
-    // Of a quarter of an hour.
+    // Cells per 15-minute interval.
     let cells = usize::from((each - GAP) / QUARTERS);
     let hours = queues::hours(model, board);
     for (at, queue) in (0..across).zip(worst) {

@@ -1,4 +1,4 @@
-//! The lines between cities.
+//! Status of the inter-site links.
 
 use language::tr;
 use unicode_width::UnicodeWidthStr;
@@ -8,16 +8,17 @@ use crate::console::board::Board;
 use crate::console::theme::Tone;
 use crate::output::duration;
 
-/// Rows of text with lines. The lines without room are counted.
+/// Maximum rows of link status. Links that do not fit are only counted.
 const ROWS_MAX: usize = 3;
 
-/// `network, 1s ago: dnipro × lviv, kyiv – 9ms – lviv, 2 more`, with what is wrong first.
+/// A link summary with broken links first, such as
+/// `network, 1s ago: dnipro × lviv, kyiv – 9ms – lviv, 2 more`.
 #[derive(Default)]
 pub(super) struct Lines {
-    /// The time since they were reported.
+    /// Age of the link reports.
     age: String,
     pairs: Vec<(String, Tone)>,
-    /// The cells of a row.
+    /// Row width in cells.
     width: usize,
 }
 
@@ -29,14 +30,14 @@ impl Lines {
             (pair.words, tone)
         });
         Self {
-            // In whole seconds, so that it seldom changes.
+            // Round to whole seconds so that the text rarely changes.
             age: duration(age_ms.div_ceil(1_000).max(1) * 1_000),
             pairs: pairs.collect(),
             width: width.into(),
         }
     }
 
-    /// The number of rows that show what is broken.
+    /// Returns the number of rows needed for the broken links.
     pub(super) fn urgent(&self) -> usize {
         let broken = self.pairs.iter().take_while(|(_, tone)| *tone == Tone::Warning).count();
         if broken == 0 {
@@ -48,7 +49,7 @@ impl Lines {
         rows.len().min(ROWS_MAX)
     }
 
-    /// The text in at most so many rows.
+    /// Returns the summary in at most `most` rows.
     pub(super) fn rows(&self, most: usize) -> Vec<(String, Tone)> {
         let most = most.min(ROWS_MAX);
         let (mut rows, mut fitting) = (Vec::new(), Vec::new());
@@ -66,7 +67,7 @@ impl Lines {
         rows
     }
 
-    /// Adds the number of lines from this one on.
+    /// Appends a count of the links from index `at` onwards.
     fn put_rest(&self, rows: &mut Vec<(String, Tone)>, at: usize) {
         if let Some((_, tone)) = self.pairs.get(at) {
             self.put(rows, &tr!("{count} more", count = self.pairs.len() - at), *tone);
@@ -78,7 +79,7 @@ impl Lines {
             None => {
                 rows.push((tr!("network, {age} ago: {line}", age = self.age, line = words), tone));
             }
-            // One cell is for the comma behind it.
+            // Reserve one cell for a trailing comma.
             Some((row, _)) if row.width() + 2 + words.width() < self.width => {
                 row.push_str(", ");
                 row.push_str(words);
@@ -102,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_without_room_are_counted_in_the_last_row() {
+    fn overflowing_links_are_counted_in_last_row() {
         let rows = |lines: &Lines, most| -> Vec<String> {
             lines.rows(most).into_iter().map(|(row, _)| row).collect()
         };
@@ -120,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn only_broken_lines_need_rows() {
+    fn only_broken_links_require_rows() {
         assert_eq!(lines(0, 9).urgent(), 0);
         assert_eq!(lines(1, 9).urgent(), 1);
         assert_eq!(lines(5, 9).urgent(), 2);

@@ -1,21 +1,22 @@
-//! The load of cities that are out of service: the cities whose agents have the contacts that came in there.
+//! Shows which sites' agents are handling the contacts that arrived at an out-of-service site.
 
 use language::tr;
 
 use crate::cli::SiteRow;
 use crate::console::board::Board;
 
-/// `contacts via lviv: 9 with agents in kyiv, 5 in dnipro, 6 wait`, for each such city.
+/// Returns a line per out-of-service site, such as
+/// `contacts via lviv: 9 with agents in kyiv, 5 in dnipro, 6 wait`.
 pub(super) fn of(board: &Board) -> Vec<String> {
     let out = board.sites.iter().filter(|site| site.state != "active" || site.silent);
     out.filter_map(words).collect()
 }
 
-/// None: the node is of an earlier release.
+/// Returns the line for one site, or `None` if the node is too old to report this.
 fn words(site: &SiteRow) -> Option<String> {
     let carriers = site.carried_by.as_ref()?.iter().enumerate();
     let with = carriers.map(|(at, carrier)| match at {
-        // The first one says who has them.
+        // Only the first item spells out "with agents".
         0 => tr!("{count} with agents in {site}", count = carrier.contacts, site = carrier.site),
         _ => tr!("{count} in {site}", count = carrier.contacts, site = carrier.site),
     });

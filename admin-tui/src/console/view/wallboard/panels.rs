@@ -1,4 +1,5 @@
-//! Short lists of other views, as far as there is room. Beside each is the key that opens it.
+//! Wallboard panels: abridged lists of other views, each labelled with the key that opens the full
+//! view.
 
 use language::tr;
 use ratatui::layout::{Position, Rect};
@@ -19,59 +20,59 @@ use crate::console::view::shape::WORST_FIRST;
 use crate::console::view::{agents, contacts, queues, sites};
 use crate::console::views::{Spot, View};
 
-/// From this width on, two lists stand side by side.
+/// Minimum width for two lists side by side.
 const WIDTH_OF_TWO: u16 = 150;
-/// From this height of the lists on, cities and queues have the whole width for their columns.
+/// Minimum height at which the site and queue lists each use the full width.
 const HEIGHT_OF_ROWS: u16 = 20;
-/// Smallest height of a list: its column names, a row, and how many more there are.
+/// Minimum list height: the headings, one row and the overflow count.
 const LINES_MIN: u16 = 3;
-/// The same with two rows.
+/// List height with the headings, two rows and the overflow count.
 const LINES_USUAL: u16 = 4;
 /// Height up to which a list grows before the lists below it do.
 const LINES_FAIR: u16 = 8;
-/// The column at which notes begin.
+/// Column at which notes start.
 const NOTE_AT: u16 = 2;
-/// From this height of a view on, there is room for what happened.
+/// Minimum view height for the event list.
 const HEIGHT_WITH_EVENTS: u16 = 17;
-/// From this height of a view on, there is also room for agents, and for a line between two lists.
+/// Minimum view height for the agent list and for blank lines between lists.
 const HEIGHT_WITH_AGENTS: u16 = 24;
 
 fn has_room(size: (u16, u16), height: u16) -> bool {
     size.0 >= super::ROOMY.0 && body_height(size) >= height
 }
 
-/// Whether a view of this height has room for everything.
+/// Returns whether a view of this height has room for every panel.
 pub(super) fn is_tall(height: u16) -> bool {
     height >= HEIGHT_WITH_AGENTS
 }
 
-/// Whether events are listed, so that they must be read.
+/// Returns whether events are shown and must therefore be fetched.
 pub(crate) fn has_events(size: (u16, u16)) -> bool {
     has_room(size, HEIGHT_WITH_EVENTS)
 }
 
-/// Whether agents are listed, so that the node must send them.
+/// Returns whether agents are shown and must therefore be subscribed to.
 pub(crate) fn has_agents(size: (u16, u16)) -> bool {
     has_room(size, HEIGHT_WITH_AGENTS)
 }
 
-/// A list, and the view that it belongs to.
+/// An abridged list and the view it belongs to.
 struct Panel<'a> {
     view: View,
-    /// The key that opens that view.
+    /// The key that opens `view`.
     key: &'static str,
-    /// None: there is only room for the bars.
+    /// `None` if only the bars fit.
     listing: Option<Listing<'a>>,
-    /// Agents by what they do, above the list.
+    /// Agent state bars, shown above the list.
     bars: Option<Bars>,
-    /// Lines below the rows, the most important first.
+    /// Notes below the rows, most important first.
     notes: Vec<(String, Tone)>,
-    /// The lines between cities, below the notes.
+    /// Inter-site link status, shown below the notes.
     between: Lines,
 }
 
 impl<'a> Panel<'a> {
-    /// The agents by what they do, above their list if there is one.
+    /// Creates the agent panel: state bars above an optional list.
     fn of_agents(board: &Board, listing: Option<Listing<'a>>) -> Self {
         Self {
             view: View::Agents,
@@ -83,12 +84,13 @@ impl<'a> Panel<'a> {
         }
     }
 
-    /// Lines above the list.
+    /// Returns the number of lines above the list.
     fn above(&self) -> u16 {
         self.bars.as_ref().map_or(0, Bars::lines)
     }
 
-    /// Puts the bars into one line if they leave too few lines to the list at this height. Returns whether they do.
+    /// Collapses the bars onto one line if they leave the list too little of `height`. Returns
+    /// whether it did.
     fn unstack_bars(&mut self, height: u16) -> bool {
         let is_low = height < self.above() + self.lines().min(LINES_FAIR);
         match &mut self.bars {
@@ -100,13 +102,14 @@ impl<'a> Panel<'a> {
         }
     }
 
-    /// Lines of the whole list: the names of its columns, and its rows.
+    /// Returns the height of the full list, including its headings.
     fn lines(&self) -> u16 {
         let Some(listing) = &self.listing else { return 0 };
         u16::try_from(listing.total.max(1)).map_or(u16::MAX, |rows| rows.saturating_add(1))
     }
 
-    /// The smallest useful height. Bars are of use in one line without a list, and queues say why somebody waits.
+    /// Returns the minimum useful height. The bars need only one line, and the queue panel needs an
+    /// extra line for the wait reason.
     fn needs(&self) -> u16 {
         let says_why = self.view == View::Queues && !self.notes.is_empty();
         match self.bars {
@@ -115,12 +118,13 @@ impl<'a> Panel<'a> {
         }
     }
 
-    /// Lines below the rows that must be seen: notes, and what is broken between cities.
+    /// Returns the number of essential lines below the rows: notes and broken links.
     fn urgent(&self) -> u16 {
         (self.notes.len() + self.between.urgent()) as u16
     }
 
-    /// The height with all rows and urgent lines. Of what happened, the latest is enough.
+    /// Returns the height with all rows and essential lines. The event panel needs only its latest
+    /// rows.
     fn wants(&self) -> u16 {
         match self.view {
             View::Wallboard => self.needs(),
@@ -128,24 +132,26 @@ impl<'a> Panel<'a> {
         }
     }
 
-    /// The height with everything.
+    /// Returns the height needed to show everything.
     fn wants_all(&self) -> u16 {
         let between = self.between.rows(usize::MAX).len().max(self.between.urgent());
         self.lines().saturating_add(self.above() + (self.notes.len() + between) as u16)
     }
 
-    /// The lines of the list at this height, and those that are left below it. Rows beyond the first two are
-    /// left out before urgent lines are.
+    /// Splits `height` into list lines and the lines left below. Rows after the first two are
+    /// dropped before essential lines.
     fn fit(&self, height: u16) -> (u16, usize) {
         let room = height.saturating_sub(self.above());
         let free = room.saturating_sub(self.lines().min(LINES_USUAL));
         let lines = self.lines().min(room - self.urgent().min(free));
-        // The names of the columns say nothing without a row.
+        // Omit the headings if no row fits.
         (if lines > 1 { lines } else { 0 }, usize::from(room - lines))
     }
 
-    /// The rows that so many lines of a list show, and how many more there are. The last line says so, if there is room
-    /// for it below a row. Nobody needs the number of earlier events.
+    /// Returns how many rows fit in `lines` and how many are hidden.
+    ///
+    /// The last line holds the overflow count if at least one row still fits. The event panel shows
+    /// no count.
     fn rows(&self, lines: u16) -> (u16, usize) {
         let total = self.listing.as_ref().map_or(0, |listing| listing.total);
         let room = lines.saturating_sub(1);
@@ -188,7 +194,7 @@ impl<'a> Panel<'a> {
     }
 }
 
-/// Draws the lists in an area, and agents by what they do in the line above it, if they have no list.
+/// Draws the panels in `area`. If the agent list does not fit, its state bars go on the line above.
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, model: &Model, board: &Board) {
     let chosen = if board.is_past { None } else { super::chosen(model) };
     let placed = placed(area, model, board);
@@ -201,7 +207,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, model: &Model, board: &B
     charts::draw(&mut canvas.part(below), model, board);
 }
 
-/// The rows on the screen, list by list.
+/// Returns the visible rows, list by list.
 pub(super) fn spots(area: Rect, model: &Model, board: &Board) -> Vec<Spot> {
     let mut spots = Vec::new();
     for (area, panel) in placed(area, model, board) {
@@ -216,7 +222,8 @@ pub(super) fn spots(area: Rect, model: &Model, board: &Board) -> Vec<Spot> {
     spots
 }
 
-/// The reason why contacts wait in the worst queue. Without room, the least telling parts are left out.
+/// Returns why contacts are waiting in the worst queue, dropping the least informative reasons to
+/// fit `width`.
 fn reason(model: &Model, board: &Board, width: usize) -> Option<(String, Tone)> {
     let Reason { queue, stage, excluded } = model.reasons.told().filter(|_| !board.is_past)?;
     let row = board.queues.iter().find(|row| row.id == *queue && queues::has_waiting(row))?;
@@ -233,7 +240,7 @@ fn reason(model: &Model, board: &Board, width: usize) -> Option<(String, Tone)> 
     Some((fitting.unwrap_or_else(|| words(1)), tone))
 }
 
-/// The view whose list is at a position on the screen, and the row there.
+/// Returns the view and row of the panel at a screen position.
 pub(super) fn view_at(
     area: Rect,
     model: &Model,
@@ -244,13 +251,13 @@ pub(super) fn view_at(
     let (area, panel) = placed.find(|(area, _)| area.contains(at))?;
     let (lines, _) = panel.fit(area.height);
     let (rows, _) = panel.rows(lines);
-    // The names of the columns are above the first row.
+    // Skip the headings.
     let row = (at.y - area.y).checked_sub(panel.above() + 1).filter(|row| *row < rows);
     let id = row.and_then(|row| panel.listing.as_ref()?.ids.get(usize::from(row)).cloned());
     Some((panel.view, id))
 }
 
-/// The lists that fit, each with its area.
+/// Lays out the panels that fit, returning each with its area.
 fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Panel<'a>)> {
     let size = model.size;
     let half = Rect { width: area.width / 2 - 2, ..area };
@@ -268,7 +275,7 @@ fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Pane
     queues.notes.extend(reason(model, board, width.saturating_sub(NOTE_AT).into()));
     let agents = has_agents(size).then(|| {
         let place = Place::default();
-        // Of the past, nodes keep only how many did what.
+        // Historical snapshots contain only agent counts by state.
         let listing = (!board.is_past).then(|| match model.has_rows(board) {
             true => agents::listing(model, board, &place),
             false => Listing::empty(&place),
@@ -292,7 +299,7 @@ fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Pane
         .zip(&heights)
         .any(|(row, height)| row.iter_mut().any(|panel| panel.unstack_bars(*height)));
     if is_unstacked {
-        // The other lists get the lines that the bars do not take.
+        // Redistribute the lines freed by the bars.
         heights = share_among(area.height, gap, &rows);
     }
     let mut y = area.y;
@@ -311,7 +318,7 @@ fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Pane
     placed
 }
 
-/// The heights of rows of panels, as [`share`] has them.
+/// Returns the heights of the panel rows, as computed by [`share`].
 fn share_among(room: u16, gap: u16, rows: &[Vec<Panel<'_>>]) -> Vec<u16> {
     let wanted = rows.iter().map(|row| Wanted {
         needs: row.iter().map(Panel::needs).max().unwrap_or(0),
@@ -321,32 +328,32 @@ fn share_among(room: u16, gap: u16, rows: &[Vec<Panel<'_>>]) -> Vec<u16> {
     share(room, gap, &wanted.collect::<Vec<_>>())
 }
 
-/// Heights of a row of panels.
+/// The height requirements of a row of panels.
 struct Wanted {
-    /// The smallest useful one.
+    /// Minimum useful height.
     needs: u16,
-    /// With all that must be seen.
+    /// Height with all essential content.
     wants: u16,
-    /// With everything.
+    /// Height with all content.
     all: u16,
 }
 
 impl Wanted {
-    /// The heights up to which it grows, each after the other rows have reached theirs.
+    /// Returns the row's growth targets. All rows reach one step before any starts the next.
     fn steps(&self) -> [u16; 3] {
         let fair = self.wants.min(LINES_FAIR);
         [fair, fair + (self.all - self.wants), self.all]
     }
 }
 
-/// The heights of rows of panels, with `gap` lines between them, from what each needs and wants. The
-/// first ones come first, but a long list leaves some lines to those below it.
+/// Distributes `room` among panel rows separated by `gap` lines. Earlier rows have priority, but a
+/// long list leaves some lines for those below.
 fn share(room: u16, gap: u16, wanted: &[Wanted]) -> Vec<u16> {
     let mut lines: Vec<u16> = Vec::new();
     let mut left = room;
     for Wanted { needs, .. } in wanted {
         let between = if lines.is_empty() { 0 } else { gap };
-        // Without a note, if there is too little room.
+        // Drop the note if space is short.
         let heights = [*needs, LINES_MIN.min(*needs)];
         let height = heights.into_iter().find(|height| height + between <= left);
         let Some(height) = height else { break };
@@ -367,14 +374,14 @@ fn share(room: u16, gap: u16, wanted: &[Wanted]) -> Vec<u16> {
 mod tests {
     use super::*;
 
-    /// Heights for panels that need and want so many lines.
+    /// Returns the heights for panels with the given minimum and preferred heights.
     fn share(room: u16, wanted: &[(u16, u16)]) -> Vec<u16> {
         let wanted = wanted.iter().map(|&(needs, wants)| Wanted { needs, wants, all: wants });
         super::share(room, 1, &wanted.collect::<Vec<_>>())
     }
 
     #[test]
-    fn lists_share_the_room_and_the_last_ones_go_first() {
+    fn lists_share_height_and_last_are_dropped_first() {
         let few = [(3, 4), (3, 6), (3, 12)];
         assert_eq!(share(40, &few), [4, 6, 12]);
         assert_eq!(share(15, &few), [4, 6, 3]);
@@ -389,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn what_need_not_be_seen_takes_no_row_from_another_list() {
+    fn optional_lines_take_no_rows_from_other_lists() {
         let wanted = [Wanted { needs: 4, wants: 6, all: 8 }, Wanted { needs: 4, wants: 7, all: 7 }];
         assert_eq!(super::share(14, 1, &wanted), [6, 7]);
         assert_eq!(super::share(15, 1, &wanted), [7, 7]);

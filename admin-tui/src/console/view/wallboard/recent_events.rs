@@ -1,4 +1,4 @@
-//! What just happened, the latest first.
+//! The recent events panel, newest first.
 
 use std::borrow::Cow;
 
@@ -25,7 +25,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board) -> Listing<'a> {
         row: Box::new(move |at| {
             let PastEvent { at_ms, who, what, tone, .. } = &events[at];
             let ago = lasting(model, now_ms.saturating_sub(*at_ms));
-            // Nobody is behind most events, so that a column of names would be empty.
+            // Most events have no actor, so a separate column would be mostly empty.
             let what: Cow<'_, str> = match who.as_str() {
                 "" => what.into(),
                 who => format!("{who}: {what}").into(),
