@@ -1,8 +1,8 @@
-//! Access control: whether a caller is let in, and may call a method, checked before the call reaches its service.
+//! Admission and authorisation, checked before a call reaches its service.
 //!
-//! Roles are part of the contact centre's state, and are looked up in this node's copy. A caller
-//! without a role there is refused, also if the cluster is not initialised or the grant has not
-//! arrived yet. Which method takes which role is in [`super::permissions`].
+//! Roles are replicated state and are looked up in this node's replica. A caller without a role
+//! there is rejected, even if the cluster is merely uninitialised or the grant has not been
+//! replicated yet. [`super::permissions`] maps methods to roles.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,24 +28,25 @@ use crate::rpc::{Caller, Gate, Proof, not_done};
 use crate::sessions::{Sessions, is_secret, is_visit_secret, key_of, unconfirmed};
 
 pub struct Access<RT: AsyncRuntime> {
-    /// For roles and members.
+    /// The replicated state, for roles and membership.
     pub state: State,
-    /// Whether this node keeps the authority's key.
+    /// Whether this node holds the CA key.
     pub key_kept: KeyKept,
-    /// The incarnation of this node's disk. A dismissal names it.
+    /// The incarnation of this node's disk, which is included in dismissals.
     pub incarnation: u128,
     /// The site of this node.
     pub site: String,
-    /// Whether this node is cut off for a drill.
+    /// Whether a drill has isolated this node.
     pub fence: Fence,
-    /// The owners of programs' secrets.
+    /// Resolves API keys to their owners.
     pub programs: Arc<ProgramKeys<RT>>,
-    /// The people who signed in without a certificate.
+    /// Sessions of users who signed in without a certificate.
     pub sessions: Arc<Sessions<RT>>,
 }
 
 impl<RT: AsyncRuntime> Access<RT> {
-    /// Why the gateway of another city is not heard here: a drill cuts that off, so that it serves its own callers.
+    /// Returns the rejection reason if `who` is a gateway of another site that an island drill has
+    /// isolated, so that the site serves its own callers.
     fn cuts_off(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
         let gateway = centre.principal(who).filter(|known| known.roles.contains(Role::Gateway))?;
@@ -69,9 +70,9 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                 Err(why) => Err(format!("{why}, or this node has not heard of it yet")),
             };
         };
-        // A node that this replica may not know yet is asked for its identity at each call. Node
-        // numbers only rise, so a lower number without an entry belongs to a removed node, whatever
-        // other nodes still know.
+        // A node that this replica may not know yet has its identity checked on each call. Node ids
+        // only increase, so a lower id without an entry belongs to a removed node, even if other
+        // nodes still list it.
         let may_be_new = node > centre.last_node();
         if may_be_new || centre.node(acd::ids::NodeId(node)).is_some() {
             return Ok(None);
@@ -112,7 +113,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                 }
                 may(centre, principal, path).map_err(|why| {
                     match centre.version() {
-                        // Without any state, the node must not refuse a caller for good.
+                        // A node without state must return a retryable error.
                         0 => Status::unavailable(
                             "this node has not heard of anybody yet: it has just joined, or its \
                              cluster is just beginning; ask another one",
@@ -175,11 +176,11 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     }
 }
 
-/// Whether a caller that is not a node is admitted, and until when unless something changes.
+/// Checks whether a non-node caller is admitted and returns when its admission expires, if ever.
 ///
 /// # Errors
 ///
-/// The reason for the refusal, for people.
+/// Returns a human-readable reason if the caller is rejected.
 pub(crate) fn is_admitted(
     centre: &Centre,
     caller: &Caller,
@@ -240,7 +241,8 @@ pub(super) fn expired_key(centre: &Centre, key: &PublicKey, now: LogTime) -> Opt
     })
 }
 
-/// Whether the log has the log-in of a caller, so that the audit trail tells who made a change, and from where.
+/// Returns whether the caller's login is in the log, so that the audit log can show who made a
+/// change and from where.
 fn is_recorded(centre: &Centre, caller: &Caller, now: impl FnOnce() -> LogTime) -> bool {
     match &caller.proof {
         Proof::Unrecorded { session, .. } => centre.owner_of(session, now()).is_some(),
@@ -266,7 +268,7 @@ mod tests {
         Label::new(text).unwrap()
     }
 
-    /// A cluster of one admin. `replay`: clients own its time.
+    /// Bootstraps a cluster with one admin. If `replay` is set, clients control its time.
     fn founded(admin: &PrincipalId, replay: bool) -> State {
         let state = State::alone(10);
         let init = ClusterCommand::Init {
@@ -281,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_one_of_a_name_is_not_let_in_by_what_the_last_one_has() {
+    fn credentials_of_removed_principal_stay_invalid_after_name_reuse() {
         let [olena, vera] = ["olena", "vera"].map(|who| PrincipalId::new(who).unwrap());
         for replay in [false, true] {
             let state = founded(&olena, replay);
@@ -314,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_came_in_without_a_majority_only_looks_until_the_log_has_the_log_in() {
+    fn login_without_quorum_is_read_only_until_recorded() {
         let (now, olena) = (NOW, PrincipalId::new("olena").unwrap());
         let state = founded(&olena, false);
         let must = |command: Command| {

@@ -1,4 +1,4 @@
-//! Administration: commands of supervisors, operators and administrators.
+//! The `Administration` service: commands from supervisors, operators and admins.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,12 +35,12 @@ use crate::storage::StorageError;
 use crate::storage::records::{Forgotten, RecordStore};
 use crate::submit::{Answer as SubmitAnswer, answer_to_wire};
 
-/// The first words of an answer to a call that this node has not begun.
+/// Message prefix for a call that this node did not start to execute.
 pub(super) const NOTHING_DONE: &str = "nothing was done: ";
-/// The longest time that a drain waits for the leadership to leave the site first.
+/// Maximum time that a drain waits for leadership to leave the site.
 const LEAD_LEAVES_WITHIN: Duration = Duration::from_secs(5);
 
-/// Changes the contact centre and its cluster.
+/// Applies administrative changes to the contact centre and the cluster.
 pub(super) struct AdministrationService<RT: AsyncRuntime> {
     pub intake: Intake<RT>,
     pub node: Node<RT>,
@@ -60,8 +60,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         asked_by(self.state.view().centre(), caller, request, reason, command)
     }
 
-    /// Submits an administrative command. Each has a request id, so that a repeat gets the first
-    /// answer instead of acting twice.
+    /// Submits an administrative command. A request id is required to make retries idempotent.
     pub(super) async fn administer(
         &self,
         caller: Caller,
@@ -87,8 +86,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// The same for a command that a client has put together itself. `takes`: what the method takes, if clients may send
-    /// others of the kind in another way.
+    /// Like `administer`, but first checks that the client-built command belongs to this method.
+    ///
+    /// `takes` replaces the rejection message with the commands that the method accepts, for
+    /// command groups that clients also send through other methods.
     async fn steer(
         &self,
         caller: Caller,
@@ -106,7 +107,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// The same for somebody who wants to listen by phone.
+    /// Like `administer`, but waits for the outcome of a request to listen by phone.
     async fn have_listen(
         &self,
         listening: Option<Listening>,
@@ -122,8 +123,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         })
     }
 
-    /// Refuses a caller whose certificate was revoked. The node catches up first, as it may not
-    /// know the revocation yet. None: the caller may continue.
+    /// Checks that the caller is still admitted, after catching up so that recent revocations are
+    /// visible.
+    ///
+    /// Returns `None` if the caller may proceed, or an "unavailable" answer if the node cannot
+    /// catch up.
     pub(super) async fn turns_away(&self, caller: &Caller) -> Result<Option<SubmitAnswer>, Status> {
         match self.node.catch_up().await {
             Ok(view) => match is_admitted(view.centre(), caller, view.centre().now()) {
@@ -140,8 +144,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// Refuses to keep a node that Raft has dropped. A dropped founder cannot be added again, as
-    /// the state does not know its disk.
+    /// Rejects `KeepNode` for a node that Raft has already dropped. A dropped bootstrap node cannot
+    /// be re-added, because the state does not know its disk.
     fn is_dropped(&self, keep: &Submission) -> Option<Response<Answer>> {
         let Command::Site(SiteCommand::KeepNode { node, .. }) = &keep.command else { return None };
         let is_known = self.state.view().centre().node(*node).is_some();
@@ -149,14 +153,14 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         is_dropped.then(|| refused_for(&Rejection::NodeDropped { node: *node }))
     }
 
-    /// Moves the leadership away from a site before it is drained, if another site can have it: a
-    /// site that is finishing its work should not lead the cluster. The drain does not depend on
-    /// the transfer. If the leadership stays, the audit trail says why, and it moves once another
-    /// node can take it.
+    /// Transfers leadership away from a site that is about to be drained, if another site can lead.
+    ///
+    /// The drain proceeds even if the transfer fails. In that case the audit log records why, and
+    /// leadership moves once another node can take it.
     async fn lead_leaves(&self, drain: &Submission) {
         let Some(to) = self.must_leave(drain) else { return };
         let command = ClusterCommand::TransferLeader { to, stays: None }.into();
-        // This is a separate act from the drain, and harmless to repeat.
+        // The transfer is a separate action from the drain and is safe to repeat.
         let wish = Submission { request: None, command, ..drain.clone() };
         match RT::timeout(LEAD_LEAVES_WITHIN, self.lead.transfer(wish)).await {
             Ok(transferred) => {
@@ -168,9 +172,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// The reference to a contact's recording, also if the contact was closed long ago, and whether
-    /// this node may lack records of it. None: there is no recording, or who asks may not see the
-    /// contact. The inner error: this node cannot read its records.
+    /// Looks up the recording reference of a live or closed contact, and whether this node's
+    /// records may be incomplete.
+    ///
+    /// The reference is `None` if there is no recording or the caller may not see the contact. The
+    /// inner error means that this node cannot read its records.
     async fn recording_of(
         &self,
         caller: &PrincipalId,
@@ -185,11 +191,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let sight = Sight::of(caller, &[Role::Listener], &state);
         let sight = sight.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
         let is_live = match (live, sight.has_live(&id)) {
-            // The answer is that for a contact that nobody knows.
+            // Respond exactly as for an unknown contact.
             (_, Some(false)) => return Ok(Ok((None, self.records.is_index_lacking()))),
             (Some(found), Some(true)) => return Ok(Ok((Some(found), false))),
             (None, Some(true)) => true,
-            // It is closed, if only just now.
+            // The contact is closed, possibly only just.
             (_, None) => false,
         };
         let forgotten = Forgotten::by(state.view().centre());
@@ -204,7 +210,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         Ok(found.map(|(recording, incomplete)| (recording, incomplete && !is_live)))
     }
 
-    /// The answer if this node finds no recording of a contact. `incomplete`: it may lack records.
+    /// Builds the answer for a recording that was not found. `incomplete` means that this node may
+    /// lack records.
     fn no_recording(&self, contact: String, incomplete: bool) -> Response<Answer> {
         let why = Rejection::Unknown { kind: "recording of", id: contact };
         let nothing = why.to_string();
@@ -217,8 +224,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// The leadership transfer before a drain of the leader's site. None: the command is no such
-    /// drain, or this node knows that it will be refused.
+    /// Returns the leadership transfer needed before draining the leader's site.
+    ///
+    /// Returns `None` if the command is not such a drain, or if this node can tell that it will be
+    /// rejected.
     fn must_leave(&self, drain: &Submission) -> Option<LeaderChoice> {
         let Command::Site(SiteCommand::Drain { site: id, expected, .. }) = &drain.command else {
             return None;
@@ -241,13 +250,17 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     }
 }
 
-/// The refusal of administration that a repeat could not be told from.
+/// Rejection for an administrative command without a request id, whose retries could not be
+/// deduplicated.
 pub(super) const NO_REQUEST: Rejection = Rejection::RequestMissing {
     why: "administration carries a request: a random id, and when it was asked first",
 };
 
-/// Why a command does not come by a method that steers something: only nodes write it, or it is no administration. None: it
-/// does, or it cannot be read, which is said later.
+/// Returns why a management method must not accept `command`: it is reserved for nodes or is not
+/// administrative.
+///
+/// Returns `None` if the command is acceptable or cannot be decoded; decoding errors are reported
+/// later.
 fn misplaced(principal: &PrincipalId, command: &Option<Group>) -> Option<&'static str> {
     let (principal, command) = (principal.as_str().to_owned(), command.clone());
     let submission = stored::Submission { principal, command, ..Default::default() };
@@ -298,7 +311,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
             _ => None,
         };
         if let Some(SiteLoss(loss)) = plan.and_then(|plan| plan.scenario.as_ref()) {
-            // The state does not know which nodes vote and answer now.
+            // The replicated state does not know which nodes are currently reachable voters.
             if !quorum_left(&self.node, self.lead.leader(), &loss.site).kept {
                 let site = loss.site.clone();
                 let why = Rejection::DrillUnsafe { site, why: "too few voters answer elsewhere" };
@@ -360,7 +373,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
             Ok(id) => id,
             Err(why) => return Ok(refused_for(&why)),
         };
-        // The node catches up first: the contact may just have been closed.
+        // Catch up first, because the contact may have just closed.
         if let Some(answer) = self.turns_away(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }

@@ -30,24 +30,25 @@ use crate::storage::records::RecordStore;
 use crate::storage::{Snapshot, SnapshotStore};
 use crate::submit::Answer;
 
-/// Backups that are sent at the same time.
+/// Maximum number of concurrent backups.
 const AT_A_TIME: usize = 2;
-/// The time limit for a snapshot: one of 200,000 contacts takes seconds.
+/// Timeout for building a snapshot. A snapshot of 200,000 contacts takes seconds.
 const SNAPSHOT_WITHIN: Duration = Duration::from_secs(120);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// The time limit for a whole backup.
+/// Timeout for a whole backup.
 const SEND_WITHIN: Duration = Duration::from_secs(3_600);
 
-/// The time for a client to read one piece, of some 1 MiB.
+/// Timeout for the client to read one chunk of about 1 MiB.
 const TAKE_WITHIN: Duration = Duration::from_secs(60);
-/// The code of a refusal: the caller no longer has the role.
+/// Rejection code for a caller that no longer has the required role.
 const NOT_PERMITTED: &str = "not-permitted";
 const SAVE: &str = "/quorumcall.api.v1.Backups/Save";
-/// The refusal of a node whose events are only in its log, which is cut after the snapshot for a backup.
+/// Error message for a node whose events exist only in its log, which the backup's snapshot would
+/// truncate.
 const LOSES_EVENTS: &str = "this node cannot write events and is alone in its cluster, so a backup \
                             could lose them; check its folder events, and try again";
 
-/// Sends backups of the cluster, from this node's data.
+/// Streams cluster backups from this node's data.
 pub struct BackupsService<RT: AsyncRuntime> {
     node: Node<RT>,
     snapshots: Arc<SnapshotStore>,
@@ -69,7 +70,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         Self { node, snapshots, records, disk, keeper, at_a_time }
     }
 
-    /// A snapshot with everything that was acknowledged before this call.
+    /// Returns a snapshot that includes every write acknowledged before this call.
     async fn snapshot(&self) -> Result<Snapshot, Status> {
         let needed = {
             let view = self.node.catch_up().await;
@@ -82,8 +83,8 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             if metrics.borrow_watched().snapshot.map(|id| id.index) >= needed {
                 break;
             }
-            // A snapshot in progress may have begun earlier. Then a further trigger starts another
-            // one.
+            // A snapshot already in progress may be too old, so keep triggering until one is recent
+            // enough.
             let asked = self.node.raft().trigger().snapshot().await;
             asked.map_err(|_| Status::unavailable("the node is ending; ask another"))?;
             if RT::Instant::now() >= until {
@@ -96,8 +97,10 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         latest.map_err(failed)?.ok_or_else(|| Status::unavailable("the node has nothing yet"))
     }
 
-    /// Records the backup in the audit trail. Older rules without such an entry do not prevent a
-    /// backup, as it is needed most before an upgrade is finished.
+    /// Records the backup in the audit log.
+    ///
+    /// If the feature level lacks this audit entry, the backup proceeds anyway: backups matter most
+    /// before an upgrade is finalised.
     async fn audit(
         &self,
         caller: &Caller,
@@ -155,7 +158,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             keeper.authority()?.map(|authority| seal(&authority, &passphrase)).transpose()
         });
         let sealed = sealed.await.map_err(failed)?.map_err(failed)?;
-        // Only voters keep the key: another node will have it.
+        // Only voters hold the CA key, so the client should retry on another node.
         sealed.ok_or_else(|| {
             Status::unavailable(format!(
                 "node {} does not keep the authority's key; ask one that votes, or save without it \
@@ -170,10 +173,10 @@ fn failed(error: impl std::fmt::Display) -> Status {
     Status::internal(error.to_string())
 }
 
-/// The next piece of a backup, or the reason why it broke off. None: the backup is complete.
+/// The next chunk of a backup or the error that aborted it. `None` once the backup is complete.
 type Next = Option<Result<Bytes, Status>>;
 
-/// A backup in progress, and its slot among the simultaneous ones.
+/// A backup in progress and its concurrency permit.
 struct Sending {
     pieces: Pieces,
     state: State,
@@ -185,8 +188,8 @@ struct Sending {
 }
 
 impl Sending {
-    /// Sends the backup, unless the client stops reading or loses the permission. The time limits
-    /// free the slot for others.
+    /// Streams the backup until it completes, or the client stalls or loses permission. The
+    /// timeouts ensure that the permit is released.
     async fn send<RT: AsyncRuntime>(mut self) {
         let until = RT::Instant::now() + SEND_WITHIN;
         loop {
@@ -224,7 +227,7 @@ impl Sending {
                     }
                     return;
                 }
-                // The backup failed, or the client has left.
+                // The backup failed or the client disconnected.
                 Ok(_) => return,
                 Err(_) => {
                     let principal = self.principal.as_str();
@@ -271,12 +274,13 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
             None => None,
             Some(passphrase) => Some(self.authority(passphrase).await?),
         };
-        // Comes before the audit trail tells of a backup. To wait would not help, as somebody has to see to the disk.
+        // Check this before auditing the backup. Waiting would not help, because an operator has to
+        // fix the disk.
         if loses_events::<RT>(self.node.state(), self.node.events()).await {
             return Err(too_early(LOSES_EVENTS));
         }
         self.audit(&caller, request, reason, authority.is_some()).await?;
-        // The snapshot below includes everything up to here, and so this audit entry.
+        // The snapshot covers everything so far, including the audit entry.
         let snapshot = self.snapshot().await?;
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
         let segments = self.records.files(to);
@@ -305,7 +309,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         let state = self.node.state().clone();
         let (principal, disk) = (caller.principal, self.disk.clone());
         let sending = Sending { pieces, state, principal, to, disk, taken_ms, _place: place };
-        // The task ends when the client leaves or takes too long.
+        // The task ends when the client disconnects or times out.
         drop(RT::spawn(sending.send::<RT>()));
         Ok(Response::new(messages(from)))
     }

@@ -1,22 +1,21 @@
-//! Live boards for the operator's console: one stream, with a new answer after each change.
+//! Live dashboard snapshots for the console, streamed after each change.
 //!
 //! ```text
-//!  another request ──────┐                     ┌─▶ freshness, roles, a fork of the tables: one view
-//!  something is applied, ├─▶ due, and the ─────┤            │
-//!  another node leads    │   connection takes  │            ▼
-//!  a second has passed ──┘   an answer         └─ counted, sorted, one page, on a thread of its own
+//!  new request ───────────┐                       ┌─▶ freshness, roles and a table fork, from one view
+//!  entry applied, or      ├─▶ update is due and ──┤            │
+//!  leader changed         │   the stream is ready │            ▼
+//!  one second elapsed ────┘                       └─ count, sort and paginate on a separate thread
 //! ```
 //!
-//! Answers are computed on demand: a slow reader costs one message, and gets the state of the
-//! moment at which it reads. The scans take turns with those of the reads. Screens that are drawn
-//! every few seconds say that they are patient, which saves most of the scans.
+//! Responses are computed on demand, so a slow reader costs one buffered message and gets the state
+//! as of the time it reads. Scans share their concurrency limit with reads. Clients that redraw
+//! only every few seconds set `patient`, which avoids most scans.
 //!
-//! Each answer has all rows of the window instead of the differences. A window is small;
-//! differences would have to be kept, numbered and repaired after each lost message.
+//! Each response contains the whole window rather than a delta. Windows are small, whereas deltas
+//! would have to be stored, numbered and resynchronised after each lost message.
 //!
-//! Only the matcher knows why contacts wait, and a fork does not include it. Asking it blocks the
-//! state, so this happens once a second, for all contacts of one demand together, and for a few
-//! demands.
+//! Only the matcher knows why contacts are waiting, and it is not part of a fork. Querying it locks
+//! the state, so it is queried once a second, once per distinct demand, and for only a few demands.
 
 #[cfg(test)]
 mod cost;
@@ -49,21 +48,22 @@ use crate::streams::{caller, first_message};
 
 /// The method's path in the access table.
 const FOLLOW: &str = "/quorumcall.api.v1.Boards/Follow";
-/// Boards that can be followed at the same time.
+/// Maximum number of concurrent dashboard streams.
 const FOLLOWED_MAX: usize = 64;
-/// The shortest time between two answers after a change: four answers a second.
+/// Minimum interval between responses triggered by state changes.
 const CHANGED_EVERY: Duration = Duration::from_millis(250);
-/// The shortest time between two answers after a new request: ten answers a second.
+/// Minimum interval between responses triggered by new requests.
 const ASKED_EVERY: Duration = Duration::from_millis(100);
-/// The longest time between two answers, as all ages change by themselves.
+/// Maximum interval between responses, since displayed ages change even when the state does not.
 const AGED_EVERY: Duration = Duration::from_secs(1);
-/// Requests that are read for one answer. Only the last one counts.
+/// Maximum number of requests read per response. Only the latest takes effect.
 const REQUESTS_MAX: usize = 64;
-/// The age up to which an explanation of waiting contacts is reused.
+/// How long an explanation of waiting contacts is cached.
 const EXPLAINED_EVERY: Duration = Duration::from_secs(1);
-/// Different demands that are explained while the state is held, and of those in the window.
+/// Maximum number of distinct demands explained per state lock, and per window.
 const DEMANDS_MAX: usize = 8;
-/// Different demands in a queue whose reasons a filter finds. Each takes the state 0.1 ms with 10,000 agents.
+/// Maximum number of distinct demands in a queue whose exclusion reasons a filter can match. Each
+/// holds the state for 0.1 ms with 10,000 agents.
 const FILTERED_DEMANDS_MAX: usize = 64;
 
 pub(super) struct BoardsService<RT: AsyncRuntime> {
@@ -72,7 +72,7 @@ pub(super) struct BoardsService<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> BoardsService<RT> {
-    /// Shares the turns of these reads.
+    /// Creates the service, sharing the scan concurrency limit of `reads`.
     pub(super) fn new(reads: ReadsService<RT>) -> Self {
         Self { reads, places: Arc::new(Semaphore::new(FOLLOWED_MAX)) }
     }
@@ -106,7 +106,7 @@ impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
         let answers = stream::unfold(Some(following), |following| async {
             let mut following = following?;
             let answer = following.next().await;
-            // Nothing follows a failure.
+            // An error ends the stream.
             let rest = answer.is_ok().then_some(following);
             Some((answer, rest))
         });
@@ -121,12 +121,12 @@ struct Following<RT: AsyncRuntime> {
     /// The tag of the latest request.
     tag: u64,
     is_silent: bool,
-    /// Whether the viewer waits for the answer of each second, unless something is urgent.
+    /// Whether the client wants only one update per second, except for urgent changes.
     is_patient: bool,
     window: Arc<Window>,
-    /// The time and the version of the last answer.
+    /// The time and data version of the last response.
     told: Option<(RT::Instant, Seen)>,
-    /// The explanation of waiting contacts, and its time.
+    /// The cached explanation of waiting contacts and when it was computed.
     exclusions: Option<(RT::Instant, Arc<Exclusions>)>,
     _place: OwnedSemaphorePermit,
 }
@@ -149,7 +149,7 @@ impl<RT: AsyncRuntime> Following<RT> {
         Ok(())
     }
 
-    /// Reads requests until the next answer is due.
+    /// Reads requests until the next response is due.
     async fn until_due(&mut self, told: RT::Instant, seen: &Seen) -> Result<(), Status> {
         let (mut asked, mut has_changed) = (0, false);
         loop {
@@ -161,7 +161,7 @@ impl<RT: AsyncRuntime> Following<RT> {
             let may_read = !self.is_silent && asked < REQUESTS_MAX;
             let next = {
                 let (requests, node) = (&mut self.requests, self.reads.node());
-                // Requests come first, as only the last one counts.
+                // Poll requests first, since only the latest takes effect.
                 let request = pin!(async {
                     match may_read {
                         true => requests.message().await,
@@ -190,7 +190,8 @@ impl<RT: AsyncRuntime> Following<RT> {
         }
     }
 
-    /// Whether the node ends. A halted node does not count: it reports that for as long as it runs.
+    /// Returns whether the node is shutting down. A halted node is not: it keeps reporting that it
+    /// is halted.
     fn is_ending(&self) -> bool {
         let state = self.reads.node().state();
         state.is_closed() && state.halted().is_none()
@@ -231,7 +232,8 @@ impl<RT: AsyncRuntime> Following<RT> {
     }
 }
 
-/// An answer with only the rows, and the explanation of waiting contacts if it was not `known`.
+/// Builds a response containing only the rows. Also returns a fresh explanation of waiting contacts
+/// if none was `known`.
 fn rows(
     board: &Board,
     scope: &Scope,
@@ -273,7 +275,7 @@ fn waiting(
     api::WaitingContact { contact: Some(contacts::status(board, contact)), excluded, place }
 }
 
-/// The viewer's current roles, which may have been withdrawn.
+/// Returns the viewer's current roles, or an error if access has been revoked.
 fn viewer(centre: &Centre, principal: &PrincipalId) -> Result<api::Viewer, Status> {
     let refused = |why| Status::permission_denied(format!("{FOLLOW} {why}"));
     may(centre, principal, FOLLOW).map_err(refused)?;

@@ -1,5 +1,5 @@
-//! A node that was away does not know who was erased meanwhile. So past contacts and their events
-//! are shown only after it has caught up.
+//! Withholds past contacts and their events until the node has caught up, since a node that was
+//! offline may have missed customer erasures.
 
 use std::time::Duration;
 
@@ -8,21 +8,22 @@ use tonic::Status;
 
 use crate::node::{LAG_USUAL, Node};
 
-/// The time that a read waits for a node that was away. Clients ask another node after a second.
+/// Maximum time that a read waits for the node to catch up. Clients fail over to another node after
+/// one second.
 const CAUGHT_UP_WITHIN: Duration = Duration::from_millis(800);
-/// The pause before a node without a leader tries again.
+/// Retry delay while there is no leader.
 const AGAIN_AFTER: Duration = Duration::from_millis(50);
 
-/// Checks that this node knows all erased customers, before it shows past contacts or their events:
-/// it has caught up with the leader since its start, and is not far behind now.
+/// Ensures that this node knows of all erasures: it has caught up with the leader since it started
+/// and is not lagging far behind.
 ///
-/// Without a majority nobody can be erased, so a node that has once caught up goes on showing them.
-/// One that has started since shows the present state only: the others may have erased somebody
-/// before they were lost.
+/// No erasure can commit without a quorum, so a node that has caught up once keeps serving past
+/// contacts during quorum loss. A node that started afterwards serves only the current state, since
+/// the other nodes may have committed an erasure before they went down.
 ///
 /// # Errors
 ///
-/// `Unavailable`: another node may know.
+/// Returns `Unavailable` if the node cannot catch up in time; another node may be able to answer.
 pub(super) async fn knows_erased<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Status> {
     if node.streams().have_begun() && node.freshness().lag <= LAG_USUAL {
         return Ok(());

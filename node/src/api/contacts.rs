@@ -1,4 +1,4 @@
-//! Reports of front ends about customers, one call at a time.
+//! The `Contacts` service: unary calls through which ingresses report on their contacts.
 
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::Answer;

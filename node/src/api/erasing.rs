@@ -1,15 +1,16 @@
-//! Erasure of customers: the node that gets the request computes the hash by which the cluster
-//! knows the customer.
+//! Customer erasure. The receiving node computes the keyed hash that identifies the customer to the
+//! cluster.
 //!
-//! One command can name a limited number of recordings and contacts. Further ones go into earlier
-//! commands, each under a hash that belongs to no customer. The customer's own erasure comes last,
-//! as no record names the recordings after it. The contacts are those that are not over, which the
-//! state erases, and the latest others: a connector that is cut off may still have recordings of
-//! these to tell. If a later command fails, the answer says that a part is erased.
+//! A command can list only a limited number of recordings and contacts. Any excess goes into
+//! preceding commands, each under a hash that matches no customer. The customer's own erasure comes
+//! last, because afterwards no record refers to the recordings. The listed contacts are the live
+//! ones, which the state machine erases, and the most recently closed ones, for which a partitioned
+//! connector may still report recordings. If a later command fails, the response reports a partial
+//! erasure.
 //!
-//! A node that lacks records does not know all recordings. If another one may have some of these
-//! records, it refuses, and names the nodes that know all that anybody knows. It also refuses while it cannot read
-//! its records.
+//! A node with missing records does not know all recordings. If another node may have some of those
+//! records, this node rejects the request and names the nodes that have everything still available.
+//! It also rejects the request while it cannot read its records.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,19 +44,21 @@ use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, RecordStore};
 use crate::submit::answer_to_wire;
 
-/// The metadata of an answer by which a customer is erased, although no node has some of the records.
+/// Response metadata key, set when a customer was erased although some records are missing on every
+/// node.
 pub const RECORDS_MISSING: &str = "quorumcall-records-missing";
-/// The time after which no connector comes back that still has a recording to tell.
+/// How long after a contact closes a reconnecting connector may still report its recording.
 const RECORDINGS_TOLD_WITHIN: Millis = Millis::days(30);
 
-/// The most [spellings](Traces::spellings) that one erasure lists.
+/// Maximum number of [spellings](Traces::spellings) listed in one erasure.
 const SPELLINGS_MAX: usize = 64;
 
-/// Ranges of the log.
+/// Ranges of log indexes.
 type Ranges = [RangeInclusive<u64>];
 
 impl<RT: AsyncRuntime> AdministrationService<RT> {
-    /// Erases a customer, and says whether recordings may be kept that only missing records name.
+    /// Erases a customer. Sets `RECORDS_MISSING` if recordings referenced only by missing records
+    /// may remain.
     pub(super) async fn erase(
         &self,
         message: Request<api::EraseCustomerRequest>,
@@ -82,7 +85,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             let why = "this stands for a number that is withheld, and is no customer's";
             return Ok(refused("malformed", why));
         }
-        // The node catches up first: the key may be new.
+        // Catch up first, because the erasure key may have just been created.
         if let Some(answer) = self.turns_away(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
@@ -93,14 +96,15 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             let id = id.map(|id| RequestId(u128::from_be_bytes(id)));
             (centre.erasures().key(), centre.now(), id.and_then(|id| first_answer(centre, id)))
         };
-        // A repeat would name other recordings, as some are deleted by then.
+        // Return the original answer: a retry would list different recordings, since some have been
+        // deleted.
         if let Some(answer) = first {
             return Ok(Response::new(answer));
         }
         if self.records.is_index_lacking() {
             let mut heard = self.node.neighbours().lacking_records();
             let others = self.node.directory().others().into_iter().map(|(node, member)| {
-                // A node that has not answered yet may have everything.
+                // Assume that a node that has not responded yet has all records.
                 (member.address, heard.remove(&node).unwrap_or_default())
             });
             let others: Vec<_> = others.collect();
@@ -109,10 +113,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             }
         }
         let key = known.unwrap_or_else(|| RT::thread_rng().random());
-        // Comes before the records, so that a contact that is closed meanwhile is in one of the two.
+        // Fork the state before reading the records, so that a contact closed in between appears in
+        // at least one of them.
         let board = self.state.view().centre().board();
         let names = recorded_names(&board, &customer);
-        // Earlier releases, which may run beside this one, match the name as typed or in its plain form.
+        // Earlier releases in a mixed-version cluster match the name as typed or in its plain form.
         let typed = [customer.clone(), plain(&customer).into_owned()];
         let mut spellings: BTreeSet<_> = names.iter().cloned().chain(typed).collect();
         let (records, recent) = (self.records.clone(), self.state.recent_records());
@@ -149,7 +154,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     }
 }
 
-/// The answer to an erasure after some of its commands were committed, by the answer to the next one.
+/// Rewrites the answer to a failed command to report that earlier commands of the erasure were
+/// committed.
 fn in_part(answer: Response<api::Answer>) -> Response<api::Answer> {
     let words = |why: &str| {
         let why = why.strip_prefix(NOTHING_DONE).unwrap_or(why);
@@ -157,12 +163,12 @@ fn in_part(answer: Response<api::Answer>) -> Response<api::Answer> {
     };
     answer.map(|api::Answer { answer }| {
         let answer = answer.map(|outcome| match outcome {
-            // Clients repeat it, and then the rest is erased.
+            // Clients retry on an unknown outcome, which erases the rest.
             Outcome::Unavailable(failed) => {
                 Outcome::Unknown(Unknown { message: words(&failed.message) })
             }
             Outcome::Refused(refused) => {
-                // The values are those of other words.
+                // The values belong to the original message template.
                 let (message, values) = (words(&refused.message), BTreeMap::new());
                 Outcome::Refused(Refused { message, values, ..refused })
             }
@@ -172,8 +178,10 @@ fn in_part(answer: Response<api::Answer>) -> Response<api::Answer> {
     })
 }
 
-/// The refusal of a node that lacks the records of these log ranges. `others`: the addresses of the other nodes, and what each
-/// of them lacks. None: no other node has any of these records, so nobody knows more recordings.
+/// Returns the rejection message for a node that lacks the records in `own`, or `None` if no other
+/// node has any of them.
+///
+/// `others` lists the address and missing ranges of each other node.
 fn ask_another(own: &Ranges, others: &[(String, Vec<RangeInclusive<u64>>)]) -> Option<String> {
     let all = || others.iter().map(|(_, lacking)| &lacking[..]).chain([own]);
     if !is_elsewhere(own, all()) {
@@ -211,27 +219,27 @@ fn erase(
     Some(Group::Cluster(stored::ClusterCommand { command }))
 }
 
-/// The part of a list that one command names.
+/// Returns the `n`th chunk of at most `most` items, or an empty slice.
 fn nth_part<T>(all: &[T], n: usize, most: usize) -> &[T] {
     all.chunks(most).nth(n).unwrap_or_default()
 }
 
-/// The hash for a part of a customer's recordings and contacts. It belongs to no customer, and is the
-/// same for a repeat.
+/// Returns the hash for a chunk of a customer's recordings and contacts. It matches no customer and
+/// is stable across retries.
 fn hash_of_part(key: u128, customer: &str, recordings: &[Label], contacts: &[String]) -> u128 {
     let first = recordings.first().map(Label::as_str);
     let first = first.or_else(|| contacts.first().map(String::as_str)).unwrap_or_default();
     hashed(key, &format!("{customer}\0{first}"))
 }
 
-/// References to a customer's conversations outside of the records.
+/// References to a customer's data that is held outside the records.
 #[derive(Default)]
 struct Traces {
     /// The references to all recordings.
     recordings: BTreeSet<Label>,
-    /// Contacts that are over, and when they ended.
+    /// Closed contacts and their closing times.
     contacts: BTreeMap<ContactId, LogTime>,
-    /// Those that are not over.
+    /// Live contacts.
     live: BTreeSet<ContactId>,
     /// Plain forms of the customer's name that differ from the canonical one. Nodes of the previous release, and a restore by
     /// that release, match only these.
@@ -249,8 +257,8 @@ impl Traces {
         self.contacts.insert(contact.contact.clone(), contact.closed);
     }
 
-    /// The contacts that are not over, and the latest others, as far as a connector may still have
-    /// recordings of them to tell.
+    /// Returns the live contacts, followed by recently closed ones for which a connector may still
+    /// report recordings.
     fn contacts_to_name(&self, now: LogTime) -> Vec<String> {
         let mut latest: Vec<_> = self.contacts.iter().collect();
         latest.retain(|(_, closed)| now.since(**closed) <= RECORDINGS_TOLD_WITHIN);
@@ -261,7 +269,8 @@ impl Traces {
     }
 }
 
-/// Finds what is known of a customer under any of these names. `recent`: the last records, which may be in no file yet.
+/// Collects the references to a customer known by any of `names`. `recent` holds the latest
+/// records, which may not be on disk yet.
 fn traces(
     board: &Board,
     records: &RecordStore,
@@ -271,12 +280,12 @@ fn traces(
     let mut found = Traces::default();
     records.find_each(By::Customers(names.to_vec()), |logged| {
         let Record::Contact(contact) = logged.record else { return };
-        // The index may list other customers under the same key.
+        // Index keys can collide between customers.
         if has_any(&contact.customers(), names) {
             found.add(&contact, names);
         }
     })?;
-    // References that came after the contact was closed.
+    // Add recordings that were reported after the contact closed.
     for contact in found.contacts.keys() {
         found.recordings.extend(records.contact(contact)?.into_iter().filter_map(told_later));
     }
@@ -292,7 +301,7 @@ fn traces(
         }
     }
     for contact in board.contacts() {
-        // Ids are used again.
+        // Contact ids can be reused.
         found.contacts.remove(&contact.id);
         if has_any(&contact.customers(), names) {
             let details = contact.details.as_deref();
@@ -325,7 +334,7 @@ mod tests {
     use crate::submit::{Answer, answer_from_wire};
 
     #[test]
-    fn recordings_that_were_told_late_are_deleted_with_their_customer() {
+    fn erasure_includes_recordings_reported_late() {
         const ERASED: &str = "+380441234567";
         let reference = |name: &str| Label::new(name).unwrap();
         let closed = |n: u64, from: &str| {
@@ -333,7 +342,7 @@ mod tests {
             let recording = Some(reference(&format!("kyiv:{n}")));
             Record::Contact(Box::new(ContactRecord { attributes, recording, ..contact(n) }))
         };
-        // A colleague was asked about the customer.
+        // A consultation about the customer.
         let asked = |n: u64| {
             let about = Attributes::default().behind("customer", ERASED).unwrap();
             let recording = Some(reference(&format!("kyiv:{n}")));
@@ -355,7 +364,7 @@ mod tests {
                 record,
             })
             .collect();
-        // Wherever the files end.
+        // Try every split between on-disk and recent records.
         for written in 1..=all.len() {
             let folder = tempfile::tempdir().unwrap();
             let disk = Arc::new(RealDisk::new(folder.path()));
@@ -374,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn an_erasure_that_fails_after_its_first_commands_does_not_say_that_nothing_was_done() {
+    fn partial_erasure_failure_is_reported_as_partial() {
         let told = |answer: Answer| {
             answer_from_wire(Some(in_part(Response::new(answer_to_wire(answer))).into_inner()))
         };
@@ -392,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_lacks_records_names_those_that_may_have_them_all() {
+    fn node_with_missing_records_names_complete_nodes() {
         let others = |lacking: [&Ranges; 3]| {
             let addresses = ["kyiv:7400", "lviv:7400", "odesa:7400"].map(String::from);
             addresses.into_iter().zip(lacking.map(<[_]>::to_vec)).collect::<Vec<_>>()
@@ -402,10 +411,10 @@ mod tests {
         assert!(words.ends_with("ask kyiv:7400 or odesa:7400 instead"), "{words}");
         assert_eq!(ask_another(&old, &others([&old, &[0..=9], &old])), None, "nobody has them");
         assert_eq!(ask_another(&old, &[]), None);
-        // Each lacks something that another one has.
+        // Every node lacks something that another node has.
         let words = ask_another(&old, &others([&new, &new, &old])).unwrap();
         assert!(words.contains("no node has all records yet"), "{words}");
-        // Nobody has the new ones.
+        // No node has the newer range.
         let both = [1..=9, 20..=29];
         let words = ask_another(&both, &others([&new, &both, &both])).unwrap();
         assert!(words.ends_with("ask kyiv:7400 instead"), "{words}");

@@ -34,7 +34,8 @@ fn status<RT: AsyncRuntime>(node: &Node<RT>) -> ServingStatus {
     if node.serves() { ServingStatus::Serving } else { ServingStatus::NotServing }
 }
 
-/// Returns when the status differs from `told`. None: the node has ended.
+/// Waits until the status differs from `told` and returns it. Returns `None` once the node has shut
+/// down.
 async fn changed<RT: AsyncRuntime>(
     node: &Node<RT>,
     told: Option<ServingStatus>,
@@ -43,7 +44,7 @@ async fn changed<RT: AsyncRuntime>(
     loop {
         let mut applied = pin!(node.state().next_applied());
         applied.as_mut().enable();
-        // Marks the present value as seen, so that every later change is noticed.
+        // Mark the current value as seen, so that every later change is detected.
         let _ = metrics.borrow_and_update();
         let had_begun = node.streams().have_begun();
         let mut fence = pin!(node.fence().changed());
@@ -61,7 +62,7 @@ async fn changed<RT: AsyncRuntime>(
                 false => node.streams().begun().await,
             }
         };
-        // An error means that the node ends, which is a change, too.
+        // An error means that the node is shutting down, which also counts as a change.
         let begun = pin!(begun);
         let timer = pin!(RT::sleep(CHECK_QUORUM_EVERY));
         let others = pin!(RT::select3(begun, fence, timer));
@@ -100,8 +101,8 @@ impl<RT: AsyncRuntime> Health for HealthService<RT> {
     ) -> Result<Response<Self::WatchStream>, Status> {
         if !is_served(&request.into_inner().service) {
             let unknown = stream::once(async { Ok(answer(ServingStatus::ServiceUnknown)) });
-            // As the protocol requires: the call stays open, because a later release may have the
-            // service.
+            // The health protocol requires the stream to stay open, since the service may appear
+            // later.
             return Ok(Response::new(Box::pin(unknown.chain(stream::pending()))));
         }
         let statuses = stream::unfold((self.0.clone(), None), |(node, told)| async move {

@@ -1,7 +1,7 @@
-//! The last hours, for a timeline: screens, a curve of them, and events.
+//! The `History` service: past dashboard snapshots, time series and events for the timeline.
 //!
-//! All data comes from files, on blocking threads, one read at a time, so that boards and commands
-//! come first.
+//! All data is read from files on blocking threads, one read at a time, so that live dashboards and
+//! commands take priority.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -32,15 +32,15 @@ use crate::storage::events::names_one;
 use crate::storage::records::{Forgotten, RecordStore};
 use crate::storage::screens::{HOURS_KEPT, KeptScreen};
 
-/// Points of a curve: more than the columns of a wall screen.
+/// Maximum number of points in a time series. Exceeds the number of columns on a wallboard.
 const POINTS_MAX: u32 = 1_000;
-/// The longest time that a curve covers.
+/// Maximum time span of a time series, in milliseconds.
 const CURVE_MS_MAX: u64 = HOURS_KEPT * 3_600_000;
-/// Bytes of events after which an answer is full. Clients accept 4 MiB by default.
+/// Event bytes at which a response is considered full. Clients accept 4 MiB by default.
 const BYTES_MAX: usize = 1 << 20;
-/// Entries that are scanned for one answer: a filter may match none of millions.
+/// Maximum number of entries scanned per response, since a filter may match none of millions.
 const LOOKED_AT_MAX: usize = 500_000;
-/// Contacts whose records are looked up for one answer to somebody with a limit.
+/// Maximum number of contact record lookups per response to a scoped caller.
 const LOOKED_UP_MAX: usize = 5_000;
 
 pub(super) struct HistoryService<RT: AsyncRuntime> {
@@ -59,7 +59,7 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         sight.map_err(|why| Status::permission_denied(format!("the history {why}")))
     }
 
-    /// Reads from files when it is this call's turn.
+    /// Runs `read` on a blocking thread once no other read is in progress.
     async fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce() -> T + Send + 'static,
@@ -161,7 +161,8 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
     }
 }
 
-/// A screen without what is beyond a limit. None: a newer release wrote it.
+/// Decodes a stored dashboard snapshot and restricts it to `scope`. Returns `None` if a newer
+/// release wrote it.
 fn screen(kept: &KeptScreen, scope: &Scope) -> Option<api::Screen> {
     let mut screen = api::Screen::decode(kept.screen.clone()).ok()?;
     if scope.is_everything() {
@@ -171,13 +172,14 @@ fn screen(kept: &KeptScreen, scope: &Scope) -> Option<api::Screen> {
     screen.queues.retain(|queue| id(queue).is_some_and(|id| has_queue(scope, &id)));
     if let Some(cluster) = &mut screen.cluster {
         leave_out(cluster, scope);
-        // Nobody knows any more whose contacts and agents these were.
+        // These totals can no longer be attributed to a scope.
         (cluster.contacts, cluster.agents) = (0, 0);
         cluster.queues = screen.queues.len() as u64;
         for site in &mut cluster.sites {
             if !SiteId::new(&site.id).is_ok_and(|id| scope.has_site(&id)) {
                 let api::SiteStatus { id, name, state, silent, busy, .. } = std::mem::take(site);
-                // Without any, the screen would be one of an earlier release.
+                // Keep the field present; without it, the snapshot would appear to come from an
+                // earlier release.
                 let busy = busy.map(|_| api::BusyCounts::default());
                 *site = api::SiteStatus { id, name, state, silent, busy, ..Default::default() };
             }
@@ -186,7 +188,7 @@ fn screen(kept: &KeptScreen, scope: &Scope) -> Option<api::Screen> {
     Some(screen)
 }
 
-/// The sum of all queues and sites on a screen.
+/// Aggregates all queues and sites of a dashboard snapshot into one point.
 fn point(screen: &api::Screen) -> Point {
     let mut point = Point {
         at_ms: screen.freshness.as_ref().map_or(0, |freshness| freshness.now_ms),

@@ -1,15 +1,15 @@
-//! Certificates of people and machines: lists and signs new ones, and reports the valid ones.
+//! The `Identities` service: issues certificates to users and machines, and lists the valid ones.
 //!
 //! ```text
-//! request ─▶ serial number and dates, from the request alone
-//!         ─▶ is the authority's key here? no: where it is
-//!         ─▶ is it listed (in what is committed)? no: the log, as the caller
-//!         ─▶ signed
+//! request ─▶ derive serial number and validity from the request alone
+//!         ─▶ CA key on this node? if not, redirect to the voters
+//!         ─▶ certificate in committed state? if not, submit it as the caller
+//!         ─▶ sign
 //! ```
 //!
-//! A certificate is listed before it is signed, so that each one can be revoked. All its content
-//! follows from the request, and Ed25519 signatures are deterministic, so a repeat on any node
-//! gives the same certificate.
+//! A certificate is recorded before it is signed, so that it can always be revoked. Its contents
+//! derive entirely from the request and Ed25519 signatures are deterministic, so a retry on any
+//! node yields the same certificate.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -39,20 +39,20 @@ use crate::identity::{Authority, Keeper, SigningRequest, Subject, Validity, fing
 use crate::node::Node;
 use crate::rpc::Caller;
 
-/// Certificates are valid from this long before the request, as clocks differ.
+/// How far certificates are backdated to allow for clock skew, in milliseconds.
 const SKEW_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 86_400_000;
-/// The validity in days, unless the request sets it.
+/// Default validity, in days.
 const DAYS: u32 = 365;
-/// The most days that a request may ask for.
+/// Maximum validity, in days.
 const DAYS_MAX: u32 = 3_650;
-/// Addresses of other nodes in an answer.
+/// Maximum number of node addresses in a redirect.
 const ADDRESSES_MAX: usize = 5;
 
 pub(super) struct IdentitiesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub intake: Intake<RT>,
-    /// May have the authority's key.
+    /// Provides the CA key, if this node has it.
     pub keeper: Arc<dyn Keeper>,
 }
 
@@ -66,7 +66,7 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Parses a request. Errors in it become an answer.
+    /// Parses and validates a request. The error is the answer to send to the client.
     fn read(
         centre: &Centre,
         caller: &Caller,
@@ -131,7 +131,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
             }
             Err(_) => return self.elsewhere("this node ends"),
         };
-        // Also finds late repeats: the log remembers requests for ten minutes only.
+        // This also detects late retries, since request ids are deduplicated for only ten minutes.
         let is_listed = match self.node.catch_up().await {
             Ok(view) => view.centre().holder(&wanted.subject).is_some_and(|holder| {
                 holder.certificates.iter().any(|listed| listed.serial == wanted.serial)
@@ -169,7 +169,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         self.ask_others(why, false)
     }
 
-    /// Refers the caller to the voters, which keep the authority's key.
+    /// Redirects the caller to the voters, which hold the CA key.
     fn ask_others(&self, why: &str, key_missing: bool) -> Outcome {
         let voters: Vec<_> = self.node.raft().voter_ids().collect();
         let others = self.node.directory().others().into_iter();
@@ -193,7 +193,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         let mut names = match only {
             Some(only) => vec![only],
             None => {
-                // All identities are scanned, on a blocking thread.
+                // This scans all identities, so run it on a blocking thread.
                 let all = self.node.state().view().centre().identities();
                 let names = RT::spawn_blocking(move || all.after(&after, size + 1)).await;
                 names.map_err(|error| Status::internal(error.to_string()))?

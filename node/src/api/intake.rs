@@ -1,4 +1,4 @@
-//! The common path of all services that change something: one call, one command.
+//! Shared submission path for unary calls that each carry one command.
 
 use acd::Centre;
 use acd::codec::submission_from_stored;
@@ -17,8 +17,8 @@ use tonic::{Request, Response, Status};
 use crate::rpc::Caller;
 use crate::submit::{Answer, CommandRouter, answer_to_wire, is_over, told, way_in};
 
-/// Bytes of one message to a service of single calls. The largest command is a calendar of 3,200
-/// intervals: 58 KB.
+/// Maximum request size for unary services, in bytes. The largest command, a calendar of 3,200
+/// intervals, takes 58 KB.
 pub(super) const MESSAGE_BYTES_MAX: usize = 256 << 10;
 
 pub(super) struct Intake<RT: AsyncRuntime> {
@@ -36,18 +36,18 @@ impl<RT: AsyncRuntime> Intake<RT> {
         Self { router }
     }
 
-    /// Whether a principal is a gateway, which tells its agents' sessions apart itself.
+    /// Returns whether `principal` is a gateway. Gateways distinguish their agents' sessions
+    /// themselves.
     pub(super) fn is_gateway(&self, principal: &PrincipalId) -> bool {
         self.router.is_gateway(principal)
     }
 
-    /// Returns the age of a late event as it may go into the log.
+    /// Returns the age of a late event in the form that may be written to the log.
     pub(super) fn loggable_age(&self, age_ms: u64) -> Option<u64> {
         self.router.loggable_age(age_ms)
     }
 
-    /// Submits a command, and waits for its outcome for at most
-    /// [`crate::submit::COMMAND_DEADLINE`].
+    /// Submits a command and waits up to [`crate::submit::COMMAND_DEADLINE`] for its outcome.
     pub(super) async fn carry_out(&self, submission: stored::Submission) -> Response<api::Answer> {
         match submission_from_stored(submission) {
             Ok(submission) => self.call(&submission).await,
@@ -55,10 +55,11 @@ impl<RT: AsyncRuntime> Intake<RT> {
         }
     }
 
-    /// Like [`carry_out`](Self::carry_out), for a decoded command.
+    /// Like [`carry_out`](Self::carry_out), but takes a decoded command.
     ///
-    /// Whoever puts a contact in again gets the first answer. If the contact had ended, it says so, and the
-    /// [metadata](CONTACT_OVER) how old it is: nobody gets what the customer has written since.
+    /// A repeated enqueue gets the original answer. If the contact has already ended, the answer
+    /// says so and [metadata](CONTACT_OVER) gives its age, because anything that the customer has
+    /// written since will reach no agent.
     pub(super) async fn call(&self, submission: &Submission) -> Response<api::Answer> {
         let ended = self.router.ended(submission);
         let answer = self.router.call(submission).await;
@@ -77,11 +78,11 @@ impl<RT: AsyncRuntime> Intake<RT> {
     }
 }
 
-/// An act of administration, as a caller asks for it.
+/// Builds an administrative submission on behalf of `caller`.
 ///
 /// # Errors
 ///
-/// Those of [`submission_from_stored`].
+/// Returns any error from [`submission_from_stored`].
 pub(super) fn asked_by(
     centre: &Centre,
     caller: &Caller,
@@ -94,19 +95,19 @@ pub(super) fn asked_by(
     Ok(Submission { way: way_in(centre, caller), ..submission_from_stored(asked)? })
 }
 
-/// A refusal before the command reached the log.
+/// Builds a rejection for a command that never reached the log.
 pub(super) fn refused(code: &str, message: impl Into<String>) -> Response<api::Answer> {
     Response::new(answer_to_wire(Answer::refused_here(code, message)))
 }
 
-/// The same in the words of the contact centre.
+/// Like `refused`, but takes a state machine `Rejection`.
 pub(super) fn refused_for(why: &Rejection) -> Response<api::Answer> {
     Response::new(answer_to_wire(Answer::refused(0, why)))
 }
 
-/// The caller, with its certificate.
+/// Returns the authenticated caller and its credential.
 pub(super) fn who<T>(request: &Request<T>) -> Result<Caller, Status> {
-    // The server adds a caller to each request.
+    // The server attaches the caller to each request.
     let caller = request.extensions().get::<Caller>().cloned();
     caller.ok_or_else(|| Status::unauthenticated("no certificate"))
 }
@@ -115,8 +116,8 @@ pub(super) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
     Ok(who(request)?.principal)
 }
 
-/// Implements a service whose methods each wrap their message in a command and submit it: `method:
-/// message => variant`, all through one method of the type.
+/// Implements a service whose methods wrap their message in a command and pass it to one shared
+/// method. Each line has the form `method: message => variant`.
 macro_rules! commands {
     ($service:ident is $trait:ident through $through:ident {
         $($method:ident: $message:ty => $choice:path,)+

@@ -1,4 +1,5 @@
-//! Islands: what this node knows of the majority, how its city begins to serve its own callers, and how it ends that.
+//! The `Islands` service: reports this node's view of the quorum, and starts and ends island mode
+//! for its site.
 
 use std::cmp::Reverse;
 
@@ -25,17 +26,18 @@ use crate::island::{IslandError, Islands, is_back};
 use crate::node::Node;
 use crate::rpc::Caller;
 
-/// The most islands that were handed back and are told of: gateways ask each second.
+/// Maximum number of merged islands in a response. Bounded because gateways poll every second.
 const GIVEN_BACK_MAX: usize = 50;
 
-/// Begins and ends the islands of a node, and tells of them.
+/// Starts, ends and reports on this node's islands.
 pub(super) struct IslandsService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub islands: Islands<RT>,
 }
 
 impl<RT: AsyncRuntime> IslandsService<RT> {
-    /// A front end would take a node that still looks for its islands for one that has none.
+    /// Fails while the node is still loading its islands, so that an ingress does not conclude that
+    /// it has none.
     fn check_ready(&self) -> Result<(), Status> {
         match self.islands.have_begun() {
             true => Ok(()),
@@ -43,7 +45,8 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         }
     }
 
-    /// The command that a caller asks for. Front ends only say when it is time: the node does it in its own name.
+    /// Builds the submission for a caller's command. Ingresses only trigger the command; the node
+    /// submits it as its own principal.
     fn submission(
         &self,
         caller: &Caller,
@@ -66,12 +69,12 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         };
         let is_elevated = centre.check_elevation(&asked.principal, request, &asked.command);
         is_elevated.map_err(|why| Status::failed_precondition(why.to_string()))?;
-        // An island knows none.
+        // Islands have no elevations.
         request.elevation = None;
         Ok(asked)
     }
 
-    /// An island that this node has, or had until the cluster had all of it.
+    /// Returns the status of an island that this node holds or has fully merged.
     fn status(&self, epoch: u64) -> Result<Response<api::IslandStatus>, Status> {
         let kept = self.islands.get(epoch).and_then(|island| self.status_of(&island));
         let status = kept.or_else(|| {
@@ -85,7 +88,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         status.map(Response::new).ok_or_else(unknown)
     }
 
-    /// `island`: the node of one that is not forgotten yet.
+    /// Returns the status of an island whose node this process still holds.
     fn status_of(&self, island: &Node<RT>) -> Option<api::IslandStatus> {
         let (epoch, mut status) = {
             let view = island.state().view();
@@ -181,11 +184,12 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let end = Command::EndIsland(EndIsland { site });
         let end = self.submission(&caller, request, reason, end)?;
         match self.islands.end(&self.node, epoch, end).await {
-            // Front ends go over to the cluster then.
+            // Wait for the merge, because the ingress switches to the cluster once this call
+            // returns.
             Ok(()) if is_front_end => {
                 self.islands.given_back(&self.node, epoch).await.map_err(refusal)?;
             }
-            // The cluster may have all of it.
+            // An unknown island may already be fully merged.
             Ok(()) | Err(IslandError::Unknown) => {}
             Err(error) => return Err(refusal(error)),
         }
@@ -193,7 +197,8 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
     }
 }
 
-/// The last islands that were handed back, by epoch. After a month of a bad line there may be a thousand.
+/// Returns the most recently merged islands, ordered by epoch. A month of an unreliable link can
+/// produce a thousand.
 fn last<'a>(given_back: impl Iterator<Item = &'a GivenBack>) -> Vec<&'a GivenBack> {
     let mut last: Vec<_> = given_back.collect();
     last.sort_by_key(|given| Reverse(given.at));

@@ -1,4 +1,5 @@
-//! Answers of a node that lacks records and finds nothing, or cannot read them: another node may have what is asked for.
+//! Errors for a node whose records are incomplete or unreadable, in which case another node may
+//! have the data.
 
 use std::ops::RangeInclusive;
 
@@ -11,19 +12,19 @@ use crate::node::Node;
 use crate::storage::StorageError;
 use crate::submit::{Answer, answer_to_wire};
 
-/// The answer if another node may know more. Clients go on to the next one.
+/// Error message that makes clients fail over to a node that may have the records.
 pub(super) const ASK_ANOTHER: &str =
     "records of the past are still on their way to this node; ask another";
 
-/// The seconds after which it makes sense to ask this node again.
+/// Seconds after which a retry on this node is worthwhile.
 const AGAIN_AFTER_S: &str = "10";
 
-/// The answer if no other node has the records that this one lacks. `nothing`: the answer without that. None: another node
-/// may know more.
+/// Returns `nothing`, the plain not-found message, with a note that records are missing on every
+/// node. Returns `None` if another node may have the records that this node lacks.
 pub(super) fn found_nowhere<RT: AsyncRuntime>(node: &Node<RT>, nothing: &str) -> Option<String> {
     let (own, heard) = (node.records().lacking(), node.neighbours().lacking_records());
     let others = node.directory().others();
-    // A node that has not answered yet may have everything.
+    // Assume that a node that has not responded yet has all records.
     let others =
         others.iter().map(|(other, _)| heard.get(other).map(Vec::as_slice).unwrap_or_default());
     (!is_elsewhere(&own, others)).then(|| {
@@ -31,7 +32,10 @@ pub(super) fn found_nowhere<RT: AsyncRuntime>(node: &Node<RT>, nothing: &str) ->
     })
 }
 
-/// The error if this node finds nothing. `nothing`: its message if no records are missing. `incomplete`: some may be.
+/// Builds the error for a lookup that found nothing.
+///
+/// `nothing` is the message to use if the records are complete, and `incomplete` indicates that
+/// some may be missing.
 pub(super) fn not_found<RT: AsyncRuntime>(
     node: &Node<RT>,
     nothing: &str,
@@ -46,17 +50,17 @@ pub(super) fn not_found<RT: AsyncRuntime>(
     too_early(ASK_ANOTHER)
 }
 
-/// The error of a node that cannot read its records.
+/// Builds the error for unreadable records.
 pub(super) fn unreadable(error: &StorageError) -> Status {
     match error {
-        // Clients ask again until the index is ready.
+        // Clients retry until the index is ready.
         StorageError::Unindexed { .. } => Status::unavailable(error.to_string()),
         error => too_early(&format!("the records of this node cannot be read: {error}")),
     }
 }
 
-/// The answer to a command that this node has not begun, as it cannot read its records. `nothing_done`: the beginning of
-/// its message.
+/// Builds the answer for a command that was not started because the records are unreadable.
+/// `nothing_done` is the message prefix.
 pub(super) fn not_begun(nothing_done: &str, error: &StorageError) -> Response<api::Answer> {
     let status = unreadable(error);
     let why = format!("{nothing_done}{}", status.message());
@@ -65,27 +69,28 @@ pub(super) fn not_begun(nothing_done: &str, error: &StorageError) -> Response<ap
     answer
 }
 
-/// The error of a node that cannot answer yet.
+/// Builds an `Unavailable` error with a retry delay.
 pub(super) fn too_early(why: &str) -> Status {
     let mut status = Status::unavailable(why);
     ask_later(status.metadata_mut());
     status
 }
 
-/// The answer to a command that this node cannot carry out yet, and has not begun.
+/// Builds the answer for a command that this node cannot execute yet and has not started.
 pub(super) fn not_yet(why: &str) -> Response<api::Answer> {
-    // No leader is named, as it may lack the same records.
+    // Omit the leader hint, since the leader may lack the same records.
     let mut answer = Response::new(answer_to_wire(Answer::unavailable(why, None)));
     ask_later(answer.metadata_mut());
     answer
 }
 
-/// Says in the metadata of an answer that it is too early to ask this node again. If all nodes do, clients give up soon.
+/// Adds a retry delay to response metadata. Clients give up early if every node sends one.
 fn ask_later(metadata: &mut MetadataMap) {
     metadata.insert(proto::RETRY_AFTER, MetadataValue::from_static(AGAIN_AFTER_S));
 }
 
-/// Whether another node may have records that this one lacks, by the log ranges that each of them lacks.
+/// Returns whether another node may have records that this node lacks, given each node's missing
+/// log ranges.
 pub(super) fn is_elsewhere<'a>(
     own: &[RangeInclusive<u64>],
     mut others: impl Iterator<Item = &'a [RangeInclusive<u64>]>,
@@ -96,7 +101,7 @@ pub(super) fn is_elsewhere<'a>(
         };
         !own.iter().all(lacks)
     };
-    // Records that have come since the search are not in its answer.
+    // If nothing is missing now, the records arrived after the search and are not in its result.
     own.is_empty() || others.any(has_some)
 }
 
@@ -105,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_node_is_asked_if_it_may_have_a_part_of_what_is_missing_here() {
+    fn redirects_only_if_another_node_may_have_missing_records() {
         let is_asked = |own: &[RangeInclusive<u64>], others: &[&[RangeInclusive<u64>]]| {
             is_elsewhere(own, others.iter().copied())
         };

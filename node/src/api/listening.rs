@@ -1,10 +1,12 @@
-//! People who want to listen by phone are refused if it does not ring. The state machine knows at which phones agents have
-//! calls. Of all else the front end tells that has called the phone, and this node waits for that.
+//! Rejects monitoring and playback requests if the listener's phone does not ring.
+//!
+//! The state machine knows only which phones are in use by agents. Any other outcome is reported by
+//! the ingress that calls the phone, and this node waits for that report.
 //!
 //! ```text
-//!   overhear, play_recording ──▶ the log ──▶ front end ──▶ phone
+//!   overhear, play_recording ──▶ the log ──▶ ingress ──▶ phone
 //!               ▲                               │
-//!               └─ committed or refused ◀─ `ListenerCalled`
+//!               └─ committed or rejected ◀─ `ListenerCalled`
 //! ```
 
 use std::time::Duration;
@@ -20,13 +22,13 @@ use tonic::Response;
 use super::intake::refused_for;
 use crate::replica::{State, Watch};
 
-/// The time for a front end to tell. Afterwards the answer is that the phone was asked for: it may ring later. Clients ask
-/// another node after a second.
+/// How long to wait for the ingress's report. After that the request succeeds, since the phone may
+/// still ring. Clients fail over to another node after one second.
 const TOLD_WITHIN: Duration = Duration::from_millis(900);
-/// Front ends tell since this version of the rules.
+/// The feature level from which ingresses report the outcome.
 const SINCE: u32 = 4;
 
-/// Somebody who wants to listen.
+/// A pending request to listen by phone.
 pub(super) struct Listening {
     contact: String,
     phone: stored::Phone,
@@ -34,14 +36,16 @@ pub(super) struct Listening {
 }
 
 impl Listening {
-    /// To be called before the command is submitted. None: no front end would tell.
+    /// Starts watching for the outcome; call this before submitting the command. Returns `None` if
+    /// no ingress would report one.
     pub fn new(state: &State, contact: &str, phone: Option<&stored::Phone>) -> Option<Self> {
         let (version, watch) = state.watch(acd::Centre::version);
         let phone = phone.filter(|_| version >= SINCE)?.clone();
         Some(Self { contact: contact.to_owned(), phone, watch })
     }
 
-    /// The answer to the command, once it is known whether the phone rings.
+    /// Waits for the ingress's report and turns `answer` into a rejection if the phone does not
+    /// ring.
     pub async fn outcome<RT: AsyncRuntime>(mut self, answer: Response<Answer>) -> Response<Answer> {
         let Some(answer::Answer::Committed(committed)) = &answer.get_ref().answer else {
             return answer;
@@ -58,7 +62,8 @@ impl Listening {
         }
     }
 
-    /// What the front end tells after the entry that has asked it. None: this node learns no more events.
+    /// Waits for the ingress's report after log index `asked`. Returns `None` if the event stream
+    /// ends.
     async fn told(&mut self, asked: u64) -> Option<ListenerPhone> {
         loop {
             let entry = self.watch.next().await.ok()?;

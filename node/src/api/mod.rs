@@ -1,31 +1,29 @@
-//! The contract with front ends, desktops and operators (`proto/quorumcall/api/v1`), as services of
-//! a node.
+//! The node's gRPC services for ingresses, desktops and operators (`proto/quorumcall/api/v1`).
 //!
 //! ```text
-//!                    ┌─ access: the method's roles, asked of this node's copy of the state ─┐
-//!  client ─TLS─▶ rpc ┤                                                                      ▼
-//!   who: certificate └─ refused: PERMISSION_DENIED                                       a service
-//!   or program's key
+//!                    ┌─ access: check the method's roles against this node's replica ─┐
+//!  client ─TLS─▶ rpc ┤                                                                ▼
+//!   (certificate     └─ rejected: PERMISSION_DENIED                                service
+//!    or API key)
 //!
-//!  Contacts, Work, Administration ─▶ intake ─▶ router ─▶ … the log … ─▶ Answer, when it is applied
-//!  Identities.Issue ──────────────────▶ the same, and then it signs
-//!  Commands                       ─▶ many in flight, the same way (crate::submit)
-//!  Desktop.Session, Ingress.Attach ─▶ as long as their streams are open (crate::streams)
-//!  SignIn                         ─▶ a password or an OpenID provider, and a session in the log
-//!  Islands                        ─▶ a city that is cut off serves its own callers (crate::island)
-//!  Reads, Seat                    ─▶ this node's state: a view, a fork, a page, how old it is
-//!  Boards.Follow                  ─▶ the same, again whenever something has changed
-//!  Watches                        ─▶ events from a token on: files, then the ring
-//!  History                        ─▶ files: what boards showed, and what happened
-//!  grpc.health, grpc.reflection   ─▶ whether it serves, and what
+//!  Contacts, Work, Administration  ─▶ intake ─▶ router ─▶ log ─▶ Answer, once applied
+//!  Identities.Issue                ─▶ the same path, then signs the certificate
+//!  Commands                        ─▶ the same path, pipelined (crate::submit)
+//!  Desktop.Session, Ingress.Attach ─▶ sessions tied to their streams (crate::streams)
+//!  SignIn                          ─▶ password or OpenID login; session recorded in the log
+//!  Islands                         ─▶ island mode for a partitioned site (crate::island)
+//!  Reads, Seat                     ─▶ paginated local state, with its freshness
+//!  Boards.Follow                   ─▶ the same, streamed on every change
+//!  Watches                         ─▶ events from a cursor: files, then the ring buffer
+//!  History                         ─▶ past dashboard snapshots and events, from files
+//!  grpc.health, grpc.reflection    ─▶ health checks and API discovery
 //! ```
 //!
-//! - The gRPC status covers the call itself: the caller's identity and the encoding of the message.
-//!   The outcome of a command is an answer: committed, refused, unavailable or unknown.
-//! - Only committed changes are reported. Besides the sender of a command, only watchers learn of
-//!   it.
-//! - A slow reader costs one message a call: streams are computed as they are read, without a queue
-//!   between the state and the connection.
+//! - The gRPC status describes the call itself, such as authentication and decoding errors. A
+//!   command's outcome is returned as an answer: committed, rejected, unavailable or unknown.
+//! - Only committed changes are reported, to the command's sender and to watchers.
+//! - Streams are computed as they are read, with no queue between the state and the connection, so
+//!   a slow reader costs one message per call.
 
 mod access;
 mod administration;
@@ -108,21 +106,22 @@ use crate::sessions::Sessions;
 use crate::storage::records::RecordStore;
 use crate::streams::Streams;
 
-/// What the services work with.
+/// Dependencies of the API services.
 pub struct Api<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub records: Arc<RecordStore>,
     pub streams: Streams<RT>,
     pub keeper: Arc<dyn Keeper>,
     pub sessions: Sessions<RT>,
-    /// None: the node keeps no islands.
+    /// `None` if the node does not support island mode.
     pub islands: Option<Islands<RT>>,
-    /// The node beside which that of an island runs. None: it is a member of a cluster.
+    /// The host of an island node, or `None` for a cluster member.
     pub beside: Option<Beside>,
 }
 
 impl<RT: AsyncRuntime> Api<RT> {
-    /// Adds the services to others. The [`Access`] in front of them decides who may call them.
+    /// Adds the services to `routes`. Authorisation is left to the [`Access`] gate in front of
+    /// them.
     pub fn add_to(self, routes: Routes) -> Routes {
         let Self { node, records, streams, keeper, sessions, islands, beside } = self;
         let intake = Intake::new(node.router().clone());

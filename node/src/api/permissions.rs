@@ -1,7 +1,6 @@
-//! The access table: for each method the roles that may call it, and what it does for callers with a limit.
+//! The access table: the roles that may call each method, and how it treats scoped callers.
 //!
-//! The state machine checks each command once more, in detail: the table is only the outermost
-//! check.
+//! This is only the outermost check; the state machine authorises each command again in detail.
 
 use std::borrow::Cow;
 
@@ -19,41 +18,42 @@ use crate::replica::State;
 /// The callers that may use a method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
-    /// Callers without a certificate. They may call nothing else.
+    /// Callers without a certificate, who may call no other method.
     Nameless,
-    /// Every caller with a certificate of the cluster.
+    /// Any caller with a cluster certificate.
     Anybody,
-    /// Nodes. The service itself checks at each call that the node is a member with the disk it
-    /// joined with, as a cluster that is not initialised has members already.
+    /// Nodes. The service itself verifies membership and disk incarnation on each call, because an
+    /// uninitialised cluster already has members.
     Nodes,
-    /// Every caller with one of these roles.
+    /// Any caller with one of these roles.
     AnyOf(&'static [Role]),
 }
 
-/// The behaviour of a method for callers who are limited to some teams, queues and sites ([`acd::scope`]).
+/// How a method treats callers scoped to certain teams, queues and sites ([`acd::scope`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Limit {
-    /// Nothing: it is only about what is the caller's own, or says nothing of contacts and agents.
+    /// Scope is irrelevant: the method concerns only the caller's own data, or no contacts or
+    /// agents.
     Own,
-    /// It sends commands. The state machine refuses those that are beyond the limit.
+    /// The method submits commands, and the state machine rejects those that are out of scope.
     Commands,
-    /// It answers with what is within the limit.
+    /// The response is filtered to the caller's scope.
     Within,
-    /// It is refused: what it tells or does is of the whole centre.
+    /// The method is denied because it concerns the whole centre.
     Whole,
 }
 
 const FRONT_ENDS: Rule = Rule::AnyOf(&[Ingress, Gateway]);
-/// Gateways decide when their city serves its own callers; people can do it in their place.
+/// Gateways start and end island mode for their site; operators and admins can also do so.
 const ISLANDERS: Rule = Rule::AnyOf(&[Ingress, Gateway, Operator, Admin]);
 const DESKTOPS: Rule = Rule::AnyOf(&[Agent, Gateway]);
-/// The roles that may read everything but the audit trail.
+/// Roles that may read everything except the audit log.
 pub(super) const READING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
 const READERS: Rule = Rule::AnyOf(READING);
-/// The roles that may read figures, and who is ready: also a screen before which anybody may stand.
+/// Roles that may read statistics and agent availability, including publicly visible wallboards.
 pub(super) const COUNTING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const COUNTERS: Rule = Rule::AnyOf(COUNTING);
-/// The audit trail is for people; gateways do not read it.
+/// Roles that may read the audit log. Gateways are excluded.
 pub(super) const AUDITING: &[Role] = &[Viewer, Supervisor, Operator, Admin];
 const AUDITORS: Rule = Rule::AnyOf(AUDITING);
 const SUPERVISORS: Rule = Rule::AnyOf(&[Supervisor]);
@@ -138,7 +138,7 @@ const RULES: &[(&str, Rule, Limit)] = &[
     ("/quorumcall.api.v1.Reads/GetContact", READERS, Limit::Within),
     ("/quorumcall.api.v1.Reads/ExplainContact", READERS, Limit::Within),
     ("/quorumcall.api.v1.Reads/GetConfiguration", READERS, Limit::Whole),
-    // Agents read the lists that they choose from.
+    // Agents need the reason and disposition codes.
     (
         "/quorumcall.api.v1.Reads/GetRules",
         Rule::AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Gateway]),
@@ -149,7 +149,7 @@ const RULES: &[(&str, Rule, Limit)] = &[
     ("/quorumcall.api.v1.Reads/GetReport", READERS, Limit::Within),
     ("/quorumcall.api.v1.Reads/ListRecords", READERS, Limit::Within),
     ("/quorumcall.api.v1.Reads/ListAgentStates", READERS, Limit::Within),
-    // Whoever is no admin gets references to recordings alone.
+    // Non-admins receive only recording references.
     ("/quorumcall.api.v1.Reads/ListErasures", Rule::AnyOf(&[Admin, Ingress, Gateway]), Limit::Own),
     (
         "/quorumcall.api.v1.Reads/ListWebhooks",
@@ -158,7 +158,7 @@ const RULES: &[(&str, Rule, Limit)] = &[
     ),
     ("/quorumcall.api.v1.Reads/GetDrill", READERS, Limit::Whole),
     ("/quorumcall.api.v1.Reads/ListDrills", READERS, Limit::Within),
-    // The state machine checks who may do it, too.
+    // The state machine also authorises the previewed commands.
     ("/quorumcall.api.v1.Reads/Preview", READERS, Limit::Within),
     ("/quorumcall.api.v1.Seat/GetCard", Rule::AnyOf(&[Agent]), Limit::Own),
     ("/quorumcall.api.v1.Seat/GetDay", Rule::AnyOf(&[Agent]), Limit::Own),
@@ -210,12 +210,12 @@ fn rules(path: &str) -> Option<(Rule, Limit)> {
     RULES.iter().find(|(known, ..)| *known == path).map(|(_, rule, limit)| (*rule, *limit))
 }
 
-/// The rule for a method, by its path. None: the method does not exist.
+/// Returns the rule for a method path, or `None` if the method does not exist.
 pub fn rule(path: &str) -> Option<Rule> {
     rules(path).map(|(rule, _)| rule)
 }
 
-/// Whether a method changes nothing.
+/// Returns whether a method is read-only.
 pub(super) fn only_reads(path: &str) -> bool {
     const SERVICES: [&str; 4] = ["Boards", "History", "Reads", "Watches"];
     let method = path.strip_prefix("/quorumcall.api.v1.");
@@ -225,8 +225,8 @@ pub(super) fn only_reads(path: &str) -> bool {
         || matches!(method, Some("Identities/List" | "Islands/GetIsland"))
 }
 
-/// Whether a method changes the contact centre or its cluster for people. The audit trail records
-/// who did so; the node's log records refused attempts.
+/// Returns whether a method is administrative. The audit log records such calls, and the node logs
+/// denied attempts.
 pub(super) fn is_administration(path: &str) -> bool {
     path.starts_with("/quorumcall.api.v1.Administration/")
         || path == "/quorumcall.api.v1.Backups/Save"
@@ -235,8 +235,8 @@ pub(super) fn is_administration(path: &str) -> bool {
         || path == "/quorumcall.api.v1.Islands/End"
 }
 
-/// Calls that a node answers while a drill cuts it off: its health, the calls that supervise the drill, and what begins and ends an
-/// island.
+/// Returns whether a method stays available while a drill isolates the node: health checks, drill
+/// supervision and island control.
 pub(super) fn passes_a_fence(path: &str) -> bool {
     path == "/quorumcall.peer.v1.Peer/EndDrill"
         || path == "/quorumcall.peer.v1.Peer/DrillService"
@@ -244,12 +244,12 @@ pub(super) fn passes_a_fence(path: &str) -> bool {
         || path.starts_with("/quorumcall.api.v1.Islands/")
 }
 
-/// Whether a caller may continue a stream that began as a call of this method.
+/// Checks that a caller is still authorised for a stream that it opened with this method.
 pub(super) fn may_go_on(state: &State, principal: &PrincipalId, path: &str) -> Result<(), String> {
     may(state.view().centre(), principal, path)
 }
 
-/// Like [`may_go_on`], with a state that the caller holds already.
+/// Like [`may_go_on`], but uses a state that is already locked.
 pub(super) fn may(centre: &Centre, principal: &PrincipalId, path: &str) -> Result<(), String> {
     let (rule, limit) = rules(path).ok_or_else(|| format!("there is no {path} here"))?;
     check(rule, principal, || centre.roles_of(principal))?;
@@ -265,11 +265,12 @@ pub(super) fn may(centre: &Centre, principal: &PrincipalId, path: &str) -> Resul
     }
 }
 
-/// The limit of a caller for what needs one of these roles.
+/// Returns the caller's scope for operations that require one of the `needed` roles.
 ///
 /// # Errors
 ///
-/// The caller has none of them. Roles from groups can end during a call, and their limits with them.
+/// Fails if the caller has none of the roles. Group roles, and their scopes, can expire during a
+/// call.
 pub(super) fn scope_of(
     centre: &Centre,
     principal: &PrincipalId,
@@ -280,8 +281,7 @@ pub(super) fn scope_of(
     Ok(limit.map(Cow::into_owned).unwrap_or_default())
 }
 
-/// Checks a caller against a rule. The error names the roles that are needed and those that the
-/// caller has.
+/// Checks a caller against a rule. The error lists the required and the held roles.
 fn check(rule: Rule, who: &PrincipalId, roles: impl FnOnce() -> Roles) -> Result<(), String> {
     let (needed, held) = match rule {
         Rule::Nameless | Rule::Anybody => return Ok(()),
@@ -311,7 +311,7 @@ mod tests {
     use super::*;
     use crate::api::contract::contract;
 
-    /// The intended table: each method with its roles, of which one is enough. A node has the role
+    /// The expected access table: each method with the roles that permit it. Nodes have the role
     /// `node`.
     const MEANT: &str = include_str!("../../../test-support/permissions");
 
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn every_method_is_for_the_roles_it_was_meant_for_and_no_others() {
+    fn every_method_allows_exactly_the_intended_roles() {
         let meant = meant();
         for method in contract().methods() {
             let needed = meant.get(&**method).unwrap_or_else(|| panic!("{method} is for nobody"));
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn every_rule_is_about_a_method_and_each_has_one() {
+    fn rules_and_methods_match_one_to_one() {
         let methods: BTreeSet<_> = contract().methods().iter().map(|m| &**m).collect();
         let ruled: BTreeSet<_> = RULES.iter().map(|(path, ..)| *path).collect();
         assert_eq!(ruled.len(), RULES.len(), "a method has two rules");
@@ -364,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn callers_with_a_limit_are_refused_what_is_of_the_whole_centre_and_nothing_else() {
+    fn scoped_callers_are_denied_only_centre_wide_methods() {
         let (state, now) = (State::alone(10), LogTime(1_795_420_800_000));
         let [olena, petro] = ["olena", "petro"].map(|who| PrincipalId::new(who).unwrap());
         let must = |command: Command| {
@@ -388,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_has_lost_the_roles_of_their_groups_sees_nothing_and_not_everything() {
+    fn expired_group_roles_fail_closed() {
         let (state, now) = (State::alone(10), LogTime(1_795_420_800_000));
         let [olena, node, vira] =
             ["olena", "node-1", "vira"].map(|who| PrincipalId::new(who).unwrap());
@@ -410,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_only_looks_calls_no_method_that_changes_something() {
+    fn read_only_methods_belong_to_read_only_services() {
         let methods = contract().methods().iter().filter(|method| only_reads(method));
         let services: BTreeSet<_> = methods.filter_map(|method| method.split('/').nth(1)).collect();
         let expected = [
@@ -429,7 +429,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_refused_is_told_what_it_takes_and_what_they_have() {
+    fn denial_lists_required_and_held_roles() {
         let petro = PrincipalId::new("petro").unwrap();
         let refused = |rule, roles: &[Role]| check(rule, &petro, || Roles::of(roles)).unwrap_err();
         assert_eq!(

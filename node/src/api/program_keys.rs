@@ -1,9 +1,9 @@
-//! Keys of programs: a call with a program's secret counts as that program's call, whoever sends
-//! it.
+//! API keys: a call that carries a key's secret is attributed to the key's owner, regardless of who
+//! sends it.
 //!
-//! A gateway forwards the requests of programs over its own connection, each with the program's
-//! secret: `authorization: Bearer qc_…`. The call has the roles of the secret's owner, and none of
-//! the gateway's.
+//! A gateway forwards client requests over its own connection, each with the client's secret in
+//! `authorization: Bearer qc_…`. The call gets the roles of the key's owner and none of the
+//! gateway's.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -28,22 +28,23 @@ use crate::seams::WallClock;
 use crate::sessions::is_secret;
 use crate::submit::Answer;
 
-/// The time for a majority to confirm that a key is still valid, and to record its use. Clients
-/// with five nodes ask another one after 2 s; by then this node has answered from its own state.
+/// Timeout for a quorum to confirm that a key is valid, or to record its use. Clients with five
+/// nodes fail over after 2 s, by which time this node has answered from its local state.
 const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
-/// The interval at which the audit trail records the use of a key: once a shift.
+/// Interval between audit entries for a key in use: once per shift.
 const TELL_EVERY: Duration = Duration::from_secs(12 * 3_600);
-/// The interval after a failed attempt.
+/// Retry interval after a failed audit write.
 const TELL_AGAIN: Duration = Duration::from_secs(60);
-/// Services that only read, also without a majority.
+/// Read-only services, which remain available without a quorum.
 const READS: [&str; 2] = ["/quorumcall.api.v1.Reads/", "/quorumcall.api.v1.History/"];
-/// The only other methods that programs may use.
+/// Additional methods that accept API keys.
 const ALSO: [&str; 2] =
     ["/quorumcall.api.v1.Watches/Watch", "/quorumcall.api.v1.Administration/Configure"];
 
-/// Whether a call with this secret may use a method. With the secret of a session it may use those that
-/// its person may. Programs read, put contacts in, watch, and [register webhooks](is_for_programs); all
-/// other methods are the work of people.
+/// Returns whether a method accepts this kind of secret.
+///
+/// Session secrets are accepted everywhere, subject to the user's roles. API keys may only read,
+/// submit contacts, watch and [register webhooks](is_for_programs).
 pub(super) fn takes_secret(secret: &[u8], path: &str) -> bool {
     is_secret(secret)
         || only_reads(path)
@@ -51,7 +52,7 @@ pub(super) fn takes_secret(secret: &[u8], path: &str) -> bool {
         || ALSO.contains(&path)
 }
 
-/// Whether a program whose owner is an admin may configure this by its key.
+/// Returns whether an admin's API key may submit this configuration command.
 pub(super) fn is_for_programs(command: &stored::ConfigCommand) -> bool {
     matches!(command.command, Some(Command::PutWebhook(_) | Command::DeleteWebhook(_)))
 }
@@ -63,7 +64,7 @@ fn only_reads(path: &str) -> bool {
 pub struct ProgramKeys<RT: AsyncRuntime> {
     node: Node<RT>,
     wall: Arc<dyn WallClock>,
-    /// The keys in use here, and the time of the next audit record.
+    /// The keys used on this node, and when each is next due to be audited.
     told: Mutex<BTreeMap<PublicKey, RT::Instant>>,
 }
 
@@ -72,12 +73,12 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
         Self { node, wall, told: Mutex::default() }
     }
 
-    /// The principal behind a secret.
+    /// Authenticates a secret and returns the key's owner.
     pub(super) async fn owner(&self, secret: &[u8], path: &str) -> Result<Caller, Status> {
         let mut hash = [0; 32];
         hash.copy_from_slice(digest(&SHA256, secret).as_ref());
         let key = PublicKey::of_program(hash);
-        // The node catches up first, as the key may just have been revoked.
+        // Catch up first, because the key may have just been revoked.
         let is_current =
             RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await.is_ok_and(|view| view.is_ok());
         let found = {
@@ -93,9 +94,9 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
             })
         };
         match found {
-            // Without a majority, reads use this node's state, for programs as for people.
+            // Without a quorum, reads fall back to the local state, as they do for users.
             Some((principal, name, may_call)) if is_current || only_reads(path) => {
-                // A refused call does not count as a use.
+                // A denied call does not count as use of the key.
                 if is_current && may_call {
                     self.tell(&key, &principal, &name).await;
                 }
@@ -109,11 +110,11 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
     }
 
     fn told(&self) -> MutexGuard<'_, BTreeMap<PublicKey, RT::Instant>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each update is a single insertion or removal.
         self.told.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records the use of a key in the audit trail, unless this was done recently.
+    /// Records the use of a key in the audit log, unless it was recorded recently.
     async fn tell(&self, key: &PublicKey, principal: &PrincipalId, name: &Label) {
         let now = RT::Instant::now();
         {
@@ -122,7 +123,7 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
                 return;
             }
             told.retain(|_, again| now < *again);
-            // Set before the attempt, as the call may be dropped meanwhile.
+            // Set this before the attempt, because the call may be cancelled.
             told.insert(key.clone(), now + TELL_AGAIN);
         }
         // The longest names leave no room for the prefix.
@@ -157,12 +158,12 @@ mod tests {
     use crate::api::contract::contract;
 
     #[test]
-    fn people_with_a_session_may_call_what_they_may_with_a_certificate() {
+    fn session_secrets_are_accepted_by_all_methods() {
         assert!(contract().methods().iter().all(|method| takes_secret(b"qs_x", method)));
     }
 
     #[test]
-    fn programs_read_put_contacts_in_watch_and_configure_and_call_nothing_else() {
+    fn api_keys_only_read_enqueue_watch_and_configure() {
         let taken = contract().methods().iter().filter(|method| takes_secret(b"qc_x", method));
         let (administration, taken): (Vec<_>, Vec<_>) =
             taken.partition(|method| method.contains(".Administration/"));
@@ -177,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_configure_webhooks_and_nothing_else() {
+    fn api_keys_configure_only_webhooks() {
         let is_taken = |command| is_for_programs(&stored::ConfigCommand { command: Some(command) });
         assert!(is_taken(Command::PutWebhook(PutWebhook::default())));
         assert!(is_taken(Command::DeleteWebhook(DeleteWebhook::default())));

@@ -23,7 +23,7 @@ impl ServerReflection for ReflectionService {
         &self,
         request: Request<Streaming<ServerReflectionRequest>>,
     ) -> Result<Response<Self::ServerReflectionInfoStream>, Status> {
-        // The next question is read once there is room for its answer.
+        // Read the next request only when there is room for its response.
         let answers = stream::unfold(request.into_inner(), |mut questions| async move {
             let question = questions.message().await.transpose()?;
             Some((question.map(answer), questions))

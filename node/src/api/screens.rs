@@ -1,7 +1,7 @@
-//! Saves the content of boards every 10 s, for the timeline.
+//! Stores a dashboard snapshot every 10 s for the timeline.
 //!
-//! Each node saves its own view. A node without a leader saves nothing, as its view may be
-//! outdated, and fetches that period from other nodes later.
+//! Each node stores its own view. A node without a leader stores nothing, since its view may be
+//! stale, and later fetches that period from its peers.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,29 +18,28 @@ use crate::node::Node;
 use crate::storage::records::RecordStore;
 use crate::storage::screens::KeptScreen;
 
-/// The interval between two screens.
+/// Interval between dashboard snapshots.
 const KEEP_EVERY: Duration = Duration::from_secs(10);
-/// The same until the first screen after a start, which shows how things were before anything
-/// happened.
+/// Interval until the first snapshot after startup, kept short to capture the initial state.
 const KEEP_FIRST: Duration = Duration::from_secs(1);
 
-/// Saves screens for as long as it is polled.
+/// Stores dashboard snapshots until the future is dropped.
 pub async fn keep_screens<RT: AsyncRuntime>(node: Node<RT>, records: Arc<RecordStore>) {
     let reads = ReadsService::new(node, records);
-    // Until then, the log repeats moments whose screens were saved before the start.
+    // Wait for log replay to finish; snapshots for that period were stored before the restart.
     reads.node().streams().begun().await;
     let mut every = KEEP_FIRST;
     let mut next = RT::Instant::now() + every;
     loop {
         RT::sleep_until(next).await;
-        // Missed screens are not made up for.
+        // Skip missed ticks rather than catching up.
         let begun = RT::Instant::now().max(next);
         match look(&reads).await {
             Ok(Some(screen)) => {
                 every = KEEP_EVERY;
                 keep(&reads, screen).await;
             }
-            // An outdated view is not saved.
+            // Do not store a stale view.
             Ok(None) => {}
             Err(why) => tracing::debug!(%why, "a screen is left out"),
         }
@@ -48,7 +47,7 @@ pub async fn keep_screens<RT: AsyncRuntime>(node: Node<RT>, records: Arc<RecordS
     }
 }
 
-/// The current screen. None: this node's view is outdated.
+/// Returns the current dashboard snapshot, or `None` if this node's view is stale.
 async fn look<RT: AsyncRuntime>(reads: &ReadsService<RT>) -> Result<Option<api::Screen>, Status> {
     let looked = reads.look(
         Viewer::Unlimited,

@@ -1,8 +1,8 @@
-//! Filters records and events by the caller's limit.
+//! Filters records and events by the caller's scope.
 //!
-//! A contact belongs to each queue that it was in, to each agent who answered it, and to each site that counts it. The
-//! present state tells who is in which team. Callers must not hold a view of the state meanwhile: a view that waits for
-//! another one can wait for ever.
+//! A contact belongs to every queue it was in, every agent who answered it and every site that
+//! counts it. Team membership comes from the current state. Callers must not hold a view of the
+//! state, because taking a second view can deadlock.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -21,18 +21,18 @@ use super::permissions::{AUDITING, scope_of};
 use crate::replica::State;
 use crate::storage::records::RecordStore;
 
-/// The most contacts that are remembered.
+/// Maximum number of cached scope decisions for contacts.
 const KNOWN_MAX: usize = 10_000;
 
-/// Whether a queue is within a limit, by its id as text.
+/// Returns whether the queue with this id is in scope.
 pub(super) fn has_queue(scope: &Scope, id: &str) -> bool {
     QueueId::new(id).is_ok_and(|id| scope.has_queue(&id))
 }
 
-/// The part of the centre that a principal sees.
+/// The part of the centre that a principal may see.
 pub(super) struct Sight {
     scope: Scope,
-    /// Whether it has the audit trail.
+    /// Whether the principal may see the audit log.
     audits: bool,
     state: State,
 }
@@ -42,7 +42,8 @@ impl Sight {
         Self { scope: scope.clone(), audits: scope.is_everything(), state: state.clone() }
     }
 
-    /// The part that a principal sees by one of these roles. The error says why there is none.
+    /// Returns what a principal may see through any of the `needed` roles, or the reason for
+    /// denial.
     pub fn of(
         principal: &PrincipalId,
         needed: &'static [Role],
@@ -52,14 +53,14 @@ impl Sight {
         let scope = scope_of(view.centre(), principal, needed)?;
         let auditor = scope_of(view.centre(), principal, AUDITING);
         let audits = match view.centre().version() {
-            // As in the releases with these rules.
+            // Keep the behaviour of the releases at these feature levels.
             ..4 => scope.is_everything(),
             _ => auditor.is_ok_and(|scope| scope.is_everything()),
         };
         Ok(Self { scope, audits, state: state.clone() })
     }
 
-    /// Whether all of these are told as they are.
+    /// Returns whether all of `events` may be sent unfiltered.
     pub fn has_all(&self, events: &[Event]) -> bool {
         let is_act = |event: &Event| matches!(event, Event::Audit(_));
         self.scope.is_everything() && (self.audits || !events.iter().any(is_act))
@@ -69,7 +70,7 @@ impl Sight {
         &self.scope
     }
 
-    /// Whether the record of a contact is within the limit.
+    /// Returns whether a contact record is in scope.
     pub fn has_record(&self, record: &ContactRecord) -> bool {
         self.scope.is_everything()
             || record.queues().into_iter().any(|queue| self.scope.has_queue(queue))
@@ -77,8 +78,8 @@ impl Sight {
             || leads_one(&self.scope, self.state.view().centre(), record.agents().into_iter())
     }
 
-    /// A record that is within the limit, as it is told. A question to a colleague names the customer whom it is about, who
-    /// may be beyond the limit.
+    /// Redacts an in-scope record for the caller. A consultation names the customer it is about,
+    /// who may be out of scope.
     pub fn told(&self, record: &ContactRecord) -> ContactRecord {
         let mut told = record.clone();
         if !self.scope.is_everything() {
@@ -87,19 +88,20 @@ impl Sight {
         told
     }
 
-    /// Whether an agent is within the limit with all that they do. Who has left the roster is not.
+    /// Returns whether an agent and all of the agent's work are in scope. Deleted agents are
+    /// outside any limited scope.
     pub fn leads(&self, agent: &AgentId) -> bool {
         self.scope.is_everything()
             || leads_one(&self.scope, self.state.view().centre(), [agent].into_iter())
     }
 
-    /// Whether an agent is within the limit. Who has left the roster is not.
+    /// Returns whether an agent is in scope. Deleted agents are outside any limited scope.
     pub fn has_agent(&self, agent: &AgentId) -> bool {
         self.scope.is_everything()
             || self.state.view().centre().agent(agent).is_some_and(|it| self.scope.has_agent(it))
     }
 
-    /// Whether a contact is, or was, within the limit. None: it is not live.
+    /// Returns whether a live contact is or was in scope, or `None` if the contact is not live.
     pub fn has_live(&self, contact: &ContactId) -> Option<bool> {
         let view = self.state.view();
         let centre = view.centre();
@@ -107,7 +109,7 @@ impl Sight {
     }
 }
 
-/// Whether a live contact is, or was, within a limit.
+/// Returns whether a live contact is or was in `scope`.
 pub(super) fn has_live(scope: &Scope, centre: &Centre, contact: &Contact) -> bool {
     let way = &contact.way;
     centre.covers(scope, contact)
@@ -125,11 +127,11 @@ fn leads_one<'a>(
     agents.any(|agent| centre.agent(agent).is_some_and(|agent| scope.leads(agent)))
 }
 
-/// Chooses the events that somebody with a limit sees. Reads records: for blocking threads.
+/// Filters events for a scoped caller. Reads records, so it must run on a blocking thread.
 pub(super) struct Choice {
     sight: Sight,
     records: Arc<RecordStore>,
-    /// Closed contacts, and whether they were within the limit.
+    /// Caches whether each closed contact was in scope.
     known: BTreeMap<ContactId, bool>,
     looked_up: usize,
 }
@@ -139,7 +141,7 @@ impl Choice {
         Self { sight, records, known: BTreeMap::new(), looked_up: 0 }
     }
 
-    /// The number of contacts whose records had to be found.
+    /// Returns the number of contacts whose records had to be looked up.
     pub fn looked_up(&self) -> usize {
         self.looked_up
     }
@@ -158,7 +160,7 @@ impl Choice {
             Event::Config { kind: ObjectKind::Agent, id, .. } => {
                 AgentId::new(id).is_ok_and(|agent| self.sight.has_agent(&agent))
             }
-            // How nodes and cities are is no secret.
+            // Node and site health is visible to every scope.
             Event::Site { .. }
             | Event::NodeAdded { .. }
             | Event::NodeRoleChanged { .. }
@@ -171,7 +173,7 @@ impl Choice {
             | Event::Diverged { .. }
             | Event::VersionRaised { .. }
             | Event::VersionUnknown { .. } => true,
-            // These are of the whole centre.
+            // Centre-wide events.
             Event::Config { .. }
             | Event::DrainDeadline { .. }
             | Event::DrillStarted { .. }
@@ -184,7 +186,7 @@ impl Choice {
         }
     }
 
-    /// An event that is within the limit, as it is told.
+    /// Redacts an in-scope event for the caller.
     pub fn told<'a>(&self, event: &'a Event) -> Cow<'a, Event> {
         match event {
             Event::Contact { contact, what: ContactEvent::Closed(record) }
@@ -211,7 +213,7 @@ impl Choice {
         }
         self.looked_up += 1;
         let recent = self.sight.state.recent_of_contact(contact);
-        // What cannot be read is not told.
+        // Fail closed if the records cannot be read.
         let on_disk = self.records.contact(contact).unwrap_or_default();
         let is_within = recent.iter().chain(&on_disk).any(|logged| match &logged.record {
             Record::Contact(record) => self.sight.has_record(record),
@@ -237,7 +239,7 @@ mod tests {
     use crate::storage::records::tests::contact;
 
     #[test]
-    fn whoever_is_limited_is_not_told_whom_a_question_to_a_colleague_is_about() {
+    fn scoped_caller_does_not_see_customer_of_consultation() {
         let asked = ContactRecord {
             consult_of: Some(ContactId::new("call").unwrap()),
             about: Attributes::default().behind("customer", "+380441234567").unwrap(),

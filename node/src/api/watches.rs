@@ -1,9 +1,9 @@
-//! Event subscriptions, from a token on.
+//! The `Watches` service: event subscriptions that resume from a token.
 //!
-//! A watch is a position in the node's ring of events, and is read only when the connection has
-//! room. A slow reader costs one position and one message. When the ring has moved on, the watch
-//! reads the files of events, a block at a time, until it has caught up. If the files no longer
-//! have the position either, the watcher is told so.
+//! A watch is a cursor into the node's event ring buffer and is read only when the connection has
+//! capacity, so a slow reader costs one cursor and one message. A watch that falls behind the ring
+//! reads the event files block by block until it has caught up. If the files no longer cover its
+//! cursor either, the watch ends as compacted.
 
 use std::cell::LazyCell;
 use std::collections::VecDeque;
@@ -33,15 +33,15 @@ use crate::replica::{Ended, State, Token, Watch};
 use crate::storage::events::{EntryEvents, EventStore, Gone, names_one};
 use crate::storage::records::{Forgotten, RecordStore};
 
-/// Bytes of events in one message; a single event may be larger. Flushing a queue puts 100,000
-/// events into one entry, and clients accept 4 MiB by default.
+/// Target size of the events in one message, in bytes; a single event may be larger. Flushing a
+/// queue can put 100,000 events into one entry, and clients accept 4 MiB by default.
 const MESSAGE_BYTES: usize = 256 << 10;
-/// Interval, by log time, at which a watcher with a limit gets the position while there are no events for it. Events are
-/// deleted after a time, and a watcher that returns with an older position has to start again.
+/// Interval, in log time, at which a scoped watcher with no matching events is sent the cursor.
+/// Events expire, and a watcher that resumes from an expired cursor has to start over.
 const PLACE_EVERY: Millis = Millis::seconds(10);
 /// The method's path in the access table.
 const WATCH: &str = "/quorumcall.api.v1.Watches/Watch";
-/// Kinds in one filter, which may repeat.
+/// Maximum number of kinds in a filter, including duplicates.
 const KINDS_MAX: usize = 64;
 
 pub(super) struct WatchesService<RT: AsyncRuntime>(
@@ -101,7 +101,7 @@ impl<RT: AsyncRuntime> Watches for WatchesService<RT> {
 }
 
 impl<RT: AsyncRuntime> WatchesService<RT> {
-    /// The first place after which this node has all events.
+    /// Returns the earliest cursor after which this node has all events.
     fn first(&self) -> Token {
         let now = self.0.state().watch(|_| ()).1.token();
         let kept = self.0.events().kept_after();
@@ -137,11 +137,11 @@ impl<RT: AsyncRuntime> Next<RT> {
     }
 }
 
-/// The reasons why an open watch ends.
+/// Why an open watch ends.
 enum Stop {
     /// No further event can be sent.
     Ended(Ended),
-    /// The watcher has lost the role.
+    /// The watcher is no longer authorised.
     Dismissed(String),
 }
 
@@ -149,24 +149,24 @@ enum Stop {
 struct Telling<RT> {
     principal: PrincipalId,
     state: State,
-    /// The position after the last entry that was read, from the ring or from files.
+    /// The cursor after the last entry read from the ring or from files.
     watch: Watch,
     events: Arc<EventStore>,
     records: Arc<RecordStore>,
-    /// Entries from files that are sent next.
+    /// Entries read from files and not yet sent.
     read: VecDeque<Arc<EntryEvents>>,
     kinds: Kinds,
-    /// The last entry that was sent completely, or of which a watcher with a limit sees nothing.
+    /// The last entry that was sent completely or is entirely out of the watcher's scope.
     told: Token,
     /// Log time of the last message.
     heard: LogTime,
-    /// The entry in progress, and how many of its events were checked.
+    /// The partially sent entry and the number of its events already processed.
     entry: Option<(Arc<EntryEvents>, usize)>,
     runtime: PhantomData<fn() -> RT>,
 }
 
 impl<RT: AsyncRuntime> Telling<RT> {
-    /// The next entry, from the ring or from files.
+    /// Returns the next entry, from the ring or from files.
     async fn next_entry(&mut self) -> Result<Arc<EntryEvents>, Ended> {
         loop {
             if let Some(entry) = self.read.pop_front() {
@@ -180,12 +180,13 @@ impl<RT: AsyncRuntime> Telling<RT> {
         }
     }
 
-    /// Reads events that the ring no longer has.
+    /// Reads from files the events that the ring no longer holds.
     async fn read_on(&mut self) -> Result<(), Ended> {
         let at = self.watch.token();
-        // A token from another history of the cluster says nothing about this one.
+        // A token from another epoch is meaningless in this one.
         self.state.watch_behind(at).ok_or(Ended::Compacted)?;
-        // Taken before the read: files and their queue have everything up to here.
+        // Capture this before reading: the files and their write queue cover everything up to this
+        // index.
         let applied = self.state.last_applied();
         let events = self.events.clone();
         let read = RT::spawn_blocking(move || events.after(at.index)).await;
@@ -197,7 +198,7 @@ impl<RT: AsyncRuntime> Telling<RT> {
         Ok(())
     }
 
-    /// The next message, with at least one event, or with a new position alone.
+    /// Returns the next message, which holds at least one event or just a new cursor.
     async fn next(&mut self) -> Result<api::WatchResponse, Stop> {
         loop {
             let (entry, from) = match self.entry.take() {
@@ -236,9 +237,10 @@ impl<RT: AsyncRuntime> Telling<RT> {
         }
     }
 
-    /// An entry without the events that are not for the watcher. None: there are no others.
+    /// Filters an entry to the events that the watcher may see. Returns `None` if none remain.
     async fn within(&self, entry: Arc<EntryEvents>) -> Result<Option<Arc<EntryEvents>>, Stop> {
-        // The role may have been withdrawn by this entry, or have ended since the last one.
+        // Recheck the role: this entry may have revoked it, or it may have expired since the last
+        // entry.
         let sight = Sight::of(&self.principal, READING, &self.state).map_err(Stop::Dismissed)?;
         if sight.has_all(&entry.events) {
             return Ok(Some(entry));
@@ -256,8 +258,8 @@ impl<RT: AsyncRuntime> Telling<RT> {
         chosen.await.map_err(|_| Stop::Ended(Ended::Closed))
     }
 
-    /// The next events for one message, and the position up to which events were checked: the next
-    /// event to be sent, or the end.
+    /// Returns the events for one message, and the offset of the next event to send or the end of
+    /// the entry.
     fn events(&self, entry: &EntryEvents, from: usize) -> (Vec<proto::stored::v1::Event>, usize) {
         let mut told = Vec::new();
         let mut bytes = 0;
@@ -294,12 +296,12 @@ fn over(token: Token, why: Ended) -> api::WatchResponse {
     message(token, News::Ended(Over { why: why.into() }))
 }
 
-/// A set of kinds of events.
+/// A set of event kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Kinds(u32);
 
 impl Kinds {
-    /// An empty list means all kinds.
+    /// Parses a filter. An empty list selects all kinds.
     pub(super) fn parse(kinds: &[i32]) -> Result<Self, Status> {
         if kinds.is_empty() {
             return Ok(Self(u32::MAX));
@@ -318,7 +320,7 @@ impl Kinds {
         })
     }
 
-    /// Whether events of these kinds may name customers.
+    /// Returns whether events of these kinds can contain customer data.
     pub(super) fn name_customers(self) -> bool {
         self.0 & 1 << Kind::Contact as u32 != 0
     }

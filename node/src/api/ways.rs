@@ -1,10 +1,10 @@
-//! The whole ways of contacts.
+//! Reassembles complete contact histories.
 //!
 //! ```text
-//! passage ─▶ passage ─▶ … ─▶ the last moments, in the contact's own record or in the state
+//! history chunk ─▶ history chunk ─▶ … ─▶ latest events, in the contact's record or in the state
 //! ```
 //!
-//! Only few ways are so long. The others cost nothing here.
+//! Few histories are long enough to have chunks; the others need no lookups.
 
 use std::ops::ControlFlow;
 
@@ -16,20 +16,22 @@ use acd::way::{Happened, Moment, Passage, Passages};
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, Query, RecordStore};
 
-/// The most moments of passages in an answer: some 300 KB. For the rest of a longer way stands their number.
+/// Maximum number of events from history chunks per response, about 300 KB. Any excess is replaced
+/// by a count.
 pub(super) const PASSED_TOLD_MAX: usize = 10_000;
-/// Passages that are read at once.
+/// Number of history chunks read per page.
 const AT_ONCE: usize = 100;
 
-/// The passages on the ways of contacts, from the disk and from memory.
+/// Reads history chunks from disk and from memory.
 pub(super) struct Ways<'a> {
     records: &'a RecordStore,
-    /// Some of these are also on the disk.
+    /// Recent history chunks, some of which may also be on disk.
     recent: Vec<&'a LoggedRecord>,
 }
 
 impl<'a> Ways<'a> {
-    /// `recent`: the last records, which must be taken before the disk is read.
+    /// Creates a reader. `recent` holds the latest records and must be fetched before the disk is
+    /// read.
     pub fn new(
         records: &'a RecordStore,
         recent: impl IntoIterator<Item = &'a LoggedRecord>,
@@ -38,12 +40,14 @@ impl<'a> Ways<'a> {
         Self { records, recent: recent.collect() }
     }
 
-    /// Passes the passages of a contact that were recorded since a time to `see`, in their order, until it breaks.
-    /// `arrived`: ids are used again.
+    /// Calls `see` in order, until it breaks, on a contact's history chunks recorded from `since`
+    /// onwards.
+    ///
+    /// `arrived` disambiguates reused contact ids.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::find`]. Damaged records are left out.
+    /// Returns any error from [`RecordStore::find`]. Damaged records are skipped.
     pub fn passages(
         &self,
         (contact, arrived): (&ContactId, LogTime),
@@ -82,11 +86,12 @@ impl<'a> Ways<'a> {
         Ok(())
     }
 
-    /// A way from the arrival on. `room`: how many moments of passages the answer has room for.
+    /// Returns a contact's complete history. `room` is the response's remaining budget of chunk
+    /// events, and is reduced accordingly.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::find`].
+    /// Returns any error from [`RecordStore::find`].
     pub fn whole(
         &self,
         contact: (&ContactId, LogTime),
@@ -98,7 +103,7 @@ impl<'a> Ways<'a> {
         let (mut whole, mut told) = (Vec::new(), 0);
         self.passages(contact, contact.1, |passage| {
             let (earlier, moments) = (passage.earlier, &passage.moments);
-            // The contact may have gone on since its state was read.
+            // More chunks may have been recorded since the contact's state was read.
             if earlier >= passed.moments || moments.len() > *room {
                 return ControlFlow::Break(());
             }
@@ -113,11 +118,11 @@ impl<'a> Ways<'a> {
         Ok(whole)
     }
 
-    /// Puts the whole way into the record of a contact.
+    /// Replaces the history in a contact's record with the complete history.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::find`].
+    /// Returns any error from [`RecordStore::find`].
     pub fn complete(
         &self,
         record: &mut ContactRecord,
@@ -131,13 +136,13 @@ impl<'a> Ways<'a> {
     }
 }
 
-/// Adds to the way of a closed contact that an agent, who had passed it on, wrapped up at a later time.
+/// Appends to a closed contact's history the later wrap-up of an agent who had transferred it.
 pub(super) fn note_wrap_up(record: &mut ContactRecord, agent: &AgentId, at: LogTime) {
     let after = at.since(record.arrived);
     record.way.push(Moment { after, what: Happened::WrappedUp(agent.clone()) });
 }
 
-/// A placeholder for moments that are left out, before the next one that is not.
+/// Returns a placeholder for `count` omitted events, timed at the first event of `next`.
 fn missing(count: u32, next: &[Moment]) -> Option<Moment> {
     let after = next.first()?.after;
     (count > 0).then_some(Moment { after, what: Happened::LeftOut(count) })
@@ -156,7 +161,7 @@ mod tests {
     use crate::storage::records::tests::contact;
     use crate::storage::records::tests::passages::{passage, passed};
 
-    /// Moments of a way on which something happens each second.
+    /// Returns a history with one event per second.
     fn moments(from: u32, to: u32) -> Vec<Moment> {
         let moment = |second: u32| {
             let plain = if second.is_multiple_of(2) { Plain::Held } else { Plain::Retrieved };
@@ -165,7 +170,7 @@ mod tests {
         (from..to).map(moment).collect()
     }
 
-    /// The n-th passage, in an entry of its own.
+    /// Returns the `n`th history chunk, in its own log entry.
     fn recorded(n: u32) -> LoggedRecord {
         let record = passage(&contact(7), 10 * n, moments(10 * n, 10 * n + 10));
         let index = u64::from(n) + 1;
@@ -173,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_way_is_told_whole_whatever_is_on_disk_and_with_the_number_of_what_is_nowhere() {
+    fn history_is_reassembled_with_placeholders_for_gaps() {
         let all: Vec<_> = (0..4).map(recorded).collect();
         let closed = ContactRecord { passages: passed(40), way: moments(40, 45), ..contact(7) };
         let told = |on_disk: &[LoggedRecord], recent: &[LoggedRecord], mut room: usize| {
@@ -187,7 +192,7 @@ mod tests {
             told.way
         };
         for on_disk in 0..=all.len() {
-            // Some are in both.
+            // Some chunks are both on disk and in memory.
             let recent = &all[on_disk.saturating_sub(1)..];
             assert_eq!(told(&all[..on_disk], recent, 40), moments(0, 45), "{on_disk}");
         }

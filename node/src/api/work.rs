@@ -1,4 +1,4 @@
-//! Agents' actions on contacts, one call at a time.
+//! The `Work` service: unary calls for agents' actions on contacts.
 
 use acd::rejection::Rejection;
 use openraft_rt::AsyncRuntime;
@@ -14,7 +14,7 @@ use tonic::{Request, Response, Status};
 
 use super::intake::{Intake, caller, commands, refused, refused_for};
 
-/// The metadata in which an agent names the session: its epoch, in decimal digits.
+/// Metadata key for the agent's session epoch, in decimal.
 pub const SESSION: &str = "quorumcall-session";
 
 pub(super) struct WorkService<RT: AsyncRuntime> {

@@ -1,4 +1,4 @@
-//! The cost of an answer, measured on an otherwise idle machine.
+//! Benchmark of a dashboard response. Run it on an otherwise idle machine.
 
 #![allow(clippy::disallowed_methods, reason = "it takes the time of this machine")]
 
@@ -28,7 +28,7 @@ fn enqueue(contact: String, queue: QueueId) -> Command {
     ContactCommand::Enqueue(enqueue).into()
 }
 
-/// A centre with ready agents for the first queue, and waiting contacts in the others.
+/// Creates a centre with ready agents in the first queue and waiting contacts in the others.
 fn centre() -> Centre {
     let mut centre = Centre::new();
     let (label, site) = (|text: &str| Label::new(text).unwrap(), SiteId::new("kyiv").unwrap());
@@ -81,7 +81,7 @@ fn centre() -> Centre {
     centre
 }
 
-/// Times the parts of an answer. Run it with `--ignored --nocapture`.
+/// Times each phase of a response. Run with `--ignored --nocapture`.
 #[test]
 #[ignore = "a measurement"]
 fn the_cost_of_an_answer() {

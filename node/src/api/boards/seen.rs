@@ -1,4 +1,4 @@
-//! What a board has shown: the next answer is due when that has changed.
+//! Change detection for dashboard streams.
 
 use std::pin::pin;
 
@@ -12,7 +12,7 @@ use super::CHANGED_EVERY;
 use crate::node::{Node, Role};
 use crate::raft::NodeId;
 
-/// A version of the data on boards. A different value means a change.
+/// A version of the dashboard data, compared to detect changes.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Seen {
     state: Version,
@@ -25,17 +25,18 @@ pub(super) struct Seen {
 /// A version of the replicated state.
 #[derive(Clone, PartialEq, Eq)]
 enum Version {
-    /// Its last entry.
+    /// The index of the last applied entry.
     Whole(u64),
-    /// What patient viewers are told at once.
+    /// Only the data that `patient` clients receive immediately.
     Urgent(Urgent),
 }
 
 #[derive(Clone, PartialEq, Eq)]
 struct Urgent {
-    /// Alarms, and whether each is critical. Their texts have numbers, which change all the time.
+    /// Each alarm and whether it is critical. Alarm texts are omitted because their numbers change
+    /// constantly.
     alarms: Vec<(AlarmId, bool)>,
-    /// The state of each city, and whether it is silent.
+    /// Each site's state and whether it is unreachable.
     sites: Vec<(SiteState, bool)>,
 }
 
@@ -63,20 +64,21 @@ impl Seen {
         }
     }
 
-    /// Returns when the data has changed.
+    /// Waits until the data differs from this version.
     pub(super) async fn until_changed<RT: AsyncRuntime>(&self, node: &Node<RT>) {
         let is_patient = matches!(self.state, Version::Urgent(_));
         loop {
             let looked = RT::Instant::now();
-            // Subscribed before the check, so that no change is missed.
+            // Subscribe before checking, so that no change is missed.
             let applied = pin!(node.state().next_applied());
             if Self::now(node, is_patient) != *self {
                 return;
             }
-            // The loss of the leader is in no entry.
+            // Also poll, because losing the leader produces no log entry.
             RT::select2(applied, pin!(RT::sleep(CHANGED_EVERY))).await;
             if is_patient && !node.state().is_closed() {
-                // Nothing is applied during a look, and entries can come by the thousand.
+                // Throttle: each check blocks the apply loop, and entries can arrive by the
+                // thousand.
                 RT::sleep_until(looked + CHANGED_EVERY).await;
             }
         }
@@ -100,7 +102,7 @@ mod tests {
     use crate::replica::State;
 
     #[test]
-    fn alarms_and_the_state_of_cities_do_not_wait_and_numbers_do() {
+    fn alarms_and_site_states_are_urgent_but_counters_are_not() {
         let (state, now) = (State::alone(10), LogTime(1_795_420_800_000));
         let label = |text: &str| Label::new(text).unwrap();
         let (site, queue) = (SiteId::new("kyiv").unwrap(), QueueId::new("billing").unwrap());

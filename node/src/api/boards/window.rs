@@ -1,4 +1,4 @@
-//! The rows of a board.
+//! Filtering, sorting and pagination of dashboard rows.
 
 use std::cmp::{Ordering, Reverse};
 
@@ -32,7 +32,7 @@ pub(super) enum Window {
         descending: bool,
         part: Part,
     },
-    /// Waiting contacts of a queue that have these words, and whose ids contain this text.
+    /// A queue's waiting contacts that match `words` and whose ids contain `text`.
     Contacts {
         queue: QueueId,
         words: Words,
@@ -43,20 +43,20 @@ pub(super) enum Window {
     },
 }
 
-/// A range of a list.
+/// The requested range of rows.
 #[derive(Clone, Copy)]
 pub(super) struct Part {
     skip: usize,
     size: usize,
 }
 
-/// The rows to show: agents or contacts.
+/// One page of agents or contacts.
 #[derive(Default)]
 pub(super) struct Page<'a> {
     pub(super) agents: Vec<&'a Agent>,
-    /// Each with its number among all waiting contacts of the queue.
+    /// Contacts with their queue positions.
     pub(super) contacts: Vec<(u64, &'a Contact)>,
-    /// The length of the list.
+    /// The total number of matching rows.
     pub(super) total: usize,
     /// The number of rows before the page.
     pub(super) skipped: usize,
@@ -67,8 +67,8 @@ impl Part {
         Ok(Self { skip: usize::try_from(skip).unwrap_or(usize::MAX), size: page_rows(size)? })
     }
 
-    /// Cuts the page out of all rows, and returns it with the total and the number of rows before
-    /// it. A range beyond the end shows the last page.
+    /// Sorts `rows` and returns the page, the total row count and the page's offset. A range past
+    /// the end yields the last page.
     fn take<R>(self, rows: Vec<R>, order: impl Fn(&R, &R) -> Ordering) -> (Vec<R>, usize, usize) {
         let total = rows.len();
         let end = total.saturating_sub(self.size);
@@ -102,7 +102,8 @@ impl Window {
         }
     }
 
-    /// The contacts of which a page must know why they wait, as the filter may ask for it. None: it does not.
+    /// Returns the contacts whose exclusion reasons the filter may match, or `None` if there is no
+    /// word filter.
     pub(super) fn to_explain<'a>(
         &'a self,
         board: &'a Board,
@@ -113,7 +114,7 @@ impl Window {
         }
     }
 
-    /// The current rows within a limit. Costs a scan of all agents or contacts.
+    /// Returns the current page of rows within `scope`. Scans all agents or contacts.
     pub(super) fn page<'a>(
         &'a self,
         board: &'a Board,
@@ -164,7 +165,7 @@ impl Window {
     }
 }
 
-/// The customers who wait in a queue.
+/// Returns the customer contacts waiting in a queue.
 fn waiting<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a Contact> {
     board.customers().filter(move |contact| {
         matches!(contact.stage, Stage::Queued | Stage::Stranded { .. })
@@ -172,7 +173,7 @@ fn waiting<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a
     })
 }
 
-/// Whether a waiting contact has the words in what a list shows.
+/// Returns whether the displayed fields of a waiting contact match `words`.
 fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &Words) -> bool {
     let excluded = why.of(board, contact).unwrap_or_default();
     let rules = || excluded.keys();
@@ -185,18 +186,18 @@ fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &Words) 
     words.are_in(&texts, &kinds)
 }
 
-/// The order of this number.
+/// Parses a sort order from its protobuf value.
 fn parse_order<O: TryFrom<i32>>(order: i32) -> Result<O, Status> {
     O::try_from(order).map_err(|_| {
         Status::invalid_argument(format!("order {order} of rows is unknown to this version"))
     })
 }
 
-/// The number of each of some places among all, from 1.
+/// Returns the 1-based rank of each of `places` among `all`.
 fn numbers<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64> {
     let mut sorted = places.to_vec();
     sorted.sort_unstable();
-    // For each place, how many of all lie between it and the one before it.
+    // For each position, count the elements of `all` between it and its predecessor.
     let mut between = vec![0; sorted.len() + 1];
     for place in all {
         between[sorted.partition_point(|known| *known <= place)] += 1;
@@ -210,21 +211,22 @@ fn numbers<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64
     places.iter().map(|place| numbers[sorted.partition_point(|known| known < place)]).collect()
 }
 
-/// The sort key of a row, computed once: an agent's activity costs a look at each contact.
+/// A row's sort key, precomputed because deriving an agent's activity inspects each of the agent's
+/// contacts.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum SortKey<'a> {
-    /// All are equal.
+    /// All rows compare equal.
     Nothing,
     Text(&'a str),
     Name(CollationKey),
     Doing(Doing, LogTime),
     Time(LogTime),
     Kind(Channel),
-    /// The largest comes first.
+    /// Sorts in descending order.
     Most(Reverse<u32>),
 }
 
-/// The sort key of a waiting contact. Places decide between equal keys.
+/// Returns the sort key of a waiting contact. Ties are broken by queue position.
 fn contact_key<'a>(board: &'a Board, order: ContactOrder, contact: &'a Contact) -> SortKey<'a> {
     match order {
         ContactOrder::Unspecified => SortKey::Nothing,
@@ -237,7 +239,7 @@ fn contact_key<'a>(board: &'a Board, order: ContactOrder, contact: &'a Contact) 
     }
 }
 
-/// The sort key of an agent within a limit. Ids decide between equal keys.
+/// Returns the sort key of an agent as seen within `scope`. Ties are broken by id.
 fn sort_key<'a>(
     board: &'a Board,
     scope: &Scope,
@@ -254,7 +256,7 @@ fn sort_key<'a>(
         }
         AgentOrder::Since => SortKey::Time(board.doing(agent).1),
         AgentOrder::Contacts => SortKey::Most(Reverse(contacts(agent))),
-        // Counters are only for whoever leads the agent.
+        // Counters are visible only to the agent's supervisors.
         AgentOrder::LetRing if !scope.leads(agent) => SortKey::Most(Reverse(0)),
         AgentOrder::LetRing => SortKey::Most(Reverse(board.let_ring(agent))),
         AgentOrder::Queues => {
@@ -277,7 +279,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_list_that_got_shorter_is_shown_to_its_end() {
+    fn offset_past_end_returns_last_page() {
         let take = |skip, size, total: u32| {
             let part = Part::parse(skip, size).unwrap();
             part.take((0..total).rev().collect(), u32::cmp)
@@ -290,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_has_its_number_among_all_whatever_is_left_out() {
+    fn rank_is_relative_to_unfiltered_list() {
         let all = [40, 10, 30, 20, 50];
         assert_eq!(numbers(all.into_iter(), &[20, 50]), [2, 5]);
         assert_eq!(numbers(all.into_iter(), &[50, 10, 30]), [5, 1, 3], "in any order");

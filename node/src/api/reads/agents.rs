@@ -1,4 +1,4 @@
-//! Agents.
+//! Agent queries.
 
 use acd::agent::{Agent, Presence};
 use acd::board::{AgentRow, Board, Doing, Work};
@@ -35,12 +35,12 @@ pub(in crate::api) struct Filter {
     skill: Option<SkillId>,
     text: Sought,
     words: Words,
-    /// Only agents who serve other queues for a while.
+    /// Whether to include only agents with a temporary queue assignment.
     moved: bool,
 }
 
 impl Filter {
-    /// The filter of a board's window.
+    /// Builds the filter for a dashboard window.
     pub(in crate::api) fn of(window: AgentWindow) -> Result<Self, Status> {
         let AgentWindow { queue, site, presence, text, moved, doing, words, .. } = window;
         let words = Words::parse(words)?;
@@ -74,7 +74,7 @@ impl Filter {
     }
 }
 
-/// Whether an agent has the words in what a list shows.
+/// Returns whether the displayed fields of an agent match `words`.
 fn has_words(board: &Board, agent: &Agent, words: &Words) -> bool {
     let doing = board.doing(agent).0;
     let why = match &agent.presence {
@@ -92,7 +92,7 @@ fn has_words(board: &Board, agent: &Agent, words: &Words) -> bool {
     words.are_in(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
 }
 
-/// The kind of a reason, and what the agent or a supervisor said.
+/// Returns the kind of a not-ready reason and the text given by the agent or supervisor.
 fn reason(why: &NotReadyReason) -> (&'static str, &str) {
     match why {
         NotReadyReason::LoggedIn => ("logged-in", ""),
@@ -164,7 +164,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// An agent, with the contacts alone that are within a limit. Counters are of all queues, and only for whoever leads the agent.
+/// Returns an agent's status, listing only contacts within `scope`. Counters span all queues, so
+/// only the agent's supervisors get them.
 pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api::AgentStatus {
     let AgentRow { agent, work, metrics, outgoing } = board.agent_row(agent);
     let session = agent.session.as_ref();
@@ -203,7 +204,7 @@ pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api
     }
 }
 
-/// What a wallboard shows of an agent: neither contacts nor counters, and no phone.
+/// Strips contacts, counters and the phone from an agent's status for display on a wallboard.
 fn on_wall(agent: api::AgentStatus) -> api::AgentStatus {
     api::AgentStatus { work: Vec::new(), metrics: None, outgoing: None, phone: None, ..agent }
 }

@@ -1,5 +1,4 @@
-//! The audit trail: administrative acts, from the records on disk and from recent entries that are
-//! in no segment yet.
+//! Audit log queries, served from on-disk records and from recent entries not yet in a segment.
 
 use acd::codec::{audit_record_to_stored, audit_trail_to_stored};
 use acd::ids::PrincipalId;
@@ -44,7 +43,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             request.linearizable,
             |centre, _| Ok((centre.trail().clone(), Expiry::at(centre.now(), centre.retention()))),
             move |_, _, (trail, Expiry { audit: deleted_before, .. })| {
-                // Taken before the disk is read, so that no record is missed in between.
+                // Fetch these before reading the disk, so that no record is missed in between.
                 let recent = state.recent_records();
                 let incomplete = is_partial || records.may_lack(&(wanted.from..wanted.to));
                 let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref());
@@ -82,8 +81,8 @@ mod tests {
         LoggedRecord { index, ordinal: 0, stamp, record: Record::Audit(Box::new(record)) }
     }
 
-    /// All pages of a trail, with entries up to `on_disk` on the disk and those from `recent_from`
-    /// on among the recent ones.
+    /// Reads all pages of an audit log whose entries up to `on_disk` are on disk and whose entries
+    /// from `recent_from` are in memory.
     fn trail(on_disk: u64, recent_from: u64, limit: usize, principal: Option<&str>) -> Vec<u64> {
         let all: Vec<_> =
             (1..=50).map(|n| act(n, if n % 25 == 0 { "vera" } else { "olena" })).collect();
@@ -108,9 +107,9 @@ mod tests {
     }
 
     #[test]
-    fn every_act_is_told_once_wherever_it_is() {
+    fn every_audit_entry_is_listed_exactly_once() {
         let all: Vec<u64> = (1..=50).collect();
-        // Nothing on the disk, everything, or a part, with and without an overlap.
+        // None, all or part of the log is on disk, with and without overlap.
         for (on_disk, recent_from) in [(0, 1), (50, 1), (50, 50), (20, 1), (20, 15), (20, 21)] {
             for limit in [1, 5, 7, 20, 50, 60] {
                 let told = trail(on_disk, recent_from, limit, None);
@@ -120,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn who_did_little_among_much_is_found_though_it_takes_many_looks() {
+    fn sparse_principal_is_found_across_pages() {
         for on_disk in [0, 30, 50] {
             assert_eq!(trail(on_disk, 1, 1, Some("vera")), [25, 50], "{on_disk}");
         }

@@ -1,4 +1,4 @@
-//! The cluster, its nodes and sites.
+//! Cluster, node and site status.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -45,13 +45,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// The cluster without what takes milliseconds: its sites, which cost a scan of all agents, and the state hash.
+/// Cluster status without the parts that take milliseconds to compute: the sites, which need a scan
+/// of all agents, and the state hash.
 pub(in crate::api) struct InState {
     cluster: api::ClusterStatus,
     to_hash: StateToHash,
 }
 
-/// Takes the cluster from the state.
+/// Extracts the inexpensive part of the cluster status.
 pub(in crate::api) fn in_state(centre: &Centre) -> InState {
     let (contacts, agents, queues, _) = centre.counts();
     let nodes = centre.members().map(|(known, site)| api::NodeStatus {
@@ -90,7 +91,7 @@ pub(in crate::api) fn in_state(centre: &Centre) -> InState {
     InState { cluster, to_hash: centre.state_to_hash() }
 }
 
-/// The cluster with its sites and the state hash, and without what is beyond a limit.
+/// Adds the sites and the state hash to the cluster status and restricts it to `scope`.
 pub(in crate::api) fn with_sites(
     board: &Board,
     scope: &Scope,
@@ -109,7 +110,7 @@ pub(in crate::api) fn with_sites(
     cluster
 }
 
-/// Leaves out what is said of the centre beyond a limit. How nodes and cities are is no secret.
+/// Removes out-of-scope data. Node and site health is visible to every scope.
 pub(in crate::api) fn leave_out(cluster: &mut api::ClusterStatus, scope: &Scope) {
     cluster.alarms.retain(|alarm| match alarm.id.split_once(':') {
         Some((kind, queue)) if kind.starts_with("queue-") => has_queue(scope, queue),
@@ -120,8 +121,7 @@ pub(in crate::api) fn leave_out(cluster: &mut api::ClusterStatus, scope: &Scope)
     cluster.drill = None;
 }
 
-/// Adds data that is not in the state: the time, the members of Raft, the other nodes' vital signs,
-/// and the lines between sites.
+/// Adds data that is not replicated: the time, Raft membership, peer vitals and inter-site links.
 pub(in crate::api) fn complete<RT: AsyncRuntime>(
     cluster: &mut api::ClusterStatus,
     node: &Node<RT>,
@@ -129,7 +129,7 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
 ) {
     cluster.id = format!("{:032x}", node.directory().own().cluster);
     for alarm in &mut cluster.alarms {
-        // An alarm whose shelving has expired is shown as if it had never been shelved.
+        // Show an alarm whose shelving has expired as not shelved.
         alarm.shelved_until_ms.take_if(|until| *until <= freshness.now_ms);
     }
     if !node.is_quorum_recent(freshness.age_ms.map(Duration::from_millis)) {
@@ -143,7 +143,8 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
         };
         cluster.alarms.insert(0, no_quorum);
     }
-    // While voters change, the old ones must still agree among themselves: a new one counts when that is over.
+    // During a joint configuration the old voters still need their own quorum, so a new voter
+    // counts only once the change completes.
     let votes = {
         let metrics = node.raft().metrics();
         let metrics = metrics.borrow_watched();
@@ -187,7 +188,7 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
         status.certificate_until_ms = vitals.certificate_until_ms;
         status.went_back = vitals.went_back == Some(WentBack::Lacks);
         if let Some(Period { from, to }) = vitals.records_missing {
-            // Without a later record, they were written until now.
+            // A gap without a later record extends to the present.
             let until_ms = to.0.min(freshness.now_ms);
             status.records_missing_from_ms = Some(from.0);
             status.records_missing_to_ms = Some(until_ms);
@@ -201,7 +202,7 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
         between_sites(&node.directory().own().site, &sites, &reported);
     cluster.nodes = statuses.into_values().collect();
     if is_current(freshness) {
-        // Of many sites, this would be most of an answer.
+        // With many sites, this field would dominate the response.
         for site in cluster.sites.iter_mut().filter(|site| is_in_service(site)) {
             site.carried_by = None;
         }

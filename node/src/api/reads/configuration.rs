@@ -1,4 +1,4 @@
-//! The configuration of the whole centre.
+//! Configuration queries.
 
 use acd::Centre;
 use acd::board::{Configuration, Configured};
@@ -24,8 +24,8 @@ use super::agents::teams;
 use super::{ReadsService, Viewer};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    /// Streams the configuration, encoding one object at a time. A slow client costs only the old
-    /// configuration, which this node keeps in memory for it.
+    /// Streams the configuration, encoding one object at a time. A slow client only keeps an old
+    /// copy of the configuration in memory.
     pub(super) async fn configuration(
         &self,
         api::GetConfigurationRequest { whole }: api::GetConfigurationRequest,
@@ -40,7 +40,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// The objects of a configuration, with all their fields if the client wants and the cluster can take them like that.
+/// Encodes the objects of a configuration. Uses whole-object form if the client requests it and the
+/// feature level supports it.
 pub fn objects_to_wire(
     configuration: Configuration,
     whole: bool,
@@ -75,13 +76,13 @@ fn to_wire((object, revision): (Configured, Revision)) -> api::ConfiguredObject 
     api::ConfiguredObject { revision: revision.0, object: Some(object) }
 }
 
-/// The lists that agents choose from.
+/// Returns the reason and disposition codes available to agents.
 pub(super) fn choices(centre: &Centre) -> api::GetRulesResponse {
     let choices = centre.choices().map(choice_to_stored).collect();
     api::GetRulesResponse { version: centre.version(), choices, ..Default::default() }
 }
 
-/// The configuration besides the objects.
+/// Returns the configuration that is not part of the individual objects.
 pub fn rules_to_wire(centre: &Centre) -> api::GetRulesResponse {
     let queues = centre.tables().queues();
     let callbacks = queues.filter(|queue| queue.callbacks != CallbackRules::default());

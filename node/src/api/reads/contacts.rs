@@ -1,4 +1,4 @@
-//! Contacts: live ones, and the records of closed ones.
+//! Queries for live contacts and the records of closed contacts.
 
 use std::collections::VecDeque;
 
@@ -35,7 +35,7 @@ use crate::storage::records::{By, Forgotten, LoggedRecord, RecordStore};
 
 const STAGES: [&str; 8] =
     ["scheduled", "queued", "stranded", "offered", "accepted", "connected", "held", "wrap-up"];
-/// The most records that are returned for one id.
+/// Maximum number of records returned for one contact id.
 const RECORDS_MAX: usize = 16;
 
 struct Filter {
@@ -134,7 +134,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let Found { records, amendments, .. } = found;
         let is_recorded = !records.is_empty() || !amendments.is_empty();
         if is_recorded {
-            // A live contact is shown in any case.
+            // Only recorded data requires the erasure check; a live contact is always shown.
             knows_erased?;
         } else if live.is_none() && closed.is_none() {
             let nothing = not_there("contact", &request.contact);
@@ -147,7 +147,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// The wanted contacts that are not over yet, by number.
+/// Returns the matching live contacts, ordered by sequence number.
 pub(super) fn live_of(
     board: &Board,
     scope: &Scope,
@@ -167,13 +167,13 @@ pub(super) fn live_of(
     found.into_iter().map(|contact| whole(board, contact, ways, &mut room)).collect()
 }
 
-/// A live contact in a list, with its customer.
+/// Returns the list row for a live contact, including the attributes that identify its customer.
 fn listed(board: &Board, contact: &Contact) -> api::ContactStatus {
     let attributes = of_customer(contact.channel, &contact.attributes);
     api::ContactStatus { attributes: attributes.encode_to_vec().into(), ..status(board, contact) }
 }
 
-/// The attributes by which people know a customer, without those that are too long for a list.
+/// Returns the attributes that identify a customer, omitting values too long for a list.
 fn of_customer(channel: Channel, attributes: &Attributes) -> stored::Attributes {
     let number = if channel == Channel::Outgoing { "to" } else { "from" };
     let known = ["name", "callback", number].into_iter().filter_map(|name| {
@@ -183,7 +183,7 @@ fn of_customer(channel: Channel, attributes: &Attributes) -> stored::Attributes 
     stored::Attributes { items: known.collect() }
 }
 
-/// A live contact with its attributes, its whole way and what agents wrote on it.
+/// Returns a live contact with its attributes, full history and agent notes.
 fn whole(
     board: &Board,
     contact: &Contact,
@@ -229,21 +229,23 @@ pub(in crate::api) fn status(board: &Board, contact: &Contact) -> api::ContactSt
     }
 }
 
-/// The records of a contact, the latest first.
+/// The records of a contact, newest first.
 #[derive(Default)]
 pub(in crate::api) struct Found {
     records: VecDeque<ContactRecord>,
-    /// Each with the time at which it was recorded.
+    /// Amendments with the times at which they were recorded.
     amendments: VecDeque<(LogTime, stored::Amendment)>,
-    /// Whether the last record is not told: its customer was erased, or it is beyond the viewer's limit.
+    /// Whether the latest record is withheld because its customer was erased or it is out of scope.
     is_hidden: bool,
-    /// The latest time of which records may be missing here. None: none are.
+    /// The latest time for which records may be missing on this node, or `None` if none are.
     lacks_to: Option<LogTime>,
 }
 
 impl Found {
-    /// Adds the next record of the log, unless it is hidden. Amendments come before and after the
-    /// record that names customer and queues, and go with it.
+    /// Adds the next record in log order unless it is hidden.
+    ///
+    /// Amendments can precede or follow the contact record, which names the customer and queues,
+    /// and share its visibility.
     fn add(&mut self, logged: &LoggedRecord, is_hidden: impl Fn(&ContactRecord) -> bool) {
         match &logged.record {
             Record::Contact(record) => {
@@ -256,7 +258,7 @@ impl Found {
                 self.records.truncate(RECORDS_MAX);
             }
             Record::Amendment(amendment) if !self.is_hidden => match &amendment.what {
-                // Told in the way of their contact.
+                // History chunks are returned as part of the contact's history.
                 Amended::Passage(_) => {}
                 Amended::WrappedUp(agent) => {
                     if let Some(record) = self.records.front_mut() {
@@ -272,8 +274,10 @@ impl Found {
         }
     }
 
-    /// The part that a caller with a limit may see. Amendments without a record are left out, because nothing says whose they
-    /// are. So is the customer whom a question to a colleague is about, who may be beyond the limit.
+    /// Restricts the result to what a scoped caller may see.
+    ///
+    /// Drops amendments without a record, since they cannot be attributed to a scope, and the
+    /// customer that a consultation is about, who may be out of scope.
     pub(in crate::api) fn within(mut self, scope: &Scope) -> Self {
         if scope.is_everything() {
             return self;
@@ -285,13 +289,15 @@ impl Found {
         self
     }
 
-    /// Whether records of the contact may be missing here. `arrived`: when it came. None: unknown.
+    /// Returns whether records of the contact may be missing on this node. `arrived` is its arrival
+    /// time, if known.
     fn is_incomplete(&self, arrived: Option<LogTime>) -> bool {
-        // What is recorded of a contact is recorded after its arrival.
+        // All records of a contact are written after its arrival.
         self.lacks_to >= Some(arrived.unwrap_or(LogTime(0)))
     }
 
-    /// The latest reference to a recording, and whether records of the contact may be missing here.
+    /// Returns the latest recording reference, and whether records of the contact may be missing on
+    /// this node.
     pub(in crate::api) fn recording(self) -> (Option<String>, bool) {
         let incomplete = self.is_incomplete(self.records.front().map(|record| record.arrived));
         let later = self.amendments.into_iter().find_map(|(_, amendment)| match amendment.what {
@@ -303,8 +309,8 @@ impl Found {
     }
 }
 
-/// The latest records of a contact: from the disk, and recent ones that are not there yet. `is_seen` tells whether who asks may
-/// see one.
+/// Returns the latest records of a contact from disk and from `recent`. `is_seen` decides whether
+/// the caller may see a record.
 pub(in crate::api) fn latest_records(
     store: &RecordStore,
     recent: &[LoggedRecord],
@@ -312,7 +318,7 @@ pub(in crate::api) fn latest_records(
     forgotten: &Forgotten,
     is_seen: impl Fn(&ContactRecord) -> bool,
 ) -> Result<Found, StorageError> {
-    // Those that come from a peer during the search may not be found.
+    // Check for gaps first: records fetched from a peer during the search may be missed.
     let lacked_to = store.lacks_to();
     let mut found = Found::default();
     let mut add = |logged: &LoggedRecord| {
@@ -345,7 +351,7 @@ mod tests {
     use crate::api::reads::testing::store_of;
     use crate::storage::records::tests::contact;
 
-    /// A customer's rating, one per log entry.
+    /// Returns a customer rating recorded at log index `index`.
     fn opinion(index: u64) -> LoggedRecord {
         let contact = ContactId::new("call").unwrap();
         let amendment = Amendment { contact, what: Amended::Csat(index as u8) };
@@ -354,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_recorded_is_told_once_whether_it_is_in_a_file_or_not() {
+    fn records_are_listed_once_from_disk_or_memory() {
         let id = ContactId::new("call").unwrap();
         let told = |on_disk: u64, recent: std::ops::Range<u64>| -> Vec<u32> {
             let (_folder, store) = store_of(&(1..=on_disk).map(opinion).collect::<Vec<_>>());
@@ -374,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn records_that_come_from_a_peer_during_a_search_are_missing_in_its_answer() {
+    fn records_fetched_during_search_are_reported_missing() {
         let id = ContactId::new("call").unwrap();
         let (_folder, store) = store_of(&[]);
         store.restored(2, LogTime(102));
@@ -385,7 +391,7 @@ mod tests {
             let found = latest_records(&store, &recent, &id, &forgotten, is_seen).unwrap();
             (found.amendments.len(), found.lacks_to)
         };
-        // The disk has been searched when the recent record is looked at.
+        // The callback runs on the recent record, after the disk has been searched.
         let during = look(&|_| {
             store.write_segment(0..=2, vec![opinion(1), opinion(2)]).unwrap();
             true
@@ -395,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_names_the_customer_and_leaves_out_the_rest() {
+    fn list_rows_include_only_customer_attributes() {
         let all = [("order", "12"), ("to", "+380800"), ("from", "+380441234567"), ("name", "Max")];
         let all = all
             .iter()
@@ -412,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn who_wrapped_up_after_a_contact_was_closed_is_in_its_way() {
+    fn wrap_up_after_close_appears_in_history() {
         let (id, anna) = (ContactId::new("call").unwrap(), AgentId::new("anna").unwrap());
         let record = ContactRecord { contact: id.clone(), ..contact(2) };
         let done = Amendment { contact: id.clone(), what: Amended::WrappedUp(anna.clone()) };
@@ -424,13 +430,13 @@ mod tests {
         let (_folder, store) = store_of(&[]);
         let recent: Vec<_> = logged.collect();
         let found = latest_records(&store, &recent, &id, &Forgotten::default(), |_| true).unwrap();
-        // It arrived at 2 ms.
+        // The contact arrived at 2 ms.
         let moment = Moment { after: Millis(2_998), what: Happened::WrappedUp(anna) };
         assert_eq!((found.records[0].way.as_slice(), found.amendments.len()), (&[moment][..], 0));
     }
 
     #[test]
-    fn what_was_recorded_before_and_after_the_record_of_an_erased_customer_is_not_told() {
+    fn amendments_of_erased_customer_are_hidden() {
         let id = ContactId::new("call").unwrap();
         let caller = "+380441234567";
         let attributes = Attributes::default().behind("from", caller).unwrap();

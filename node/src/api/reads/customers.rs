@@ -1,7 +1,7 @@
-//! The closed contacts of customers, on the disk and in memory.
+//! Looks up closed contacts by customer, on disk and in memory.
 //!
-//! A list looks up the customers of up to 10,000 contacts, and twice as many records are in memory. So these are sorted by
-//! customer first.
+//! One list can look up the customers of 10,000 contacts, and twice as many records are held in
+//! memory, so those are first indexed by customer.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,17 +13,17 @@ use acd::time::LogTime;
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, Query, RecordStore};
 
-/// Contacts of a customer that are read at once. Mostly there are few.
+/// Number of a customer's contacts read per page. Most customers have only a few.
 const CONTACTS_AT_ONCE: usize = 10;
 
 pub(super) struct Customers<'a> {
     records: &'a RecordStore,
-    /// Recent contacts by each name of their customer.
+    /// Recent contacts, keyed by each name of their customer.
     recent: BTreeMap<String, Vec<&'a LoggedRecord>>,
 }
 
 impl<'a> Customers<'a> {
-    /// `recent`: the last records, which must be taken before the disk is read.
+    /// Indexes `recent`, the latest records, which must be fetched before the disk is read.
     pub fn new(records: &'a RecordStore, recent: &'a [Arc<LoggedRecord>]) -> Self {
         let mut by_name: BTreeMap<String, Vec<&LoggedRecord>> = BTreeMap::new();
         for logged in recent {
@@ -36,12 +36,13 @@ impl<'a> Customers<'a> {
         Self { records, recent: by_name }
     }
 
-    /// Whether something is true of a contact of this customer that was recorded in a period. `after`: the cursor of a
-    /// record; those up to it may be left out. Some contacts may be looked at twice.
+    /// Returns whether `is_true` holds for any contact of this customer recorded during `time`.
+    ///
+    /// Records up to the cursor `after` may be skipped, and some contacts may be visited twice.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::find`], and those of `is_true`.
+    /// Returns any error from [`RecordStore::find`] or `is_true`.
     pub fn any(
         &self,
         name: &str,

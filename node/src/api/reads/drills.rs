@@ -36,7 +36,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::ListDrillsRequest,
     ) -> Result<api::ListDrillsResponse, Status> {
         let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
-            // Clients ask for the time by this. Drills are of the whole centre.
+            // Scoped callers get an empty list, since drills are centre-wide but clients also use
+            // this call to read the time.
             let drills = if scope.is_everything() { centre.drills() } else { &[] };
             let drills = drills.iter().map(|drill| (drill.clone(), centre.islands_of(drill)));
             Ok(drills.collect::<Vec<_>>())

@@ -1,4 +1,5 @@
-//! Erased customers: for the list outside the cluster, and for connectors that hold recordings.
+//! Lists erased customers, for the copy of the list kept outside the cluster and for connectors
+//! that hold recordings.
 
 use acd::codec::erasure_to_stored;
 use acd::ids::PrincipalId;
@@ -10,9 +11,9 @@ use tonic::Status;
 
 use super::{ReadsService, Viewer};
 
-/// Customers in one answer: at most 1 MB with 20 recordings each.
+/// Maximum number of customers per response: at most 1 MB with 20 recordings each.
 const PAGE: usize = 1_000;
-/// Recordings in one answer, unless one customer has more.
+/// Maximum number of recordings per response, unless a single customer has more.
 const RECORDINGS: usize = 10_000;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -37,7 +38,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             }
             let stored = erasure_to_stored(erasure);
             customers.push(match knows_all {
-                // Only the state needs their contacts.
+                // Only the state machine needs the contact ids.
                 true => stored::Erasure { contacts: Vec::new(), ..stored },
                 false => stored::Erasure { recordings: stored.recordings, ..Default::default() },
             });

@@ -1,4 +1,4 @@
-//! The reasons why a contact waits.
+//! Explains why a contact is waiting.
 
 use std::collections::BTreeMap;
 
@@ -67,7 +67,7 @@ fn explained(freshness: api::Freshness, explanation: Explanation) -> api::Explai
     }
 }
 
-/// The first rules that exclude agents, each with the number of agents.
+/// Encodes each rule with the number of agents for which it is the first to exclude them.
 pub(in crate::api) fn exclusions(excluded: BTreeMap<Rule, u32>) -> Vec<Exclusion> {
     let exclusion = |(rule, agents): (Rule, u32)| Exclusion {
         rule: rule.code().to_owned(),
@@ -77,7 +77,7 @@ pub(in crate::api) fn exclusions(excluded: BTreeMap<Rule, u32>) -> Vec<Exclusion
     excluded.into_iter().map(exclusion).collect()
 }
 
-/// The skill, agent or site of a rule.
+/// Returns the skill, agent or site that a rule refers to, or an empty string.
 pub(in crate::api) fn about(rule: &Rule) -> &str {
     match rule {
         Rule::WaitsForAnother(agent) => agent.as_str(),

@@ -1,4 +1,4 @@
-//! The freshness of an answer, taken together with its data.
+//! Freshness metadata, captured together with a response's data.
 
 use acd::Centre;
 use openraft_rt::AsyncRuntime;
@@ -7,22 +7,22 @@ use proto::api::v1 as api;
 use crate::node::{Freshness, Node, Role};
 use crate::replica::View;
 
-/// The age up to which a view counts as current.
+/// Maximum age of a view that counts as current, in milliseconds.
 const CURRENT_MS_MAX: u64 = 2_000;
 
-/// Whether a node has just confirmed that the leader has a quorum.
+/// Returns whether the node has recently confirmed that the leader has a quorum.
 pub(in crate::api) fn is_current(freshness: &api::Freshness) -> bool {
     let is_recent = freshness.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX);
     is_recent && freshness.leader.is_some()
 }
 
-/// The time zone of the reporting days. Empty: they have none.
+/// Returns the time zone of the reporting days, or an empty string if none is set.
 pub(in crate::api) fn time_zone(centre: &Centre) -> String {
     let days = centre.timetables().find(|days| days.of.is_none() && !days.outdated);
     days.map_or_else(String::new, |days| days.rules.as_str().to_owned())
 }
 
-/// The age of a view. `node` must be read before the view is taken.
+/// Returns the freshness of a view. `known` must be read before the view is taken.
 pub(in crate::api) fn to_wire<RT: AsyncRuntime>(
     node: &Node<RT>,
     known: Freshness,

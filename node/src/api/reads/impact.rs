@@ -1,4 +1,4 @@
-//! The impact of losing a site, on its work and on the quorum.
+//! The impact of losing a site on its workload and on the quorum.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         );
         let (freshness, impact) = looked.await?;
         let quorum = quorum_left(&self.node, freshness.leader, id.as_str());
-        // The board comes from the same look as the site.
+        // The site exists in the fork, since both come from the same view.
         let impact = impact.map(|impact| api::SiteImpact { quorum: Some(quorum), ..impact });
         Ok(api::GetSiteImpactResponse { freshness: Some(freshness), impact })
     }
@@ -114,7 +114,7 @@ fn per_mille(load: Load) -> Option<u64> {
     }
 }
 
-/// The quorum that would remain without the nodes of a site.
+/// Returns the quorum that would remain without the nodes of a site.
 pub(in crate::api) fn quorum_left<RT: AsyncRuntime>(
     node: &Node<RT>,
     leader: Option<NodeId>,
@@ -122,7 +122,7 @@ pub(in crate::api) fn quorum_left<RT: AsyncRuntime>(
 ) -> api::QuorumLeft {
     let directory = node.directory();
     let site_of = |number: &NodeId| directory.get(*number).map(|member| member.site);
-    // During a membership change, both the old and the new majority are needed.
+    // During a membership change, both the old and the new configuration need a quorum.
     let configs: Vec<BTreeSet<NodeId>> = {
         let metrics = node.raft().metrics();
         let metrics = metrics.borrow_watched();

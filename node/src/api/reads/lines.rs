@@ -1,4 +1,4 @@
-//! The lines between sites, from what their nodes report about theirs.
+//! Inter-site link status, aggregated from the nodes' reports.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,11 +8,13 @@ use proto::api::v1 as api;
 use crate::peers::{Line, LinesFrom};
 use crate::raft::NodeId;
 
-/// Sites up to which all lines are told: 240 lines of some 25 bytes.
+/// Maximum number of sites for which all links are reported: 240 links of about 25 bytes each.
 const SITES_MAX: usize = 16;
 
-/// The lines between sites, and whether those that work are left out between other sites than `own`,
-/// the site of this node. `reported`: the lines of each node, and the time since it reported them.
+/// Returns the links between sites and whether the list was shortened.
+///
+/// A shortened list omits healthy links that do not involve `own`, this node's site. `reported`
+/// holds each node's links and the age of its report.
 pub(super) fn between_sites(
     own: &str,
     sites: &BTreeMap<NodeId, &str>,
@@ -33,7 +35,7 @@ pub(super) fn between_sites(
     let is_broken =
         |from: &str, to: &str| matches!(between.get(&(from, to)), Some((Line::Broken, _)));
     let is_told = |from: &str, to: &str| {
-        // Whether a line is broken in one direction or in both is seen from both.
+        // Report both directions, so that clients can distinguish one-way from two-way failures.
         !is_shortened || [from, to].contains(&own) || is_broken(from, to) || is_broken(to, from)
     };
     let told = between.iter().filter(|((from, to), _)| is_told(from, to));
@@ -49,7 +51,7 @@ pub(super) fn between_sites(
     (told.map(status).collect(), is_shortened)
 }
 
-/// Sites reach each other as long as one of their nodes reaches another one.
+/// Returns the better of two links. Two sites are connected as long as any pair of their nodes is.
 fn better(one: Line, other: Line) -> Line {
     match (one, other) {
         (Line::Works(one), Line::Works(other)) => Line::Works(one.min(other)),
@@ -68,10 +70,10 @@ mod tests {
         Line::Works(Duration::from_millis(ms))
     }
 
-    /// A node, the age of its report in seconds, and its lines.
+    /// A node, the age of its report in seconds, and its links.
     type Report<'a> = (NodeId, u64, &'a [(NodeId, Line)]);
 
-    /// The lines as node 1 tells them.
+    /// Returns the links as reported by node 1.
     fn told(reported: &[Report<'_>]) -> Vec<api::LineStatus> {
         let report = |(node, age, lines): &Report<'_>| {
             (*node, (lines.iter().copied().collect(), Duration::from_secs(*age)))
@@ -88,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_between_two_other_cities_is_seen_from_both_sides() {
+    fn remote_links_are_reported_in_both_directions() {
         let both = told(&[
             (1, 0, &[(2, works(1)), (3, works(9)), (4, works(12))]),
             (3, 2, &[(1, works(9)), (4, works(7))]),
@@ -106,14 +108,14 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_reports_is_not_told() {
-        // Node 3 runs a released program, and node 4 does not answer.
+    fn unreported_links_are_omitted() {
+        // Node 3 runs an earlier release, and node 4 is unreachable.
         let told = told(&[(1, 0, &[(3, works(9)), (4, Line::Broken)]), (3, 1, &[])]);
         assert_eq!(told, [line("kyiv", "lviv", Some(9), 0), line("kyiv", "odesa", None, 0)]);
     }
 
     #[test]
-    fn a_city_is_reached_as_long_as_one_of_its_nodes_is() {
+    fn site_is_reachable_if_any_of_its_nodes_is() {
         let told = told(&[
             (1, 0, &[(3, Line::Broken)]),
             (2, 1, &[(3, works(9))]),
@@ -123,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn of_many_cities_broken_lines_and_own_ones_are_told_in_both_directions() {
+    fn large_cluster_reports_only_broken_and_own_links() {
         let names: Vec<_> = (1..=20).map(|node| format!("city-{node}")).collect();
         let sites = (1..).zip(names.iter().map(String::as_str)).collect();
         let lines = |node: NodeId| -> LinesFrom {

@@ -1,14 +1,14 @@
-//! Reads, computed on demand from this node's data.
+//! The `Reads` service: queries computed on demand from this node's data.
 //!
 //! ```text
-//!   call ─▶ (catch up with the leader) ─▶ one view: freshness, and a fork of the tables ─▶ let go
-//!                                                                                           │
-//!   answer ◀─ one page, in its stored form ◀─ filtered, counted, sorted on a thread of its own
+//!   call ─▶ (catch up with the leader) ─▶ one view: freshness and a table fork ─▶ release the view
+//!                                                                                        │
+//!   response ◀─ one page, in stored form ◀─ filter, count and sort on a blocking thread ◀┘
 //! ```
 //!
-//! The state applies nothing while a view is held. So a view is held only for a fork of the tables
-//! (some 0.1 ms), never for a scan of all agents or contacts, nor for the state hash. At most four
-//! threads scan; further reads wait for a turn.
+//! Holding a view blocks the apply loop, so it is held only to fork the tables (about 0.1 ms),
+//! never to scan all agents or contacts or to compute the state hash. At most four scans run at
+//! once; further reads wait for a permit.
 
 mod access;
 pub(super) mod agents;
@@ -75,23 +75,25 @@ use crate::island::Islands;
 use crate::node::Node;
 use crate::storage::records::RecordStore;
 
-/// Simultaneous scans of all agents or contacts. Each takes a few milliseconds of a processor.
+/// Maximum number of concurrent scans of all agents or contacts. Each takes a few milliseconds of
+/// CPU time.
 const LOOKS_MAX: usize = 4;
-/// The time that a read waits for a turn.
+/// Maximum time that a read waits for a permit.
 const TURN_DEADLINE: Duration = Duration::from_secs(10);
 /// The default number of rows on a page.
 const PAGE_ROWS: u32 = 100;
-/// The most rows on a page: 1,000 agents with 64 skills and queues each are some 5 MB.
+/// Maximum number of rows per page. 1,000 agents with 64 skills and queues each take about 5 MB.
 const PAGE_ROWS_MAX: u32 = 1_000;
 
-/// For whom something is read.
+/// The reader whose scope applies to a query.
 #[derive(Clone, Copy)]
 pub enum Viewer<'a> {
-    /// A caller, who may be limited to a part of the centre.
+    /// A caller, who may be scoped to part of the centre.
     Caller(&'a PrincipalId),
-    /// The same, for figures alone.
+    /// Like `Caller`, but for statistics only.
     Counter(&'a PrincipalId),
-    /// Nobody with a limit: the access table refuses them, or the answer is of what is their own, or stays in this node.
+    /// No scope applies: the access table denies scoped callers, the data is the caller's own, or
+    /// the result stays inside this node.
     Unlimited,
 }
 
@@ -99,7 +101,7 @@ impl Viewer<'_> {
     fn scope(self, centre: &Centre) -> Result<Scope, Status> {
         let scope = match self {
             Self::Caller(principal) => scope_of(centre, principal, READING),
-            // Whoever reads all is limited as ever.
+            // A caller with a full read role keeps that role's scope.
             Self::Counter(principal) => scope_of(centre, principal, READING)
                 .or_else(|_| scope_of(centre, principal, COUNTING)),
             Self::Unlimited => Ok(Scope::default()),
@@ -108,7 +110,7 @@ impl Viewer<'_> {
     }
 }
 
-/// Reads of the contact centre and the cluster. Clones share the turns.
+/// Serves reads of the contact centre and the cluster. Clones share the concurrency limits.
 pub struct ReadsService<RT: AsyncRuntime> {
     node: Node<RT>,
     records: Arc<RecordStore>,
@@ -149,7 +151,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         &self.node
     }
 
-    /// Waits until this replica has everything that was committed before, if `linearizable`.
+    /// If `linearizable`, waits until this replica has applied everything committed before the
+    /// call.
     async fn current(&self, linearizable: bool) -> Result<(), Status> {
         if linearizable {
             let caught_up = self.node.catch_up().await;
@@ -158,8 +161,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         Ok(())
     }
 
-    /// Takes something from the present state, with its freshness. The state applies nothing
-    /// meanwhile.
+    /// Runs `take` on the current state and returns the result with its freshness. Blocks the apply
+    /// loop while it runs.
     fn take_now<T>(
         &self,
         viewer: Viewer<'_>,
@@ -188,8 +191,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         turn.map_err(|_| busy())?.map_err(|_| busy())
     }
 
-    /// Takes a fork of the tables and further data, and computes the answer from them on a blocking
-    /// thread. Both are told to what the viewer is limited.
+    /// Forks the tables, extracts further data with `take`, and runs `answer` on a blocking thread.
+    /// Both closures receive the viewer's scope.
     pub async fn look<T, A>(
         &self,
         viewer: Viewer<'_>,
@@ -201,7 +204,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         T: Send + 'static,
         A: Send + 'static,
     {
-        // Waits before taking a turn, so that a read without a leader does not block a board.
+        // Catch up before taking a permit, so that a read stalled without a leader does not block
+        // dashboards.
         self.current(linearizable).await?;
         let turn = Self::turn(&self.looks).await?;
         let (freshness, (taken, scope, board)) = self.take_now(viewer, |centre, scope| {
@@ -299,7 +303,7 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
     ) -> Result<Response<api::GetRulesResponse>, Status> {
         let caller = caller(&request)?;
         let rules = self.take(Viewer::Unlimited, true, |centre, _| {
-            // Who is limited gets what agents get.
+            // Scoped callers get the same subset as agents.
             let scope = scope_of(centre, &caller, READING);
             let reads_all = scope.is_ok_and(|scope| scope.is_everything());
             Ok(if reads_all {
@@ -389,9 +393,9 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
     }
 }
 
-// -- What requests say ----------------------------------------------------------------------------
+// -- Request parsing ------------------------------------------------------------------------------
 
-/// A field of the request is invalid.
+/// Builds the error for an invalid request field.
 pub(super) fn malformed(why: Rejection) -> Status {
     Status::invalid_argument(why.to_string())
 }
@@ -400,7 +404,7 @@ fn not_there(what: &str, id: &str) -> Status {
     Status::not_found(format!("there is no {what} {id}"))
 }
 
-/// Checks the queue and the site whose agents or contacts are asked for.
+/// Checks that the queue and site in a filter exist.
 fn are_there(
     centre: &Centre,
     queue: Option<&QueueId>,
@@ -413,7 +417,7 @@ fn are_there(
     }
 }
 
-/// An optional id.
+/// Parses an optional id.
 fn parse<T>(
     id: Option<String>,
     new: impl FnOnce(&str) -> Result<T, Rejection>,
@@ -429,7 +433,7 @@ pub(super) fn page_rows(asked: u32) -> Result<usize, Status> {
     }
 }
 
-/// A search text, [folded](language::fold) for comparison.
+/// Validates a search text and [folds](language::fold) it for comparison.
 pub(super) fn wanted_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
         let words = format!("a text that is looked for has at most {LABEL_BYTES_MAX} bytes");
@@ -438,7 +442,7 @@ pub(super) fn wanted_text(text: &str) -> Result<String, Status> {
     Ok(language::fold(text))
 }
 
-/// Checks an optional word against a list.
+/// Checks that `word`, if present, is one of `words`.
 fn one_of(word: Option<&str>, what: &str, words: &[&'static str]) -> Result<(), Status> {
     match word {
         Some(word) if !words.contains(&word) => {
@@ -449,7 +453,7 @@ fn one_of(word: Option<&str>, what: &str, words: &[&'static str]) -> Result<(), 
     }
 }
 
-/// A sorted page of at most `size` rows, after the first `skip` ones.
+/// Returns up to `size` rows in sorted order, skipping the first `skip`.
 pub(super) fn page<R>(
     mut rows: Vec<R>,
     skip: usize,
@@ -460,7 +464,7 @@ pub(super) fn page<R>(
     if skip >= end {
         return Vec::new();
     }
-    // Only the rows of the page are sorted.
+    // Sort only the rows on the page.
     if end < rows.len() {
         rows.select_nth_unstable_by(end, &order);
         rows.truncate(end);
@@ -478,7 +482,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_is_a_piece_of_the_whole_in_order() {
+    fn page_is_slice_of_sorted_rows() {
         let all: Vec<u32> = (0..100).map(|n| n * 37 % 101).collect();
         let mut sorted = all.clone();
         sorted.sort_unstable();
@@ -491,7 +495,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_size_is_bounded() {
+    fn page_size_is_bounded() {
         assert_eq!(page_rows(0).unwrap(), 100);
         assert_eq!(page_rows(1_000).unwrap(), 1_000);
         assert!(page_rows(1_001).is_err());

@@ -1,4 +1,4 @@
-//! The outcome of an administrative act.
+//! Looks up the outcome of an administrative request.
 
 use acd::Centre;
 use acd::ids::RequestId;
@@ -20,7 +20,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             .map_err(|_| Status::invalid_argument("a request id has 16 bytes"))?;
         let id = RequestId(u128::from_be_bytes(id));
         let taken = self.take(Viewer::Unlimited, request.linearizable, |centre, _| {
-            // Whoever knows the request's random id has made it.
+            // Knowing the random request id proves that the caller made the request.
             Ok(first_answer(centre, id))
         });
         let (freshness, answer) = taken.await?;
@@ -28,12 +28,12 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// The first answer to a request, if this node knows it.
+/// Returns the original answer to a request, if this node still has it.
 pub(in crate::api) fn first_answer(centre: &Centre, id: RequestId) -> Option<api::Answer> {
     centre.first_answer(id).map(|first| answer_to_wire(&first.answer))
 }
 
-/// An answer without the index of an entry.
+/// Encodes an answer without a log index.
 pub(super) fn answer_to_wire(answer: &Result<Reply, Rejection>) -> api::Answer {
     submit::answer_to_wire(match answer {
         Ok(reply) => Answer::Committed { index: 0, reply: reply.clone() },

@@ -1,4 +1,4 @@
-//! Pages of records: those on disk, and recent ones that are in no segment yet.
+//! Pagination over on-disk records and recent records not yet in a segment.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::api::lacking::unreadable;
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, Query, RecordStore, cursor_at, cursor_of};
 
-/// Pages of the disk that are scanned for one answer, as few records may match.
+/// Maximum number of disk pages scanned per response, since few records may match.
 const PAGES_MAX: usize = 10;
 
 /// The records to scan.
@@ -23,11 +23,13 @@ pub(in crate::api) struct Wanted {
     pub newest_first: bool,
 }
 
-/// The matches, and the cursor for the next page if there may be more.
+/// The matches, and the cursor of the next page if there may be more.
 pub(in crate::api) type Page<T> = (Vec<T>, Option<String>);
 
-/// A page of the records for which `pick` returns something. `recent` has the latest records of all
-/// kinds, at least those since the last segment, and must be taken before the disk is read.
+/// Returns a page of the records for which `pick` returns `Some`.
+///
+/// `recent` holds the latest records of all kinds, at least those since the last segment, and must
+/// be fetched before the disk is read.
 pub(in crate::api) fn page<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -57,7 +59,7 @@ pub(in crate::api) fn page<T>(
     if !is_disk_read {
         return Ok((picked, wanted.after));
     }
-    // Cursors follow the order of the log, so the records on disk come first.
+    // Cursors are in log order, so on-disk records come first.
     let up_to = |after: &String| recent.partition_point(|logged| cursor_of(logged) <= *after);
     let told = wanted.after.as_ref().map_or(0, up_to);
     let (time, mut last) = (wanted.from..wanted.to, None);
@@ -72,7 +74,8 @@ pub(in crate::api) fn page<T>(
     Ok((picked, None))
 }
 
-/// A page from the latest record on, back in time. Some recent records are on the disk, too.
+/// Returns a page in reverse order, starting at the latest record. Skips duplicates of recent
+/// records that are also on disk.
 fn page_back<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -80,7 +83,7 @@ fn page_back<T>(
     mut pick: impl FnMut(&LoggedRecord) -> Option<T>,
 ) -> Result<Page<T>, StorageError> {
     let time = wanted.from..wanted.to;
-    // Cursors follow the order of the log.
+    // Cursors are in log order.
     let before = |end: &String| recent.partition_point(|logged| cursor_of(logged) < *end);
     let left = wanted.after.as_ref().map_or(recent.len(), before);
     let is_in_time = |logged: &&Arc<LoggedRecord>| time.contains(&logged.stamp);
@@ -128,8 +131,8 @@ fn place(logged: &LoggedRecord) -> (u64, u32) {
     (logged.index, logged.ordinal)
 }
 
-/// A page of the contacts that count in a number of a report: those that were recorded soon after its time, and then
-/// the late ones.
+/// Returns a drill-down page for a report figure: first the contacts recorded soon after its
+/// period, then the late ones.
 pub(super) fn page_of_number<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -159,7 +162,7 @@ pub(super) fn page_of_number<T>(
     Ok((picked, None))
 }
 
-/// The status for records that cannot be read.
+/// Converts a storage error into a gRPC status.
 pub(super) fn refused(error: StorageError) -> Status {
     match error {
         StorageError::BadCursor { .. } => Status::invalid_argument(error.to_string()),
@@ -180,7 +183,7 @@ mod tests {
     use crate::storage::records::CURSORS_WRITTEN;
     use crate::storage::records::tests::contact;
 
-    /// The log indexes of the records on all pages, in the order of the log.
+    /// Returns the log indexes of the records on all pages, in log order.
     fn read_all(
         time: Range<LogTime>,
         limit: usize,
@@ -205,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_wait_for_an_index_but_not_for_a_damaged_file() {
+    fn clients_wait_for_index_but_not_for_damaged_file() {
         let is_too_early = |error| refused(error).metadata().contains_key(proto::RETRY_AFTER);
         assert!(!is_too_early(StorageError::Unindexed { segments: 7 }));
         let (file, what) = ("records/1".to_owned(), "it is cut short".to_owned());
@@ -213,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn only_few_cursors_are_written_for_many_records() {
+    fn few_cursors_are_encoded_for_many_records() {
         let logged = |index| {
             let record = Record::Contact(Box::new(contact(index)));
             LoggedRecord { index, ordinal: 0, stamp: LogTime(index), record }
@@ -234,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_has_pages_with_contacts_that_were_closed_days_later() {
+    fn drill_down_includes_contacts_closed_days_later() {
         let start = LogTime(Millis::days(100).0);
         let end = start.plus(Millis::minutes(15));
         let answered = |index: u64, closed_after: u64| {
@@ -253,7 +256,7 @@ mod tests {
         let all = [answered(1, 0), answered(2, 0), answered(3, 3), answered(4, 5)];
         for on_disk in 0..=all.len() {
             let (_folder, store) = store_of(&all[..on_disk]);
-            // Some records are on disk and in memory.
+            // Some records are both on disk and in memory.
             let recent = all[on_disk.saturating_sub(1)..].iter().cloned();
             let recent: Vec<_> = recent.map(Arc::new).collect();
             for (limit, newest_first) in (1..=5).flat_map(|limit| [(limit, false), (limit, true)]) {

@@ -1,8 +1,9 @@
-//! The places of contacts in lists.
+//! Determines the position of each contact in a list.
 //!
-//! A list has a contact in the place of its own record. The list behind a number of a report has it in the place of the
-//! first record in which it counts there: on a long way, that may be a [`Passage`], by which the index finds it. The place
-//! follows from the records alone, so no two pages have the same contact.
+//! A contact normally appears at the position of its own record. In the drill-down for a report
+//! figure, it appears at the first record that counts towards the figure; for a long history, that
+//! may be a history chunk ([`Passage`]) through which the index finds it. Positions depend only on
+//! the records, so no contact appears on two pages.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -20,22 +21,23 @@ use crate::api::ways::Ways;
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, RecordStore};
 
-/// The records of which each has the place of a contact in a list.
+/// Decides which record represents each contact in a list.
 pub(super) struct Places<'a> {
     records: &'a RecordStore,
     recent: &'a [Arc<LoggedRecord>],
     ways: &'a Ways<'a>,
     filter: &'a Filter,
-    /// Whether the list is behind a number of a report.
+    /// Whether the list is a drill-down for a report figure.
     is_of_number: bool,
-    /// Whether the index finds the passages in which contacts count.
+    /// Whether the index returns the history chunks that count towards the figure.
     finds_passages: bool,
-    /// By contact and arrival: the first passage that counts, by the number of moments before it. None: there is none.
+    /// Caches the event offset of the first history chunk that counts, by contact and arrival time.
+    /// `None` if no chunk counts.
     known: BTreeMap<(ContactId, LogTime), Option<u32>>,
 }
 
 impl<'a> Places<'a> {
-    /// `by`: what the list is looked for by.
+    /// Creates the resolver for a list that is looked up by the index key `by`.
     pub fn new(
         records: &'a RecordStore,
         recent: &'a [Arc<LoggedRecord>],
@@ -54,11 +56,12 @@ impl<'a> Places<'a> {
         Self { records, recent, ways, filter, is_of_number, finds_passages, known }
     }
 
-    /// The record of the contact that has the place of this record in the list. None: no contact has.
+    /// Returns the record of the contact listed at the position of `logged`, or `None` if there is
+    /// none.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::find`].
+    /// Returns any error from [`RecordStore::find`].
     pub fn contact_at<'b>(
         &mut self,
         logged: &'b LoggedRecord,
@@ -76,16 +79,16 @@ impl<'a> Places<'a> {
         Ok(self.has_own_place(record)?.then_some(Cow::Borrowed(logged)))
     }
 
-    /// Whether a contact has a place in the list.
+    /// Returns whether a contact belongs in the list.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::find`].
+    /// Returns any error from [`RecordStore::find`].
     pub fn has(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
         Ok(self.filter.has(record) || self.counts_before(record)?)
     }
 
-    /// Whether a contact has the place of its own record.
+    /// Returns whether a contact is listed at the position of its own record.
     fn has_own_place(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
         if self.finds_passages {
             return Ok(self.filter.has(record) && !self.counts_before(record)?);
@@ -93,7 +96,7 @@ impl<'a> Places<'a> {
         self.has(record)
     }
 
-    /// Whether a contact is in the list because of a passage.
+    /// Returns whether a contact is listed because of one of its history chunks.
     fn counts_before(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
         let may_be = record.passages.is_some()
             && self.filter.fits(record)
@@ -110,7 +113,8 @@ impl<'a> Places<'a> {
             && self.filter.number.as_ref().is_some_and(|number| number.counts_passage(passage))
     }
 
-    /// The number of moments before the first passage in which a contact counts. None: it counts in none.
+    /// Returns the event offset of the contact's first history chunk that counts, or `None` if none
+    /// does.
     fn first(
         &mut self,
         contact: &ContactId,
@@ -120,7 +124,7 @@ impl<'a> Places<'a> {
         if let Some(known) = self.known.get(&key) {
             return Ok(*known);
         }
-        // What is in a passage happened before it was recorded.
+        // A chunk is recorded after its events, so earlier chunks cannot count.
         let since = self.filter.number.as_ref().map_or(arrived, |number| number.time.start);
         let mut first = None;
         self.ways.passages((contact, arrived), since, |passage| {
@@ -134,7 +138,8 @@ impl<'a> Places<'a> {
         Ok(first)
     }
 
-    /// The record of a contact in the list. None: the contact is open, or another filter leaves it out.
+    /// Returns a contact's record, or `None` if the contact is still live or another filter
+    /// excludes it.
     fn closed(
         &self,
         contact: &ContactId,
@@ -165,7 +170,7 @@ mod tests {
     use crate::storage::records::tests::contact;
     use crate::storage::records::tests::passages::{declined, passage, passed};
 
-    /// The pages of the contacts that Anna declined at some time.
+    /// Pages through the contacts that Anna declined in the given period.
     fn listed(
         records: &RecordStore,
         recent: &[Arc<LoggedRecord>],
@@ -202,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_contact_is_listed_once_behind_a_number_however_often_it_counts_there() {
+    fn drill_down_lists_each_contact_once() {
         let start = LogTime(Millis::days(100).0);
         let (quarter, later) = (Millis::minutes(15), Millis::days(3));
         let of = |n: u64| ContactRecord { arrived: start, ..contact(n) };
@@ -212,14 +217,14 @@ mod tests {
         };
         let (now, then) = (|| declined(Millis::seconds(1)), || declined(later));
         let all = [
-            // It counts in both passages, and in its own record.
+            // Contact 1 counts in both history chunks and in its own record.
             (Millis::ZERO, passage(&of(1), 0, now())),
             (Millis::minutes(1), passage(&of(1), 2, now())),
             (Millis::minutes(2), closed(1, 4, now())),
-            // It is still open.
+            // Contact 2 is still live.
             (Millis::minutes(3), passage(&of(2), 0, now())),
             (Millis::minutes(4), closed(3, 0, now())),
-            // Its first passage is recorded days later.
+            // The first chunk of contact 4 is recorded days later.
             (later, passage(&of(4), 0, [now(), then()].concat())),
             (later, closed(4, 4, then())),
         ];

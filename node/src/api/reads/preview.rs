@@ -1,7 +1,8 @@
-//! Previews of commands, on a copy of the state.
+//! Previews commands by applying them to a copy of the state.
 //!
-//! The state applies nothing while it is copied: 5 ms with 100,000 contacts, and hardly ever 20. Heartbeats wait as long, so
-//! there is one copy at a time, and a pause after it. A thread of its own copies the state and carries the commands out.
+//! Copying blocks the apply loop and heartbeats, typically for 5 ms with 100,000 contacts and
+//! rarely for 20 ms. Only one copy is therefore made at a time, followed by a pause. Copying and
+//! applying run on a blocking thread.
 
 use std::borrow::Cow;
 use std::time::Duration;
@@ -30,20 +31,23 @@ use super::{ReadsService, Viewer, malformed, parse};
 use crate::api::sight::{Choice, Sight, has_queue};
 use crate::rpc::Caller;
 
-/// Bytes of a request: as many commands as an entry of the log may have, of 800 bytes each.
+/// Maximum request size in bytes: a full log entry of commands at 800 bytes each.
 pub(in crate::api) const REQUEST_BYTES_MAX: usize = 8 << 20;
-/// The longest time that passes after the commands: enough for what a command leaves to a deadline.
+/// Maximum simulated time after the commands, enough for effects that a command defers to a
+/// deadline.
 const AFTER_MAX: Millis = Millis::minutes(1);
-/// The time for all commands of a preview. Most take less than 0.1 ms, but one that changes a queue looks at all who wait there.
+/// Time budget for all commands of a preview. Most take under 0.1 ms, but changing a queue visits
+/// all of its waiting contacts.
 const WORK_MAX: Duration = Duration::from_secs(5);
-/// The pause after a copy, in times that it took: previews hold the log up for a tenth of the time at most.
+/// Pause after a copy, as a multiple of its duration, so that previews block the log at most a
+/// tenth of the time.
 const REST: u32 = 10;
-/// The most events that are told: some 1 MB if contacts are closed, each with its record.
+/// Maximum number of events returned: about 1 MB if each carries the record of a closed contact.
 const EVENTS_MAX: usize = 1_000;
-/// The most contacts that are named of those of which the same would become.
+/// Maximum number of contact ids listed per predicted outcome.
 const NAMED_MAX: usize = 10;
 
-/// What is to be previewed.
+/// The commands to preview and the time to simulate afterwards.
 struct Plan {
     submissions: Vec<Submission>,
     after: Millis,
@@ -66,7 +70,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let turn = Self::turn(&self.previews).await?;
         let service = self.clone();
         let (tell, told) = oneshot::channel();
-        // On its own, so that whoever hangs up does not shorten the pause.
+        // Use a separate task, so that a client cannot skip the pause by disconnecting.
         drop(RT::spawn(async move {
             let previewed = RT::spawn_blocking(move || {
                 let mut held = Duration::ZERO;
@@ -75,7 +79,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let (answer, held) = previewed
                 .await
                 .unwrap_or_else(|error| (Err(Status::internal(error.to_string())), Duration::ZERO));
-            // Nobody may wait for it any more.
+            // The caller may have disconnected.
             let _ = tell.send(answer);
             RT::sleep(held * REST).await;
             drop(turn);
@@ -93,7 +97,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let needed = submissions.iter().map(|submission| roles::needed(&submission.command));
         let needed: Vec<_> = needed.collect();
         let copied = self.take_now(Viewer::Caller(principal), |centre, scope| {
-            // Nothing is copied for whoever may do none of it.
+            // Skip the copy if the caller may run none of the commands.
             let roles = centre.roles_of(principal);
             if !needed.iter().any(|needed| roles.any_of(*needed)) {
                 return Ok(None);
@@ -166,7 +170,7 @@ impl Plan {
     }
 }
 
-/// The answer for a preview whose events the caller may see.
+/// Encodes a preview whose events have already been filtered for the caller.
 pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::PreviewResponse {
     let fate = |(fate, contacts): (Fate, Vec<&ContactId>)| wire::Fate {
         queue: fate.queue.to_string(),

@@ -1,4 +1,4 @@
-//! Queues.
+//! Queue queries.
 
 use acd::board::{Board, QueueRow};
 use acd::codec::{

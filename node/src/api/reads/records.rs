@@ -1,4 +1,4 @@
-//! Closed contacts, one by one: the contacts behind a number in a report.
+//! Lists closed contacts, including the drill-down for report figures.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,15 +30,17 @@ use crate::api::ways::{PASSED_TOLD_MAX, Ways, note_wrap_up};
 use crate::storage::StorageError;
 use crate::storage::records::{By, Expiry, Forgotten, LoggedRecord, RecordStore, cursor_of};
 
-/// The time before which contacts since `from` are deleted. None: all are kept, or whatever there is
-/// was asked for.
+/// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
+/// are retained or the query has no start time.
 fn deleted_before(from: LogTime, now: LogTime, keep: Retention) -> Option<LogTime> {
     let Expiry { contacts, .. } = Expiry::at(now, keep);
     (LogTime(0) < from && from < contacts).then_some(contacts)
 }
 
-/// The time before which contacts were recorded that were closed before `end`. Islands merge theirs later, and from
-/// feature level 5 a hang-up that is reported late is backdated.
+/// Returns the time by which all contacts closed before `end` were recorded.
+///
+/// This can be later than `end`: islands merge their contacts afterwards, and from feature level 5
+/// a late hang-up is backdated.
 fn recorded_before(centre: &Centre, end: LogTime) -> LogTime {
     let end = match centre.version() >= acd::rules::LEVEL_5 {
         true => LogTime(end.0.saturating_add(acd::limits::EVENT_AGE_MAX.0)),
@@ -98,13 +100,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let ways = Ways::new(&records, recent.iter().map(Arc::as_ref));
                 let mut places =
                     Places::new(&records, &recent, &ways, &filter, is_of_number, &wanted.by);
-                // Also late records and later additions count, and earlier contacts of a customer.
+                // Late records, later amendments and a customer's earlier contacts also affect the
+                // result.
                 let since = wanted.from.0.saturating_sub(repeats.map_or(0, |(_, within)| within.0));
                 let incomplete =
                     is_partial || records.may_lack(&(LogTime(since)..LogTime(u64::MAX)));
                 let deleted = deleted_before(wanted.from, now, keep);
-                // Contacts that are not kept need not be read. Only in a number, one that is kept may have the place of a
-                // passage from before that time.
+                // Skip expired contacts, except in a drill-down, where a retained contact may be
+                // positioned at a history chunk from before the cutoff.
                 let kept = if is_of_number { LogTime(0) } else { Expiry::at(now, keep).contacts };
                 let (by, from) = (records.findable(wanted.by), wanted.from.max(kept));
                 let wanted = Wanted { by, from, to, ..wanted };
@@ -169,7 +172,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let (mut contacts, mut last, mut room) = (Vec::new(), None, PASSED_TOLD_MAX);
                 for (at, record) in found {
                     let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
-                    // Then the next page begins with it.
+                    // The history does not fit, so start the next page with this contact.
                     if passed as usize > room && last.is_some() {
                         next = last;
                         break;
@@ -207,7 +210,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// The recent records of each of these contacts.
+/// Groups the recent records of the given contacts by contact id.
 fn recent_of<'a, 'b>(
     contacts: impl Iterator<Item = &'b ContactRecord>,
     recent: &'a [Arc<LoggedRecord>],
@@ -222,7 +225,7 @@ fn recent_of<'a, 'b>(
     found
 }
 
-/// A record with its whole way and its additions.
+/// Encodes a record with its full history and its amendments.
 fn tell(
     records: &RecordStore,
     recent: &BTreeMap<ContactId, Vec<&LoggedRecord>>,
@@ -239,7 +242,7 @@ fn tell(
     let (mut amendments, mut is_after) = (Vec::new(), false);
     for logged in on_disk.iter().chain(recent) {
         match &logged.record {
-            // The id was used again. What was recorded since then is of the other contact.
+            // The id was reused; amendments since the next arrival belong to the newer contact.
             Record::Contact(next) if is_after => {
                 amendments.retain(|(at, _)| *at < next.arrived);
                 break;
@@ -247,7 +250,7 @@ fn tell(
             Record::Contact(other) => is_after = other.seq == record.seq,
             Record::Amendment(amendment) if record.arrived <= logged.stamp => {
                 match &amendment.what {
-                    // Told in the way.
+                    // History chunks are returned as part of the history.
                     Amended::Passage(_) => {}
                     Amended::WrappedUp(agent) if is_after => {
                         note_wrap_up(&mut record, agent, logged.stamp);
@@ -274,7 +277,7 @@ mod tests {
     use crate::storage::records::tests::contact;
 
     #[test]
-    fn a_contact_has_its_own_ratings_although_its_id_was_used_again() {
+    fn ratings_stay_with_their_contact_after_id_reuse() {
         let closed = |seq: u64, arrived: u64| {
             let (seq, arrived) = (Seq(seq), LogTime(arrived));
             Record::Contact(Box::new(ContactRecord { seq, arrived, ..contact(1) }))
@@ -283,7 +286,7 @@ mod tests {
             let what = Amended::Csat(score);
             Record::Amendment(Box::new(Amendment { contact: contact(1).contact, what }))
         };
-        // The second one is rated before it is closed, too.
+        // The second contact is also rated before it closes.
         let all = [closed(1, 1_000), rated(10), rated(20), closed(2, 2_500), rated(30)];
         let logged = (1..).zip(all).map(|(index, record)| {
             let stamp = LogTime(1_000 * index);
@@ -310,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_of_some_time_says_which_of_its_contacts_are_deleted() {
+    fn list_reports_retention_cutoff_within_its_period() {
         let day = |days: u64| LogTime(Millis::days(days).0);
         let (now, contacts) = (day(100).plus(Millis::hours(5)), Some(Millis::days(30)));
         let keep = Retention { contacts, ..Retention::default() };

@@ -1,7 +1,6 @@
-//! Customers who come again to a queue, and those who need not: the contacts behind the numbers of
-//! [`acd::report::Repeats`].
+//! Drill-down for repeat contacts and first-contact resolution ([`acd::report::Repeats`]).
 //!
-//! Each closed contact costs one or two index lookups, by its customer.
+//! Each closed contact costs one or two index lookups by customer.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -16,36 +15,36 @@ use super::customers::Customers;
 use crate::storage::StorageError;
 use crate::storage::records::LoggedRecord;
 
-/// The role of a contact in a queue's figures of repeat contacts.
+/// How a contact counts in a queue's repeat-contact statistics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RepeatKind {
-    /// An agent had answered the customer there before.
+    /// An agent had already answered this customer in the queue.
     Repeat,
-    /// An agent answered, and had not done so before. The time after it is over.
+    /// The customer's first answered contact, whose repeat window has elapsed.
     FirstContact,
-    /// The same, and the customer has not come again.
+    /// A first contact that was not followed by a repeat.
     Resolved,
-    /// The first one of those whose time is not over.
+    /// A first contact whose repeat window has not yet elapsed.
     TooEarly,
-    /// An agent answered, and nothing tells the customer from others.
+    /// An answered contact whose customer cannot be identified.
     UnknownCustomer,
 }
 
 pub(super) struct RepeatFilter<'a> {
     /// The customers' other contacts.
     pub customers: Customers<'a>,
-    /// The only queue that counts. None: all do.
+    /// The queue to consider, or `None` for all queues.
     pub queue: Option<&'a QueueId>,
-    /// The only kind of contacts that counts. None: all do.
+    /// The channel to consider, or `None` for all channels.
     pub channel: Option<Channel>,
     pub kind: RepeatKind,
-    /// The time within which customers come with the same.
+    /// The window within which another contact counts as a repeat.
     pub within: Millis,
     pub now: LogTime,
 }
 
 impl RepeatFilter<'_> {
-    /// Whether a contact is so to one of its queues.
+    /// Returns whether a contact is of the wanted kind in any of its queues.
     pub fn has(
         &self,
         logged: &LoggedRecord,
@@ -88,7 +87,8 @@ impl RepeatFilter<'_> {
         Ok(!queues.is_empty())
     }
 
-    /// Those of these queues in which the customer has such another contact.
+    /// Returns the queues among `of` in which the customer has another contact that satisfies
+    /// `is_such`.
     fn queues(
         &self,
         customer: &str,
@@ -122,7 +122,7 @@ mod tests {
     use crate::storage::records::tests::contact;
 
     #[test]
-    fn who_comes_again_is_found_whether_other_contacts_are_in_a_file_or_not() {
+    fn repeats_are_found_on_disk_and_in_memory() {
         let day = |days: u64| LogTime(Millis::days(days).0);
         let came = |index: u64, days: u64, from: &str, queue: &str, is_answered: bool| {
             let record = ContactRecord {

@@ -1,4 +1,4 @@
-//! What a request for closed contacts asks for, and the index that finds them.
+//! Parses a search for closed contacts and selects the index to use.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -19,11 +19,11 @@ use super::report::{quarters, repeats_within};
 use super::{malformed, parse};
 use crate::storage::records::{Among, By, Mark};
 
-/// The numbers of reports that contacts can count in.
+/// The report figure to drill down into.
 #[derive(Clone, Copy)]
 enum Counted {
     In(Counter),
-    /// Of customers who come again within this time, or do not.
+    /// A repeat-contact figure and its repeat window.
     Repeats(RepeatKind, Millis),
 }
 
@@ -63,7 +63,7 @@ impl Counted {
     }
 }
 
-/// The mark in the index of the contacts that count in a number, if they are few.
+/// Returns the index mark for the contacts behind a figure, if such contacts are rare.
 fn mark_of(counted_as: api::CountedAs) -> Option<Mark> {
     use api::CountedAs as As;
     Some(match counted_as {
@@ -79,26 +79,27 @@ fn mark_of(counted_as: api::CountedAs) -> Option<Mark> {
     })
 }
 
-/// The contacts to return.
+/// Selects the contacts to return.
 pub(super) struct Filter {
     pub queue: Option<QueueId>,
     agent: Option<AgentId>,
-    /// The site of their media. Contacts in `number` are returned, too.
+    /// The contact's media site. Contacts that match `number` are returned too.
     site: Option<SiteId>,
-    /// The number in which they count.
+    /// The report figure that contacts must count towards.
     pub number: Option<Number>,
-    /// The names under which they may be recorded.
+    /// The names under which the customer may be recorded.
     pub customer: Option<Vec<String>>,
-    /// None: all.
+    /// The outcomes to match. Empty matches all.
     outcomes: Vec<Outcome>,
     pub channel: Option<Channel>,
-    /// What islands hand back is recorded later.
+    /// The range of closing times. Contacts merged from an island are recorded later than they
+    /// closed.
     closed: Range<LogTime>,
     pub arrived_before: LogTime,
 }
 
 impl Filter {
-    /// Whether a contact is returned by what is in its own record.
+    /// Returns whether a contact matches, based on its own record alone.
     pub fn has(&self, record: &ContactRecord) -> bool {
         let Self { site, number, channel, .. } = self;
         self.fits(record)
@@ -107,7 +108,7 @@ impl Filter {
                 || number.as_ref().is_none_or(|number| number.counts(record)))
     }
 
-    /// Whether a contact is returned if it is of the right kind, and counts for the site or in the number.
+    /// Returns whether a contact passes all filters other than channel, site and report figure.
     pub fn fits(&self, record: &ContactRecord) -> bool {
         let Self { queue, agent, customer, outcomes, closed, arrived_before, .. } = self;
         closed.contains(&record.closed)
@@ -119,21 +120,22 @@ impl Filter {
     }
 }
 
-/// Whether somebody has one of these names.
+/// Returns whether any of `customers` is in `names`.
 pub(in crate::api) fn has_any(customers: &[String], names: &[String]) -> bool {
     customers.iter().any(|customer| names.contains(customer))
 }
 
-/// A request, as it is carried out.
+/// The query plan for a request.
 pub(super) struct Search {
     pub filter: Filter,
-    /// The most selective index. All that it ensures is in `filter`, too.
+    /// The most selective index. `filter` also checks everything that the index guarantees.
     pub by: By,
-    /// The time in which they were closed.
+    /// The period in which the contacts closed.
     pub time: Range<LogTime>,
-    /// Whether `time` is when they counted instead. They may have been closed later.
+    /// Whether `time` is instead the period in which the contacts counted. They may have closed
+    /// later.
     pub is_of_number: bool,
-    /// Only customers who come again within this time, or do not.
+    /// Restricts the search to one repeat-contact figure with the given window.
     pub repeats: Option<(RepeatKind, Millis)>,
 }
 
@@ -167,7 +169,7 @@ impl Search {
             [outcome] if outcome != Outcome::Handled => Some(Mark::Ended(outcome)),
             _ => mark_of(request.counted_as()),
         };
-        // The kind comes last, as most contacts may be of the same one.
+        // The channel is the last choice, since most contacts may share one channel.
         let mark = rare.or(channel.map(Mark::Channel));
         let by = match (&customer, &agent, mark, &queue, &site) {
             (Some(customer), ..) => By::Customer(customer.clone()),
@@ -197,7 +199,7 @@ impl Search {
                 (None, None, None, Some(number(counter, queue, agent, site, time.clone())))
             }
             _ => {
-                // A site has numbers of callers from elsewhere, whom its agents answered.
+                // A site's figures include callers from other sites whom its agents answered.
                 let any: Counter = |sums| u32::from(*sums != Sums::default());
                 let always = LogTime(0)..LogTime(u64::MAX);
                 let of_site = site.clone().map(|site| number(any, None, None, Some(site), always));
@@ -229,8 +231,8 @@ mod tests {
     use super::*;
     use crate::storage::records::tests::contact;
 
-    /// Finds out whether a request returns a caller in Kyiv, whom Anna in Dnipro answered in the first
-    /// quarter of an hour, and who hung up in the third.
+    /// Returns whether a request matches a caller in Kyiv whom Anna in Dnipro answered in the first
+    /// 15-minute interval and who hung up in the third.
     fn is_found(request: &api::ListRecordsRequest) -> bool {
         let record = ContactRecord {
             queue: QueueId::new("billing").unwrap(),
@@ -244,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_site_has_callers_from_there_and_those_whom_its_agents_answered() {
+    fn site_filter_matches_origin_and_answering_site() {
         for (site, expected) in [("kyiv", true), ("dnipro", true), ("lviv", false)] {
             let site = Some(site.to_owned());
             let request = api::ListRecordsRequest { site, ..Default::default() };
@@ -253,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_has_the_contacts_that_were_closed_in_its_time_whenever_they_were_recorded() {
+    fn time_filter_uses_closing_time() {
         for (from_ms, to_ms, expected) in
             [(0, 2_000_001, true), (0, 2_000_000, false), (2_000_001, u64::MAX, false)]
         {
@@ -264,8 +266,8 @@ mod tests {
     }
 
     #[test]
-    fn who_was_there_at_some_moment_came_before_it_and_was_closed_later() {
-        // The caller came at once, and was there for 2,000 s.
+    fn arrived_before_filter_uses_arrival_time() {
+        // The caller arrived at time zero and stayed for 2,000 s.
         for (arrived_before_ms, expected) in [(None, true), (Some(0), false), (Some(60_000), true)]
         {
             let request = api::ListRecordsRequest { arrived_before_ms, ..Default::default() };
@@ -274,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_has_the_contacts_that_it_counts_when_and_where_it_counts_them() {
+    fn drill_down_matches_when_and_where_contact_counted() {
         use api::CountedAs as As;
         let of = |counted: As, from_ms: u64| api::ListRecordsRequest {
             from_ms,
@@ -303,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn contacts_are_looked_for_among_the_fewest_that_an_index_names() {
+    fn search_uses_most_selective_index() {
         use api::CountedAs as As;
         let by = |request: api::ListRecordsRequest| Search::parse(&request).unwrap().by;
         let all = api::ListRecordsRequest::default;
@@ -345,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_that_no_report_has_is_refused() {
+    fn unknown_report_figure_is_rejected() {
         let of = |counted: i32, repeat_days| api::ListRecordsRequest {
             counted_as: Some(counted),
             repeat_days,

@@ -1,14 +1,15 @@
-//! Words that the rows of a list must have, as people type them into a filter.
+//! Free-text filters for list rows.
 
 use acd::limits::LABEL_BYTES_MAX;
 use language::{Sought, fold};
 use proto::api::v1::follow_request::Word;
 use tonic::Status;
 
-/// The most words of a filter, and the most states and kinds that a word may stand for.
+/// Maximum number of words in a filter, and of states and kinds per word.
 const WORDS_MAX: usize = 32;
 
-/// The words of a filter, each with the states and kinds that it may stand for. A row must have all of them.
+/// The words of a filter, each with the states and kinds that it can denote. A row must match every
+/// word.
 #[derive(Default)]
 pub(in crate::api) struct Words(Vec<(Sought, Vec<String>)>);
 
@@ -29,9 +30,9 @@ impl Words {
         self.0.is_empty()
     }
 
-    /// Whether a row has them: in its texts, or by its states and kinds.
+    /// Returns whether every word occurs in `texts` or denotes one of `kinds`.
     pub(in crate::api) fn are_in(&self, texts: &[&str], kinds: &[&str]) -> bool {
-        // Nobody types a line break.
+        // Words contain no line breaks, so matches cannot span fields.
         let text = fold(&texts.join("\n"));
         let is_kind = |means: &[String]| means.iter().any(|word| kinds.contains(&word.as_str()));
         self.0.iter().all(|(word, means)| is_kind(means) || word.is_in(&text))
@@ -47,7 +48,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_has_each_word_as_a_text_or_as_what_it_stands_for() {
+    fn each_word_must_match_text_or_kind() {
         let (texts, kinds) = (["anna", "Анна Шевченко", "lviv"], ["talking"]);
         let has = |words: &[Word]| Words::parse(words.to_vec()).unwrap().are_in(&texts, &kinds);
         assert!(has(&[]));
@@ -58,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn a_filter_has_a_limit() {
+    fn filter_size_is_bounded() {
         let long = "a".repeat(LABEL_BYTES_MAX + 1);
         let many = vec!["talking"; WORDS_MAX + 1];
         for wrong in

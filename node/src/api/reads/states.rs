@@ -1,4 +1,4 @@
-//! States of an agent, one by one: when they were ready or not, why, and who set it.
+//! Agent state history: when an agent was ready or not, why, and who set the state.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -18,13 +18,14 @@ use super::{ReadsService, Viewer, malformed, not_there, page_rows};
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, RecordStore};
 
-/// The state of an agent that goes on, as if it ended now. None: the agent is not logged in.
+/// Returns an agent's current state as if it ended at `now`, or `None` if the agent is not logged
+/// in.
 pub(super) fn present_state(agent: &Agent, now: LogTime) -> Option<AgentRecord> {
     let Stretch { state, site, began, set_by, .. } = agent.stretch.as_deref()?.clone();
     Some(AgentRecord { agent: agent.id().clone(), site, state, began, ended: now, set_by })
 }
 
-/// A page of the states that an agent had in a time, and that are over.
+/// Returns a page of an agent's finished states that overlap `time`.
 fn past_states(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -33,7 +34,7 @@ fn past_states(
     limit: usize,
     after: Option<String>,
 ) -> Result<Page<stored::AgentRecord>, StorageError> {
-    // A state is recorded when it is over, which may be after the time.
+    // A state is recorded when it ends, which may be after the period.
     let (by, from, to) = (By::States(agent.clone()), time.start, LogTime(u64::MAX));
     let wanted = Wanted { by, from, to, limit, after, newest_first: false };
     let mut is_behind = false;
@@ -46,7 +47,7 @@ fn past_states(
         _ => None,
     };
     let (states, next) = page(records, recent, wanted, pick)?;
-    // All further ones began later, too.
+    // Once a state starts after the period, all later states do too.
     Ok((states, next.filter(|_| !is_behind)))
 }
 
@@ -67,7 +68,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             request.linearizable,
             |centre, scope| {
                 let found = centre.agent(&agent);
-                // Who has left the roster is in no team any more.
+                // An agent removed from the roster belongs to no team.
                 if !scope.is_everything() && !found.is_some_and(|agent| scope.has_agent(agent)) {
                     return Err(not_there("agent", agent.as_str()));
                 }
@@ -76,7 +77,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 Ok((found.is_some(), present, agent, time))
             },
             move |_, _, (is_there, present, agent, time)| {
-                // Taken before the disk is read, so that no state is missed in between.
+                // Fetch these before reading the disk, so that no state is missed in between.
                 let recent = state.recent_records();
                 let incomplete = is_partial || records.may_lack(&(time.start..LogTime(u64::MAX)));
                 let page = past_states(&records, &recent, &agent, &time, limit, request.after);
@@ -88,7 +89,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         if !is_there && is_first && states.is_empty() && next.is_none() {
             return Err(not_there("agent", &request.agent));
         }
-        // It may have ended since it was looked at.
+        // The current state may have ended since the view was taken.
         let goes_on = |present: &AgentRecord| {
             next.is_none() && states.last().is_none_or(|last| last.began_ms < present.began.0)
         };
@@ -109,7 +110,7 @@ mod tests {
     use super::*;
     use crate::api::reads::testing::store_of;
 
-    /// A state of an hour, recorded at its end.
+    /// Returns a one-hour state, recorded at its end.
     fn hour(index: u64, who: &str) -> LoggedRecord {
         let (began, ended) = (LogTime(3_600_000 * (index - 1)), LogTime(3_600_000 * index));
         let (agent, site) = (AgentId::new(who).unwrap(), SiteId::new("kyiv").unwrap());
@@ -119,14 +120,14 @@ mod tests {
     }
 
     #[test]
-    fn a_time_has_each_state_that_touches_it() {
+    fn period_includes_every_overlapping_state() {
         let all: Vec<_> =
             (1..=12).map(|n| hour(n, if n == 5 { "borys" } else { "anna" })).collect();
         let anna = AgentId::new("anna").unwrap();
         for on_disk in [0, 6, 12] {
             let (_folder, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            // From half past two to half past seven.
+            // From 02:30 to 07:30.
             let time = LogTime(9_000_000)..LogTime(27_000_000);
             for limit in [1, 2, 100] {
                 let (mut found, mut after) = (Vec::new(), None);

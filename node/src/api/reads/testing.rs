@@ -1,4 +1,4 @@
-//! Records on a disk, and a centre, for tests of what is read from there.
+//! Record store and centre fixtures for read tests.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ use tempfile::TempDir;
 use crate::seams::RealDisk;
 use crate::storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 
-/// A store in a folder of its own. All these records are in one file; without any, there is no file.
+/// Creates a store in a temporary directory, with `records` in a single file, or no file if
+/// `records` is empty.
 pub(super) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
     let folder = tempfile::tempdir().unwrap();
     let disk = Arc::new(RealDisk::new(folder.path()));
@@ -25,7 +26,7 @@ pub(super) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
     (folder, store)
 }
 
-/// The board of a centre where numbers are dialled as in a country, by its code.
+/// Returns the `Board` of a centre that uses the number plan of the given country code.
 pub(super) fn board_in(country: &str) -> Board {
     let mut centre = Centre::new();
     let olena = PrincipalId::new("olena").unwrap();

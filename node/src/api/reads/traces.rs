@@ -1,4 +1,4 @@
-//! Traces that people leave in the audit trail when they read what is recorded of a customer.
+//! Audits reads of recorded customer data.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,15 +20,19 @@ use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, RecordStore};
 use crate::submit::{Answer, way_in};
 
-/// The pause after the log did not take a trace.
+/// Retry delay after an audit entry could not be submitted.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// Contacts and customers that somebody reads one by one within an hour. Whoever reads more makes a list of them, such as a
-/// program that comes in by a certificate, and leaves one trace for all the others.
+/// Maximum number of individually audited contacts and customers per principal per hour.
+///
+/// Further reads, such as those of an integration that uses a certificate, are audited as a single
+/// list read.
 const SINGLY_MAX: usize = 200;
 
-/// Has somebody leave a trace, before they get the answer. `contact`: the one they read, or one of the `customer` whom they
-/// looked for; none: they read a list, or events. A program with a key reads all day long, and leaves the trace of a list
-/// whatever it reads. Front ends and gateways leave none: they read for others.
+/// Records a read for the audit log. Must be called before the response is sent.
+///
+/// `contact` is the contact that was read, or one belonging to the `customer` searched for; it is
+/// `None` for lists and events. API key clients read continuously, so all their reads are audited
+/// as list reads. Ingresses and gateways read on behalf of others and are not audited.
 pub(in crate::api) async fn leave_trace<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
@@ -43,7 +47,7 @@ pub(in crate::api) async fn leave_trace<RT: AsyncRuntime>(
         let is_for_others = !is_program && roles.any_of(OF_MACHINES);
         way_in(view.centre(), caller).filter(|_| !is_for_others)
     };
-    // Otherwise the cluster's rules do not have it yet.
+    // Also `None` if the feature level does not support read auditing yet.
     let Some(way) = way else { return Ok(()) };
     let (traces, now_ms) = (node.traces().clone(), node.wall_ms());
     let is_single = !is_program && traces.count(&caller.principal, now_ms) < SINGLY_MAX;
@@ -71,9 +75,10 @@ pub(super) fn not_recorded(error: StorageError) -> Status {
     not_done("this node cannot note who reads what; ask another")
 }
 
-/// Hands the traces over to the log, those first that the node had kept when it stopped.
+/// Submits pending read audit entries to the log, starting with those left from before a restart.
 pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
-    // Whether the log may have them already: the node stopped before it removed a file, or got no answer.
+    // Whether an entry may already be in the log, because the node stopped before removing its file
+    // or the outcome was unknown.
     let mut is_unsure = true;
     loop {
         let traces = node.traces().clone();
@@ -90,14 +95,15 @@ pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
                 RT::sleep(AGAIN_AFTER).await;
                 continue;
             }
-            // The node ends.
+            // The node is shutting down.
             Err(_) => return,
         };
         let known = if is_unsure { is_in_trail(&node, &read).await } else { Ok(false) };
         let is_told = match known {
             Ok(true) => true,
             Ok(false) => match node.router().call(&read).await {
-                // One that was refused is in the trail, too: they may have been removed meanwhile.
+                // Rejected entries are audited too; the principal may have been removed since the
+                // read.
                 Answer::Committed { .. } | Answer::Refused { .. } => true,
                 Answer::Unavailable { .. } => false,
                 Answer::Unknown { .. } => {
@@ -105,7 +111,7 @@ pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
                     false
                 }
             },
-            // Nobody leads who could say it, or take it.
+            // There is no leader to check or accept the entry.
             Err(_) => false,
         };
         if !is_told {
@@ -122,7 +128,7 @@ pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
     }
 }
 
-/// Whether the audit trail has a trace already, so that nothing is there twice.
+/// Returns whether the audit log already contains this entry, to avoid duplicates.
 async fn is_in_trail<RT: AsyncRuntime>(
     node: &Node<RT>,
     read: &Submission,
@@ -130,7 +136,7 @@ async fn is_in_trail<RT: AsyncRuntime>(
     drop(node.catch_up().await?);
     let (node, read) = (node.clone(), read.clone());
     let found = RT::spawn_blocking(move || {
-        // Taken before the disk is read, so that no record is missed in between.
+        // Fetch these before reading the disk, so that no record is missed in between.
         let recent = node.state().recent_records();
         has_trace(node.records(), &recent, &read)
     });
@@ -143,7 +149,8 @@ async fn is_in_trail<RT: AsyncRuntime>(
     Ok(is_there)
 }
 
-/// Whether a trace is among the last 10,000 acts: it has the millisecond in which somebody read something.
+/// Returns whether the entry is among the last 10,000 audit entries. Its millisecond timestamp
+/// identifies it.
 fn has_trace(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -178,7 +185,7 @@ mod tests {
     use crate::api::reads::testing::store_of;
 
     #[test]
-    fn a_trace_that_the_trail_has_is_found_wherever_it_is() {
+    fn audited_read_is_found_on_disk_or_in_memory() {
         let read = |at: u64| {
             let contact = ContactId::new("c1").ok();
             let read = DutyCommand::Read { contact, customer: false, at: LogTime(at) };

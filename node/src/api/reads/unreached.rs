@@ -1,7 +1,7 @@
-//! Customers who gave up and have not reached an agent since, for callbacks.
+//! Finds customers who abandoned and have not reached an agent since, so that they can be called
+//! back.
 //!
-//! Each closed contact costs an index lookup for each name of its customer: mostly an id and a
-//! number.
+//! Each closed contact costs one index lookup per customer name, usually an id and a phone number.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,15 +16,15 @@ use super::customers::Customers;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, cursor_of};
 
-/// The most later contacts of others that are looked at under a number. A number with more of them
-/// is that of a company.
+/// Maximum number of other customers' later contacts examined per phone number. A number with more
+/// is assumed to belong to a company.
 const OTHERS_MAX: usize = 100;
 
 pub(super) struct Unreached<'a> {
     customers: Customers<'a>,
-    /// Knows how numbers are dialled.
+    /// Provides the number plans.
     board: &'a Board,
-    /// The customers who are in the centre now, by each of their names.
+    /// Customers with a live contact, keyed by each of their names.
     present: BTreeMap<String, Vec<Names>>,
 }
 
@@ -41,12 +41,14 @@ impl<'a> Unreached<'a> {
         Self { customers, board, present }
     }
 
-    /// Whether a contact was its customer's last listed one, and no agent has answered them since.
-    /// `is_listed` tells whether another contact is listed.
+    /// Returns whether `contact` is its customer's last listed contact and no agent has answered
+    /// the customer since.
+    ///
+    /// `is_listed` decides whether another contact is in the list.
     ///
     /// # Errors
     ///
-    /// As for [`Customers::any`], and those of `is_listed`.
+    /// Returns any error from [`Customers::any`] or `is_listed`.
     pub fn has(
         &self,
         logged: &LoggedRecord,
@@ -56,7 +58,7 @@ impl<'a> Unreached<'a> {
         // A customer with a withheld number cannot be called back.
         let Some(customer) = contact.customer() else { return Ok(false) };
         let mut names = Names::of(self.board, contact);
-        // `anonymous` and the like are the same for all who withhold their number.
+        // Placeholders such as `anonymous` are shared by all callers who withhold their number.
         names.numbers.retain(|number| *number == customer || !is_withheld(number));
         if contact.answered.is_some() || self.are_present(&names) {
             return Ok(false);
@@ -90,13 +92,13 @@ impl<'a> Unreached<'a> {
     }
 }
 
-/// The names under which an agent may reach a customer.
+/// The identifiers under which a customer may have been reached.
 #[derive(Clone)]
 struct Names {
-    /// Each is of one customer.
+    /// Customer ids, each unique to one customer.
     ids: Vec<String>,
-    /// The number or address that they came from, and the number that they left. A family or a
-    /// company may share one.
+    /// The originating number or address, and any callback number. These may be shared by a family
+    /// or company.
     numbers: Vec<String>,
 }
 
@@ -107,15 +109,15 @@ impl Names {
 
     fn new(board: &Board, channel: Channel, attributes: &Attributes, names: Vec<String>) -> Self {
         let number = if channel == Channel::Outgoing { "to" } else { "from" };
-        // Who was promised a callback twice may have left two numbers.
+        // A customer who was promised two callbacks may have left two numbers.
         let left = attributes.items(|name| name == number || name == "callback");
         let known: Vec<_> = left.map(|(_, value)| canonical(value)).collect();
         let is_number = |name: &String| known.iter().any(|number| number == name);
         let (numbers, ids): (Vec<String>, _) = names.into_iter().partition(is_number);
-        // Some front ends leave out the `+` before the country code, and agents dial with it.
+        // Some ingresses omit the `+` before the country code, whereas agents dial it.
         let abroad = numbers.iter().map(|number| plain(&format!("00{number}")).into_owned());
         let abroad = abroad.filter(|number| number.starts_with('+'));
-        // Contacts from before the centre completed numbers have them otherwise.
+        // Contacts recorded before number normalisation was configured use other forms.
         let recorded =
             numbers.iter().flat_map(|number| language::numbers::recorded_names(board, number));
         let numbers: BTreeSet<_> = recorded.chain(abroad).collect();
@@ -126,7 +128,8 @@ impl Names {
         self.ids.iter().chain(&self.numbers)
     }
 
-    /// Whether both are of the same customer. A number tells that only if one of them has no id.
+    /// Returns whether both belong to the same customer. A shared number suffices only if at least
+    /// one side has no id.
     fn are_of(&self, other: &Self) -> bool {
         let has_id_of = |one: &Self, other: &Self| one.all().any(|name| other.ids.contains(name));
         let may_differ = !self.ids.is_empty() && !other.ids.is_empty();
@@ -136,7 +139,7 @@ impl Names {
     }
 }
 
-/// Whether a telephone exchange wrote a word in the place of a number.
+/// Returns whether `number` is a PBX placeholder for a withheld number.
 fn is_withheld(number: &str) -> bool {
     let alone = Attributes::default().behind("from", number);
     alone.is_ok_and(|alone| record::customer(Channel::Voice, &alone).is_none())
@@ -162,7 +165,7 @@ mod tests {
     use crate::storage::records::tests::passages::{declined, passage, passed};
 
     #[test]
-    fn a_customer_whom_an_agent_answered_under_any_of_their_names_need_not_be_called_back() {
+    fn customer_answered_under_any_name_is_reached() {
         use Channel::{Outgoing, Voice};
         let named = |names: &[(&str, &str)]| {
             let mut names = names.iter();
@@ -178,11 +181,11 @@ mod tests {
             (&[id, number], Voice, &[number], true),
             (&[id, number], Voice, &[number, left, ("callback", "0501234567")], true),
             (&[id, number], Voice, &[id, ("from", "0442222222")], true),
-            // That name had no room among the attributes.
+            // This name did not fit into the attributes.
             (&[id, number], Voice, &[("customer", "4711")], true),
             (&[id, withheld, left], Outgoing, &[("to", "0671234567")], true),
             (&[id, withheld], Voice, &[("customer", "C-18"), withheld], false),
-            // They live together.
+            // Two customers share a number.
             (&[id, number], Voice, &[("customer", "C-18"), number], false),
         ] {
             for (on_disk, is_answered) in [(0, true), (2, true), (0, false)] {
@@ -216,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_customer_is_reached_at_the_whole_number_who_gave_up_before_the_centre_completed_it() {
+    fn normalised_number_matches_earlier_national_form() {
         let call = |n: u64, channel: Channel, (name, number): (&str, &str)| ContactRecord {
             channel,
             answered: (channel == Channel::Outgoing).then_some(LogTime(2_000)),
@@ -242,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn who_called_again_is_listed_once_although_only_a_passage_of_the_later_call_counts() {
+    fn repeat_caller_matched_via_history_chunk_is_listed_once() {
         let abandoned = |n: u64, site: &str| ContactRecord {
             site: SiteId::new(site).unwrap(),
             outcome: Outcome::Abandoned,

@@ -1,4 +1,4 @@
-//! Webhooks: for administrators, and for gateways, which send the events.
+//! Lists webhooks, for admins and for the gateways that deliver them.
 
 use acd::codec::webhook_to_stored;
 use acd::roles::Role;
@@ -17,7 +17,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::ListWebhooksRequest,
     ) -> Result<api::ListWebhooksResponse, Status> {
         let taken = self.take(Viewer::Unlimited, request.linearizable, |centre, _| {
-            // The secrets are for gateways themselves, not for programs that speak through one.
+            // Only gateways themselves get the secrets, not API key clients calling through a
+            // gateway.
             let signs = !caller.proof.is_program()
                 && centre.roles_of(&caller.principal).contains(Role::Gateway);
             let webhooks = centre.webhooks().map(|webhook| match webhook_to_stored(webhook) {

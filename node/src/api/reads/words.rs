@@ -1,4 +1,4 @@
-//! Contacts by what somebody remembers of them: the end of a number, a name, a word of the notes, the result.
+//! Free-text search for contacts by number suffix, name, notes or disposition.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,20 +15,20 @@ use tonic::Status;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, RecordStore};
 
-/// Nobody types more to find a contact.
+/// Maximum length of a search text, in bytes.
 const TEXT_BYTES_MAX: usize = 200;
-/// Fewer digits may be the end of a number, or something else.
+/// Minimum length of a complete phone number. Fewer digits may be a suffix or no number at all.
 const WHOLE_NUMBER_DIGITS: usize = 7;
 
-/// What a contact must have.
+/// The search terms that a contact must match.
 pub(super) struct Remembered {
-    /// Words, or parts of them.
+    /// Words or word fragments.
     words: Vec<Sought>,
     disposition: Option<String>,
 }
 
 impl Remembered {
-    /// None: the request does not ask for anything of this kind.
+    /// Parses the search terms. Returns `None` if the request has none.
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Option<Self>, Status> {
         let text = request.text.as_deref().unwrap_or_default();
         if text.len() > TEXT_BYTES_MAX {
@@ -45,19 +45,20 @@ impl Remembered {
     }
 }
 
-/// A text as it is compared: whoever writes down a number groups its digits in another way.
+/// Normalises a text for comparison by removing digit grouping from phone numbers.
 fn plain(text: &str) -> String {
     let digits = without_fillers(text);
     if is_number(&digits) { digits } else { text.to_owned() }
 }
 
-/// Whether it has only digits, also behind a `+`.
+/// Returns whether `text` consists of digits, optionally preceded by `+`.
 fn is_number(text: &str) -> bool {
     let digits = text.strip_prefix('+').unwrap_or(text);
     !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit())
 }
 
-/// Drops the zeros that are dialled before a number, whose groups are given: `030 12345678` is mostly kept as `+493012345678`.
+/// Strips the dialling prefix from a number's digit groups, since `030 12345678` is usually stored
+/// as `+493012345678`.
 fn drop_prefix(groups: &mut [String]) {
     let digits: usize = groups.iter().map(String::len).sum();
     let Some(first) = groups.first_mut().filter(|first| is_number(first)) else { return };
@@ -67,11 +68,12 @@ fn drop_prefix(groups: &mut [String]) {
     }
 }
 
-/// Finds contacts, also by what their agents wrote after the end.
+/// Matches contacts against search terms, including notes and dispositions added after the contact
+/// closed.
 pub(super) struct Memory<'a> {
     remembered: Remembered,
     records: &'a RecordStore,
-    /// Records that may be in no segment yet, by their contacts.
+    /// Records that may not be in a segment yet, by contact.
     recent: BTreeMap<&'a ContactId, Vec<&'a LoggedRecord>>,
 }
 
@@ -90,11 +92,11 @@ impl<'a> Memory<'a> {
         Self { remembered, records, recent: by_contact }
     }
 
-    /// Whether it is a contact that somebody looks for.
+    /// Returns whether a closed contact matches.
     pub fn has(&self, record: &ContactRecord) -> Result<bool, StorageError> {
         let Remembered { words, disposition } = &self.remembered;
         let mut said = Said::of(record);
-        // Most contacts have neither the words nor anything later, and most that are found need nothing later.
+        // Fast path: most matches need no amendments.
         if disposition.is_none() && words.iter().all(|word| said.has(word)) {
             return Ok(true);
         }
@@ -102,7 +104,7 @@ impl<'a> Memory<'a> {
         let recent = self.recent.get(&record.contact).into_iter().flatten().copied();
         for logged in on_disk.iter().chain(recent) {
             match &logged.record {
-                // The id was used again: what follows is about the other contact.
+                // The id was reused; later records belong to the newer contact.
                 Record::Contact(next) if next.seq > record.seq => break,
                 Record::Amendment(amendment) if record.arrived <= logged.stamp => {
                     said.add(&amendment.what);
@@ -114,7 +116,7 @@ impl<'a> Memory<'a> {
         Ok(is_result && words.iter().all(|word| said.has(word)))
     }
 
-    /// The same of one that is not over yet, and has no result.
+    /// Returns whether a live contact matches. Live contacts never match a disposition.
     pub fn has_live(&self, contact: &Contact) -> bool {
         let Remembered { words, disposition } = &self.remembered;
         let said = Said::new(&contact.id, &contact.attributes, Some(&contact.notes()));
@@ -122,7 +124,7 @@ impl<'a> Memory<'a> {
     }
 }
 
-/// What was said of a contact.
+/// The searchable text and disposition of a contact.
 struct Said {
     texts: Vec<String>,
     disposition: Option<String>,
@@ -169,7 +171,7 @@ mod tests {
     use crate::api::reads::testing::store_of;
     use crate::storage::records::tests::contact;
 
-    /// The contacts, by their numbers, that have these words and this result.
+    /// Returns the sequence numbers of the contacts that match `text` and `disposition`.
     fn found(all: &[LoggedRecord], text: &str, disposition: Option<&str>) -> Vec<u64> {
         let request = api::ListRecordsRequest {
             text: Some(text.to_owned()),
@@ -194,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_complaint_is_found_by_four_digits_a_word_and_its_result() {
+    fn contact_is_found_by_digits_word_and_disposition() {
         let notes = |text: &str| Notes::new(text).unwrap();
         let closed = |seq: u64, from: &str, said: &str, result: &str| {
             let items = [("from", from), ("name", "Оксана Koval")]
@@ -229,7 +231,7 @@ mod tests {
         assert_eq!(found(&all, "4567 refund", None), [1, 3]);
         assert_eq!(found(&all, "123-45-67", None), [1, 3]);
         assert_eq!(found(&all, "+380 44 123 45 67", None), [1]);
-        // As it is dialled within the country, and from another one.
+        // National and international dialling forms.
         for dialled in ["050 1234567", "0501234567", "(050) 123-45-67", "00380501234567 refund"] {
             assert_eq!(found(&all, dialled, None), [3], "{dialled}");
         }
@@ -242,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_looks_for_a_whole_letter() {
+    fn overlong_search_text_is_rejected() {
         let text = Some("a".repeat(TEXT_BYTES_MAX + 1));
         assert!(
             Remembered::parse(&api::ListRecordsRequest { text, ..Default::default() }).is_err()

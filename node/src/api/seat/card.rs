@@ -1,4 +1,4 @@
-//! What is known of a contact and its customer.
+//! Screen pop: details of a contact and its customer.
 
 use acd::board::Board;
 use acd::channel::Channel;
@@ -20,9 +20,9 @@ use crate::island::Beside;
 use crate::replica::State;
 use crate::storage::records::{By, Forgotten, LoggedRecord, RecordStore};
 
-/// Earlier contacts on a card.
+/// Maximum number of earlier contacts shown in a screen pop.
 const PAST_MAX: usize = 10;
-/// Earlier contacts that are looked for. Those that are not on the card are counted.
+/// Maximum number of earlier contacts looked up. Those not shown are only counted.
 const COUNTED_MAX: usize = 100;
 
 impl<RT: AsyncRuntime> SeatService<RT> {
@@ -56,7 +56,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
                 let slot = centre.contact_slot(&id).filter(|_| has || wraps_up());
                 let not_theirs = || Status::not_found(format!("{agent} does not have {id}"));
                 let slot = slot.ok_or_else(not_theirs)?;
-                // A colleague who is asked sees the customer of whoever asks.
+                // A consulted colleague sees the consulting agent's customer.
                 let asks_for = contact.and_then(|contact| contact.consult_of());
                 let asks_for = asks_for.and_then(|asks_for| centre.contact_slot(asks_for));
                 let agent = centre.agent_slot(&agent).ok_or_else(not_theirs)?;
@@ -77,7 +77,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
                         let own = past(&records, &state, &names, &of_customer.id, has);
                         match &beside {
                             Some((records, state, erased)) => {
-                                // What came later may be the island's own, which is being handed back.
+                                // Later contacts may be the island's own, already being merged.
                                 let has = |logged: &LoggedRecord, record: &ContactRecord| {
                                     record.closed < began
                                         && has(logged, record)
@@ -109,7 +109,7 @@ struct Earlier {
 }
 
 impl Earlier {
-    /// Those of an island, and then those from before it, which it does not have itself.
+    /// Appends contacts from before the island began, which the island's own records lack.
     fn behind(mut self, before: Self) -> Self {
         let room = PAST_MAX - self.past.len();
         self.more += before.more + before.past.len().saturating_sub(room);
@@ -121,7 +121,7 @@ impl Earlier {
 fn card(board: &Board, contact: &Contact, of_customer: &Contact, earlier: Earlier) -> api::Card {
     let Contact { channel, transfers, arrived, entered_queue, .. } = contact;
     let since = waits_since(*channel, *transfers, *arrived, *entered_queue);
-    // Whoever was passed on waits again.
+    // A transferred customer starts a new wait.
     let until = contact.answered.filter(|answered| *answered >= since).unwrap_or(board.now());
     let page = board.queue(of_customer.queue).card.page.as_ref();
     let Contact { id, channel, attributes, .. } = of_customer;
@@ -138,7 +138,7 @@ fn card(board: &Board, contact: &Contact, of_customer: &Contact, earlier: Earlie
     }
 }
 
-/// Since when a customer waits. One who is called back, or was passed on, has not waited before.
+/// Returns the start of the current wait. Time before a callback or transfer does not count.
 fn waits_since(channel: Channel, transfers: u8, arrived: LogTime, entered: LogTime) -> LogTime {
     if transfers > 0 || channel == Channel::Callback { entered } else { arrived }
 }
@@ -165,7 +165,7 @@ fn past(
     but: &ContactId,
     has: impl Fn(&LoggedRecord, &ContactRecord) -> bool,
 ) -> Earlier {
-    // Taken before the disk is read, so that no record is missed in between.
+    // Fetch these before reading the disk, so that no record is missed in between.
     let recent = names.iter().flat_map(|name| state.recent_of_customer(name));
     let mut recent: Vec<_> = recent.collect();
     recent.sort_by_key(|logged| (logged.index, logged.ordinal));
@@ -187,7 +187,7 @@ fn past(
         Record::Contact(record) if is_earlier(logged, record) => Some(record.clone()),
         _ => None,
     };
-    // Records that come from a peer during the search may not be found.
+    // Check for gaps first: records fetched from a peer during the search may be missed.
     let lacked = records.is_index_lacking();
     let found = match page(records, &recent, wanted, pick) {
         Ok((found, _)) => found,
@@ -217,7 +217,7 @@ fn past_contact(records: &RecordStore, state: &State, record: &ContactRecord) ->
         waited_ms: record.answered.unwrap_or(record.closed).since(since).0,
     };
     let mut notes = record.notes.clone().unwrap_or_default();
-    // What agents noted after the contact was closed.
+    // Apply notes and dispositions added after the contact closed.
     let mut add = |logged: &LoggedRecord| {
         let Record::Amendment(amendment) = &logged.record else { return };
         if amendment.contact != record.contact || logged.stamp < record.closed {
@@ -231,7 +231,7 @@ fn past_contact(records: &RecordStore, state: &State, record: &ContactRecord) ->
             _ => {}
         }
     };
-    // Taken before the disk is read, too.
+    // Again, fetch recent records before reading the disk.
     let recent = state.recent_of_contact(&record.contact);
     match records.contact(&record.contact) {
         Ok(on_disk) => on_disk.iter().for_each(&mut add),

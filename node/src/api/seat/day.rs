@@ -1,7 +1,7 @@
-//! The day of an agent, and of those who serve the same queues.
+//! Today's statistics for an agent and for the colleagues who serve the same queues.
 //!
-//! Breaks and opinions are in records. They are added up for all agents at once, and again when
-//! somebody asks after a while. What the agent has handled is told as it is now.
+//! Break times and CSAT scores come from the records. They are aggregated for all agents at once
+//! and cached briefly. The agent's own handling counters are always current.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -23,20 +23,21 @@ use super::opinions::Opinions;
 use crate::api::lacking::unreadable;
 use crate::api::reads::report::AgentsToday;
 
-/// The time for which the sums are good. With 2,500 agents they take a processor some 0.3 s.
+/// How long the aggregates are cached. Computing them takes about 0.3 s of CPU time with 2,500
+/// agents.
 const GOOD_FOR: Duration = Duration::from_secs(30);
-/// The reasons of those who did not choose a break.
+/// Not-ready reasons that the agent did not choose and that do not count as breaks.
 const NO_BREAKS: [&str; 4] = ["logged-in", "rona", "phone-off", "other-call"];
 
-/// Counters of agents for this day.
+/// Cache of today's agent statistics.
 pub(super) struct Days<I> {
-    /// Taken by whoever adds up.
+    /// Held by the task that recomputes the aggregates.
     turn: Arc<Semaphore>,
     kept: Arc<Kept<I>>,
 }
 
 struct Kept<I> {
-    /// The sums, and until when they are good.
+    /// The expiry time and the cached aggregates.
     sums: Mutex<Option<(I, Arc<Day>)>>,
     opinions: Mutex<Opinions>,
 }
@@ -62,13 +63,13 @@ struct Sums {
     handled: u64,
     handling_ms: u64,
     breaks_ms: u64,
-    /// Opinions of customers.
+    /// Number of CSAT scores.
     scored: u64,
     score: u64,
 }
 
 impl Sums {
-    /// Puts in what an agent has handled.
+    /// Sets the handling counters from an agent's live counters.
     fn handle(&mut self, today: &AgentCounters) {
         self.handled = today.handled.into();
         self.handling_ms = today.talk_ms + today.hold_ms + today.wrap_up_ms;
@@ -102,14 +103,15 @@ fn mean(sum: u64, count: u64) -> Option<u64> {
 #[derive(Default)]
 struct Day {
     agents: BTreeMap<AgentId, Sums>,
-    /// Of those who serve the same queues.
+    /// Totals of the agents who serve each set of queues.
     teams: BTreeMap<Vec<QueueId>, Sums>,
     /// Whether records may be missing.
     incomplete: bool,
 }
 
 impl Day {
-    /// Adds up agents who were there today. `is_work` has the breaks that are none.
+    /// Aggregates the agents who were present today. `is_work` lists the break reasons that count
+    /// as work.
     fn add_up(
         board: &Board,
         mut rows: BTreeMap<String, Row>,
@@ -181,7 +183,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
             return Ok(day);
         }
         let turn = self.days.turn.clone().acquire_owned().await;
-        // Never closed.
+        // The semaphore is never closed.
         let turn = turn.map_err(|error| Status::internal(error.to_string()))?;
         let now = RT::Instant::now();
         if let Some(day) = self.days.good_at(now) {
@@ -199,7 +201,8 @@ impl<RT: AsyncRuntime> SeatService<RT> {
         };
         let (records, state) = (self.records.clone(), self.reads.node().state().clone());
         let kept = self.days.kept.clone();
-        // Goes on if the caller leaves: the next one finds what it has added up.
+        // This runs to completion even if the caller disconnects, so that the next caller finds the
+        // result cached.
         let added = RT::spawn_blocking(move || {
             let recent = state.recent_records();
             let (rows, incomplete) = asked.add_up(&records, &recent)?;
@@ -225,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_team_is_all_who_serve_one_of_the_same_queues_each_once() {
+    fn team_counts_each_agent_sharing_a_queue_once() {
         let queue = |id: &str| QueueId::new(id).unwrap();
         let agent = |id: &str| AgentId::new(id).unwrap();
         let (billing, sales, chats) = (queue("billing"), queue("sales"), queue("chats"));

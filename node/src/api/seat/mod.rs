@@ -1,5 +1,5 @@
-//! What an agent's page shows beside the agent's session: the customer, the day, to whom contacts can
-//! be passed on, which ones others have got meanwhile, and what everything is called.
+//! Data for the agent workspace beyond the session: screen pops, daily statistics, transfer
+//! targets, reassigned contacts and display names.
 
 mod card;
 mod day;
@@ -25,7 +25,7 @@ use crate::storage::records::RecordStore;
 pub(super) struct SeatService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     records: Arc<RecordStore>,
-    /// For an island: what was recorded before.
+    /// On an island, provides the records from before the island began.
     beside: Option<Beside>,
     days: Days<RT::Instant>,
 }
@@ -36,7 +36,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
     }
 }
 
-/// The agent who asks.
+/// Returns the calling agent.
 fn agent<T>(request: &Request<T>) -> Result<AgentId, Status> {
     AgentId::new(caller(request)?.as_str()).map_err(malformed)
 }

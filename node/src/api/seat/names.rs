@@ -1,4 +1,4 @@
-//! What agents, queues and sites are called.
+//! Display names of agents, queues and sites.
 
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;

@@ -1,4 +1,4 @@
-//! What customers thought of today's conversations.
+//! Today's customer satisfaction (CSAT) scores.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -11,20 +11,21 @@ use acd::time::LogTime;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, RecordStore};
 
-/// The opinions of a day. Only the records since the last look are read, unless some were missing then.
+/// One day's CSAT scores. Read incrementally, unless records were missing on the previous read.
 #[derive(Default)]
 pub(super) struct Opinions {
     day: LogTime,
-    /// The last record that was read: its time and its place in the log.
+    /// The timestamp and log position of the last record read.
     last: Option<(LogTime, (u64, u32))>,
-    /// Whether records of the day were missing at the last look. They may have come since, and are earlier than the last one.
+    /// Whether records were missing on the previous read. They may have arrived since and would
+    /// precede `last`.
     lacked_some: bool,
-    /// By contact, with the agent who had it last. None: it is not closed yet.
+    /// Each contact's score and last agent. The agent is `None` until the contact closes.
     scores: BTreeMap<ContactId, (u8, Option<AgentId>)>,
 }
 
 impl Opinions {
-    /// Reads what is recorded since the start of this day.
+    /// Reads the scores recorded since `day`, the start of the reporting day.
     pub fn read(
         &mut self,
         day: LogTime,
@@ -62,7 +63,7 @@ impl Opinions {
         }
     }
 
-    /// Finds whose conversations they are about, as far as the contacts are closed.
+    /// Attributes the scores of closed contacts to their agents.
     fn find_agents(
         &mut self,
         records: &RecordStore,
@@ -91,7 +92,7 @@ impl Opinions {
         Ok(())
     }
 
-    /// The scores of each agent's customers.
+    /// Returns each attributed score with its agent.
     pub fn iter(&self) -> impl Iterator<Item = (&AgentId, u8)> {
         self.scores.values().filter_map(|(score, agent)| Some((agent.as_ref()?, *score)))
     }
@@ -109,7 +110,7 @@ mod tests {
 
     const DAY: LogTime = LogTime(1_000);
 
-    /// A contact of Anna, or what its customer thought of it.
+    /// Returns the record of a contact handled by Anna or, if `score` is set, its CSAT amendment.
     fn logged(index: u64, id: &str, score: Option<u8>) -> LoggedRecord {
         let id = ContactId::new(id).unwrap();
         let record = match score {
@@ -124,7 +125,7 @@ mod tests {
         LoggedRecord { index, ordinal: 0, stamp: LogTime(990 + 10 * index), record }
     }
 
-    /// An empty store in a folder of its own.
+    /// Creates an empty store in a temporary directory.
     fn store() -> (TempDir, RecordStore) {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
@@ -139,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn opinions_count_once_whether_they_are_in_a_file_or_not() {
+    fn scores_count_once_on_disk_or_in_memory() {
         let all = [
             logged(0, "yesterday", Some(1)),
             logged(1, "a", None),
@@ -163,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn opinions_that_come_from_a_peer_count_too() {
+    fn scores_fetched_from_peer_are_counted() {
         let (_folder, store) = store();
         store.restored(2, LogTime(1_010));
         let mut opinions = Opinions::default();

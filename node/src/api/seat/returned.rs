@@ -1,4 +1,4 @@
-//! A contact that others got because the agent who had it was away.
+//! Looks up a contact that was reassigned while its agent was away.
 
 use acd::board::Board;
 use acd::channel::Channel;
@@ -31,12 +31,12 @@ impl<RT: AsyncRuntime> SeatService<RT> {
         let (records, state) = (self.records.clone(), self.reads.node().state().clone());
         let looked = self.reads.look(
             Viewer::Unlimited,
-            // A node that is behind may not know yet that others got it, and the page asks no more once it is not found. Nor
-            // does such a node know all erased customers.
+            // Read linearizably: a lagging node may not know of the reassignment or of all
+            // erasures, and the web app does not retry after "not found".
             true,
             |centre, _| Ok((centre.contact_slot(&id), Forgotten::by(centre), id)),
             move |board, _, (slot, forgotten, id)| {
-                // Taken before the disk is read, so that no record is missed in between.
+                // Fetch these before reading the disk, so that no record is missed in between.
                 let recent = state.recent_of_contact(&id);
                 let (ways, mut room) = (Ways::new(&records, &recent), PASSED_TOLD_MAX);
                 let Some(slot) = slot else {
@@ -63,15 +63,16 @@ impl<RT: AsyncRuntime> SeatService<RT> {
     }
 }
 
-/// The latest record of a contact that is closed, and whether this node may lack records. None: it has none, or the customer
-/// was erased.
+/// Returns the latest record of a closed contact, and whether this node may lack records.
+///
+/// The record is `None` if there is none or the customer was erased.
 fn last_record(
     records: &RecordStore,
     recent: &[LoggedRecord],
     id: &ContactId,
     forgotten: &Forgotten,
 ) -> Result<(Option<Box<ContactRecord>>, bool), StorageError> {
-    // Records that come from a peer during the search may not be found.
+    // Check for gaps first: records fetched from a peer during the search may be missed.
     let lacked = records.is_index_lacking();
     let on_disk = records.contact(id)?;
     let all = on_disk.into_iter().chain(recent.iter().cloned());
@@ -101,16 +102,17 @@ fn returned(
     })
 }
 
-/// The return of a contact whose agent stayed away.
+/// The reassignment of a contact whose agent did not return.
 struct Given<'a> {
-    /// Since when the agent was away, counted from the contact's arrival.
+    /// When the agent went away, relative to the contact's arrival.
     away: Millis,
     queue: &'a QueueId,
-    /// None: it waited in the queue.
+    /// The colleague who took over, or `None` if the contact was requeued.
     colleague: Option<&'a AgentId>,
 }
 
-/// None: nobody got it without the agent, or the agent has had it again since.
+/// Finds the reassignment in a contact's history. Returns `None` if there was none, or if the agent
+/// has had the contact again since.
 fn given_to_others<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Given<'a>> {
     let (mut is_theirs, mut away, mut given) = (false, None, None);
     for (at, Moment { after, what }) in way.iter().enumerate() {
@@ -122,7 +124,7 @@ fn given_to_others<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Given<'a>> 
             }
             Happened::Plain(Plain::Orphaned) => away = Some(*after),
             Happened::Plain(Plain::Adopted) => away = None,
-            // Whoever is there has passed it on themselves.
+            // A transfer while the agent was present was deliberate and does not count.
             Happened::Transferred(queue) if is_theirs => {
                 let colleague = taken_over(&way[at..]);
                 given = away.map(|away| Given { away, queue, colleague });
@@ -133,8 +135,9 @@ fn given_to_others<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Given<'a>> 
     given
 }
 
-/// The colleague to whom a conference leaves the customer: connected in the moment in which the contact is passed on, while others
-/// are offered it first.
+/// Returns the conference colleague who took over the customer.
+///
+/// A takeover connects at the instant of the transfer, whereas an ordinary offer is answered later.
 fn taken_over(way: &[Moment]) -> Option<&AgentId> {
     let [passed_on, offered, connected, ..] = way else { return None };
     let is_at_once = connected.after == passed_on.after;
@@ -165,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_contact_went_back_if_its_agent_stayed_away_and_has_not_had_it_since() {
+    fn contact_is_returned_if_agent_stayed_away() {
         let [connected, orphaned, adopted] =
             [Plain::Connected, Plain::Orphaned, Plain::Adopted].map(Happened::Plain);
         let left = [offered("anna"), connected, orphaned, passed_on()];
@@ -185,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_colleague_in_the_conference_took_it_over_and_one_who_answered_an_offer_did_not() {
+    fn conference_takeover_is_distinguished_from_answered_offer() {
         let plain = Happened::Plain;
         let colleague = |answered: u64| {
             let way = [

@@ -1,4 +1,4 @@
-//! Queues and colleagues to whom an agent can pass a contact on.
+//! Transfer targets: the queues and colleagues to which an agent can transfer a contact.
 
 use acd::agent::Agent;
 use acd::board::{Board, QueueRow};
@@ -13,7 +13,7 @@ use tonic::Status;
 use super::SeatService;
 use crate::api::reads::{Viewer, wanted_text};
 
-/// The most queues, and the most colleagues. Whoever looks for another one types a part of the name.
+/// Maximum number of queues, and of colleagues, per response. Agents filter by name to find others.
 const ROWS_MAX: usize = 100;
 
 impl<RT: AsyncRuntime> SeatService<RT> {

@@ -1,4 +1,4 @@
-//! Writes sign-ins into the log.
+//! Records sign-ins in the log.
 
 use std::time::Duration;
 
@@ -19,10 +19,10 @@ use crate::rpc::not_done;
 use crate::sessions::{Sessions, key_of, new_secret};
 use crate::submit::Answer;
 
-/// The time for a majority to say whether this node knows all passwords.
+/// Timeout for a quorum to confirm that this node has the current passwords.
 const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
 
-/// The way in for everybody.
+/// The final step shared by all sign-in methods.
 pub(super) struct Entrance<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub sessions: Sessions<RT>,
@@ -35,7 +35,7 @@ impl<RT: AsyncRuntime> Clone for Entrance<RT> {
 }
 
 impl<RT: AsyncRuntime> Entrance<RT> {
-    /// Waits until this node knows who was revoked, and who has just chosen a password.
+    /// Waits until this node has applied all revocations and password changes.
     pub async fn catch_up(&self) -> Result<(), Status> {
         match RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await {
             Ok(Ok(_)) => Ok(()),
@@ -43,7 +43,7 @@ impl<RT: AsyncRuntime> Entrance<RT> {
         }
     }
 
-    /// Submits a command of whoever signs in, or of this node about them.
+    /// Submits a sign-in command and maps its outcome to a gRPC status.
     pub async fn submit(&self, submission: &Submission) -> Result<(), Status> {
         match self.node.router().call(submission).await {
             Answer::Committed { .. } => Ok(()),
@@ -53,7 +53,8 @@ impl<RT: AsyncRuntime> Entrance<RT> {
         }
     }
 
-    /// Opens a session. `way` says how the person came in, and from where.
+    /// Opens a session. `way` describes the authentication method and source address for the audit
+    /// log.
     pub async fn sign_in(
         &self,
         principal: PrincipalId,
@@ -72,7 +73,7 @@ impl<RT: AsyncRuntime> Entrance<RT> {
     }
 }
 
-/// Somebody who has signed in.
+/// Returns the profile of a signed-in user.
 pub(super) fn person(
     centre: &Centre,
     principal: &PrincipalId,
@@ -106,7 +107,7 @@ mod tests {
     use crate::replica::State;
 
     #[test]
-    fn a_supervisor_is_told_what_they_are_limited_to() {
+    fn profile_includes_supervisor_scope() {
         let (state, now) = (State::alone(10), LogTime(1_795_420_800_000));
         let [olena, petro] = ["olena", "petro"].map(|who| PrincipalId::new(who).unwrap());
         let must = |command: Command| {

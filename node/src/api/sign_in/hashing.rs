@@ -1,23 +1,26 @@
-//! Hashes of passwords: Argon2id with 19 MiB, two passes and one thread, as OWASP's cheat sheet on password storage advises.
+//! Password hashing: Argon2id with 19 MiB, two passes and one lane, as recommended by OWASP's
+//! password storage cheat sheet.
 
 use acd::password::PasswordHash;
 use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 
-/// The hash of no password. To look for a password that nobody has takes as long as any other.
+/// A dummy hash that matches no password, so that verification takes equally long for users without
+/// one.
 const NOBODY: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/// The hash of a new password.
+/// Hashes a new password.
 ///
 /// # Errors
 ///
-/// There is no memory for it.
+/// Fails if the memory for hashing cannot be allocated.
 pub(super) fn hash(password: &str, salt: [u8; 16]) -> Result<PasswordHash, String> {
     let hash = Argon2::default().hash_password_with_salt(password.as_bytes(), &salt);
     let hash = hash.map_err(|why| why.to_string())?;
     PasswordHash::new(&hash.to_string()).map_err(|why| why.to_string())
 }
 
-/// Whether a password has this hash.
+/// Returns whether `password` matches `hash`. Without a hash, takes equally long and returns
+/// `false`.
 pub(super) fn is_right(password: &str, hash: Option<&PasswordHash>) -> bool {
     let hash = hash.map_or(NOBODY, PasswordHash::as_str);
     Argon2::default().verify_password(password.as_bytes(), hash).is_ok()
@@ -28,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_known_by_its_hash_and_nobody_has_one_without() {
+    fn password_verifies_only_against_its_hash() {
         let known = hash("correct horse battery", [7; 16]).unwrap();
         let parameters = NOBODY.split_inclusive('$').take(4).collect::<String>();
         assert_eq!(parameters, "$argon2id$v=19$m=19456,t=2,p=1$");

@@ -1,10 +1,10 @@
-//! People who sign in at a gateway with a password or by the OpenID provider, and their sessions.
+//! The `SignIn` service: password and OpenID sign-in through a gateway, and the resulting sessions.
 //!
 //! ```text
-//! password   ─▶ too many wrong ones? ─▶ is this replica current? ─▶ one of two turns ─▶ Argon2id ─┐
-//! invitation ─▶ the same, and is it good? ─▶ one of two turns ─▶ Argon2id ─▶ the log ─────────────┤
-//! provider   ─▶ is this replica current? ─▶ the provider says who it is ─▶ the log ───────────────┤
-//!                                                                the log: signed in, a session ◀──┘
+//! password   ─▶ rate limit ─▶ catch up ─▶ one of two permits ─▶ Argon2id ──────────────┐
+//! invitation ─▶ the same, and validate it ─▶ one of two permits ─▶ Argon2id ─▶ the log ┤
+//! provider   ─▶ catch up ─▶ the IdP identifies the user ─▶ the log ────────────────────┤
+//!                                                   the log: sign-in and new session ◀─┘
 //! ```
 
 mod entrance;
@@ -40,11 +40,11 @@ use crate::rpc::{Caller, Proof, not_done};
 use crate::sessions::Sessions;
 use crate::submit::answer_to_wire;
 
-/// Passwords that are hashed at the same time. Each takes 19 MiB, and a processor for some 20 ms.
+/// Maximum number of concurrent password hashes. Each takes 19 MiB and about 20 ms of CPU time.
 const TURNS: usize = 2;
-/// The time to wait for a turn.
+/// Maximum time to wait for a hashing permit.
 const TURN_WITHIN: Duration = Duration::from_secs(5);
-/// Bytes of what a gateway calls a browser.
+/// Maximum length of a gateway's browser identifier, in bytes.
 const BROWSER_BYTES_MAX: usize = 64;
 
 pub(super) struct SignInService<RT: AsyncRuntime> {
@@ -62,12 +62,12 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         Self { entrance, party, tries: Arc::default(), turns }
     }
 
-    /// Refuses whoever was wrong too often, before a majority is asked for them.
+    /// Applies the rate limit, so that throttled attempts do not cost a quorum round trip.
     fn check(&self, tried: &Try) -> Result<(), Status> {
         lock(&self.tries).check(tried, RT::Instant::now()).map_err(too_many)
     }
 
-    /// The same, and counts this one.
+    /// Applies the rate limit and counts this attempt.
     fn count(&self, tried: &Try) -> Result<(), Status> {
         lock(&self.tries).begin(tried, RT::Instant::now()).map_err(too_many)
     }
@@ -79,7 +79,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         }
     }
 
-    /// Hashes something on a thread of its own, which has the turn until it is done.
+    /// Runs `hash` on a blocking thread, which holds the permit until it finishes.
     async fn hash<T: Send + 'static>(
         turn: OwnedSemaphorePermit,
         hash: impl FnOnce() -> T + Send + 'static,
@@ -92,7 +92,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         hashed.await.map_err(|error| Status::internal(error.to_string()))
     }
 
-    /// Whether this is the password of a person. Says so after the same time whoever it is.
+    /// Verifies a password. Takes the same time whether or not the user exists.
     async fn is_right(&self, tried: &Try, password: String) -> Result<bool, Status> {
         if password.len() > password_policy::BYTES_MAX {
             return Ok(false);
@@ -107,7 +107,8 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         let (tries, asked) = (self.tries.clone(), tried.clone());
         let is_right = move || {
             let is_right = hashing::is_right(&password, known.as_ref());
-            // Also if the gateway has given up meanwhile: a right password never counts as a wrong one.
+            // Do this here so that a correct password never counts as a failure, even if the
+            // gateway has cancelled the call.
             if is_right {
                 lock(&tries).was_right(&asked);
             }
@@ -121,7 +122,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         Ok(is_right)
     }
 
-    /// An invitation that is still good or was used, and whoever was invited.
+    /// Returns the invitee and the invitation, if it is still valid or was already used.
     fn invitation(&self, key: &PublicKey) -> Option<(api::Person, Invitation)> {
         let view = self.entrance.node.state().view();
         let (centre, now) = (view.centre(), self.entrance.sessions.now(view.centre()));
@@ -129,7 +130,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         Some((person(centre, &known.principal, now, false), known))
     }
 
-    /// Sets the password of whoever was invited.
+    /// Sets the invitee's password.
     async fn choose(
         &self,
         principal: &PrincipalId,
@@ -150,7 +151,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
             .await
     }
 
-    /// Opens the session of somebody who knows their password.
+    /// Opens a session for a user whose password has been verified.
     async fn sign_in(
         &self,
         principal: PrincipalId,
@@ -172,7 +173,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let api::WithPasswordRequest { principal, password, address, browser } =
             request.into_inner();
         let tried = Try {
-            // People also write their names with capitals.
+            // User names are case-insensitive.
             name: PrincipalId::new(&principal.trim().to_lowercase()).ok(),
             address: read_address(&address)?,
             browser: browser.filter(|browser| browser.len() <= BROWSER_BYTES_MAX),
@@ -198,18 +199,20 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let not_good =
             || Status::unauthenticated("this invitation was used, has expired or was withdrawn");
         let Some((invited, Invitation { principal, used, .. })) = self.invitation(&key) else {
-            // It may be made up.
+            // Count the attempt, since the invitation may be a guess.
             self.count(&tried)?;
             return Err(not_good());
         };
-        // Whoever did not hear that it worked asks again, with the same password.
+        // A client that missed the response retries with the same password, which is verified
+        // below.
         let tried = Try { name: Some(principal.clone()), ..tried };
         if !used {
             password_policy::check(&password, &invited).map_err(Status::invalid_argument)?;
             let chosen =
                 self.choose(&principal, key.clone(), password.clone(), tried.address).await;
             match chosen {
-                // Another try with this invitation may have been quicker, perhaps by the same person.
+                // A concurrent attempt, possibly by the same user, may have redeemed the invitation
+                // first.
                 Err(refused) if refused.code() == Code::FailedPrecondition => {
                     self.entrance.catch_up().await?;
                     if !self.invitation(&key).is_some_and(|(_, known)| known.used) {
@@ -253,7 +256,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let now = self.entrance.sessions.now(centre);
         let until = centre.owner_of(&session, now).and_then(|(_, until)| until);
         let until = until.ok_or_else(|| Status::unauthenticated("this session is over"))?;
-        // The word of the provider is renewed: it is not the end.
+        // IdP assertions are renewed, so report the session's expiry rather than the assertion's.
         let known = centre.sign_in_session(&session).filter(|known| known.vouched);
         let until = known.map_or(until, |known| known.expires);
         Ok(Response::new(person(centre, &principal, until, known.is_some())))
@@ -270,11 +273,11 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
 }
 
 fn lock<I>(tries: &Mutex<Tries<I>>) -> MutexGuard<'_, Tries<I>> {
-    // Each change leaves it as good as before.
+    // Poisoning is harmless: every update leaves the data consistent.
     tries.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The person whose session a call carries, and the session.
+/// Returns the principal and session key of a call that is authenticated by a session.
 fn session_of<T>(request: &Request<T>) -> Result<(PrincipalId, PublicKey), Status> {
     match who(request)? {
         Caller { principal, proof: Proof::Key(key), .. } if key.is_session() => {
@@ -289,7 +292,7 @@ fn read_address(address: &str) -> Result<IpAddr, Status> {
     address.parse().map_err(no_address)
 }
 
-/// The refusal of a try before this time has passed.
+/// Builds the rate-limit error, with `wait` as the retry delay.
 fn too_many(wait: Duration) -> Status {
     let seconds = wait.as_millis().div_ceil(1_000);
     let words = format!("there were too many wrong passwords: try again in {seconds} s");

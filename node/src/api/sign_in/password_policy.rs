@@ -1,17 +1,17 @@
-//! The password policy: which passwords people may choose.
+//! The password policy.
 
 use proto::api::v1 as api;
 use std::collections::BTreeSet;
 
-/// Characters besides the person's names.
+/// Minimum number of characters, not counting the user's names.
 const CHARACTERS_MIN: usize = 12;
-/// Different ones among them. `111111111111` has one.
+/// Minimum number of distinct characters, which rules out passwords such as `111111111111`.
 const DIFFERENT_MIN: usize = 5;
-/// Characters of a name. Shorter ones are in many other words.
+/// Minimum length of a name part that is discounted. Shorter parts occur in many ordinary words.
 const NAME_MIN: usize = 3;
 pub(super) const BYTES_MAX: usize = 256;
 
-/// Makes sure that a password is not guessed at once. The error is for people.
+/// Rejects easily guessed passwords. The error is a human-readable message.
 pub(super) fn check(password: &str, person: &api::Person) -> Result<(), String> {
     let mut rest = password.to_lowercase();
     for name in [Some(&person.principal), person.agent_name.as_ref()].into_iter().flatten() {
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_more_than_a_name_or_one_key_and_letters_count_in_each_alphabet() {
+    fn policy_discounts_names_and_repetition_in_any_script() {
         let person = api::Person {
             principal: "anna.shevchenko".to_owned(),
             agent_name: Some("Анна Шевченко".to_owned()),

@@ -1,9 +1,9 @@
-//! Wrong passwords, by name and by address, in the memory of this node.
+//! In-memory rate limiting of failed sign-ins, by user name and by address.
 //!
-//! A browser in which somebody has signed in before has [a count of its own]: whoever guesses elsewhere, or from the same office,
-//! keeps nobody out who works there every day.
+//! A browser from which the user has signed in before has [a counter of its own], so password
+//! guessing from elsewhere, or even from the same office, cannot lock out a regular user.
 //!
-//! [a count of its own]: https://owasp.org/www-community/Slow_Down_Online_Guessing_Attacks_with_Device_Cookies
+//! [a counter of its own]: https://owasp.org/www-community/Slow_Down_Online_Guessing_Attacks_with_Device_Cookies
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv6Addr};
@@ -12,37 +12,39 @@ use std::time::Duration;
 use acd::ids::PrincipalId;
 use openraft_rt::Instant;
 
-/// Wrong passwords for a name before the first wait.
+/// Number of failures per name before the first delay.
 const FREE: u32 = 5;
-/// The first wait. Each further one is twice as long as the one before.
+/// The first delay, which doubles with each further failure.
 const WAIT_MIN: Duration = Duration::from_secs(15);
 const WAIT_MAX: Duration = Duration::from_secs(15 * 60);
-/// The time after which the wrong passwords for a name are forgotten.
+/// Time after which a name's failures are forgotten.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(3_600);
-/// Wrong passwords from one address at once: a whole office may have the same when a shift begins.
+/// Burst of failures allowed per address. A whole office may share one address at the start of a
+/// shift.
 const OF_ADDRESS: u32 = 100;
-/// The time after which another one may come from there.
+/// Interval at which an address regains one attempt.
 const ADDRESS_WAIT: Duration = Duration::from_secs(10);
-/// The most names, and the most addresses. Those with the fewest wrong passwords make room.
+/// Maximum number of tracked names, and of addresses. Entries with the fewest failures are evicted
+/// first.
 const KNOWN_MAX: usize = 10_000;
 
-/// The credentials of a sign-in, apart from the secret.
+/// A sign-in attempt, without its secret.
 #[derive(Clone, Debug)]
 pub(super) struct Try {
-    /// None: nobody has this name, or the secret is to tell it.
+    /// `None` if the name is invalid or is to be derived from the secret.
     pub name: Option<PrincipalId>,
     pub address: IpAddr,
-    /// What the gateway calls the browser, if this person has signed in with it before.
+    /// The gateway's identifier for the browser, if the user has signed in from it before.
     pub browser: Option<String>,
 }
 
 impl Try {
-    /// By what it counts for its name.
+    /// Returns the key for the per-name limit.
     fn person(&self) -> Option<(PrincipalId, Option<String>)> {
         Some((self.name.clone()?, self.browser.clone()))
     }
 
-    /// By what it counts for its address. None: it does not.
+    /// Returns the key for the per-address limit, or `None` for a known browser, which is exempt.
     fn network(&self) -> Option<IpAddr> {
         self.browser.is_none().then(|| network(self.address))
     }
@@ -50,14 +52,14 @@ impl Try {
 
 struct OfName<I> {
     wrong: u32,
-    /// The end of the wait.
+    /// The end of the current delay.
     until: I,
 }
 
 pub(super) struct Tries<I> {
-    /// Those of known browsers apart from all others.
+    /// Failures by name. Known browsers have separate entries.
     names: BTreeMap<(PrincipalId, Option<String>), OfName<I>>,
-    /// The time at which all wrong passwords from an address are forgotten.
+    /// The time at which each address's failures will all have expired.
     addresses: BTreeMap<IpAddr, I>,
 }
 
@@ -68,7 +70,7 @@ impl<I> Default for Tries<I> {
 }
 
 impl<I: Instant> Tries<I> {
-    /// The error is the time to wait first.
+    /// Checks the limits without counting the attempt. The error is the remaining delay.
     pub fn check(&self, tried: &Try, now: I) -> Result<(), Duration> {
         let of_name = tried.person().and_then(|person| Some(self.names.get(&person)?.until));
         let of_address = tried.network().and_then(|network| self.addresses.get(&network).copied());
@@ -80,7 +82,8 @@ impl<I: Instant> Tries<I> {
         if wait > Duration::ZERO { Err(wait) } else { Ok(()) }
     }
 
-    /// Counts a secret as wrong before it is checked, as many may be checked at once. The error is the time to wait first.
+    /// Counts an attempt as failed before it is verified, since many may be verified concurrently.
+    /// The error is the remaining delay.
     pub fn begin(&mut self, tried: &Try, now: I) -> Result<(), Duration> {
         self.check(tried, now)?;
         if let Some(network) = tried.network() {
@@ -98,7 +101,7 @@ impl<I: Instant> Tries<I> {
         Ok(())
     }
 
-    /// Takes it back: the password was right.
+    /// Undoes `begin` after a successful attempt.
     pub fn was_right(&mut self, tried: &Try) {
         if let Some(person) = tried.person() {
             self.names.remove(&person);
@@ -116,7 +119,8 @@ fn wait_after(wrong: u32) -> Duration {
     }
 }
 
-/// The part of an address that stands for one customer of a provider: with IPv6 they have a network.
+/// Returns the part of an address that identifies one subscriber: the whole IPv4 address, or the
+/// IPv6 /64 prefix.
 fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (u128::MAX << 64)).into(),
@@ -160,18 +164,18 @@ mod tests {
         Try { name: Some(name(id)), address, browser: None }
     }
 
-    /// Somebody in the office.
+    /// Returns an attempt from the office.
     fn of(id: &str) -> Try {
         from(OFFICE, id)
     }
 
-    /// Somebody in the office whose name nobody has.
+    /// Returns an attempt from the office without a valid name.
     fn of_nobody() -> Try {
         Try { name: None, address: OFFICE, browser: None }
     }
 
     #[test]
-    fn after_five_wrong_passwords_the_waits_for_a_name_double_up_to_a_quarter_of_an_hour() {
+    fn delay_doubles_after_five_failures_up_to_15_minutes() {
         let (mut tries, mut now) = (Tries::default(), Instant::now());
         for _ in 0..FREE {
             assert_eq!(tries.begin(&of("anna"), now), Ok(()));
@@ -189,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn the_right_password_or_an_hour_makes_an_end_of_the_waits() {
+    fn success_or_one_hour_resets_delay() {
         let (mut tries, now) = (Tries::default(), Instant::now());
         let fill = |tries: &mut Tries<Instant>, now| while tries.begin(&of("anna"), now).is_ok() {};
         fill(&mut tries, now);
@@ -203,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_has_many_wrong_passwords_at_once_and_then_few() {
+    fn address_allows_burst_then_throttles() {
         let (mut tries, now) = (Tries::default(), Instant::now());
         let mut wrong = 0;
         while tries.begin(&of_nobody(), now).is_ok() {
@@ -217,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_keeps_somebody_out_of_the_browser_that_they_use_every_day() {
+    fn known_browser_cannot_be_locked_out() {
         let (mut tries, now) = (Tries::default(), Instant::now());
         while tries.begin(&of("anna"), now).is_ok() {}
         while tries.begin(&of_nobody(), now).is_ok() {}
@@ -232,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn right_passwords_are_not_held_against_an_address() {
+    fn successes_do_not_count_against_address() {
         let (mut tries, now) = (Tries::default(), Instant::now());
         for _ in 0..2 * OF_ADDRESS {
             assert_eq!(tries.begin(&of("anna"), now), Ok(()));
@@ -241,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn one_network_of_ipv6_is_one_address() {
+    fn ipv6_network_counts_as_one_address() {
         let of = |text: &str| network(text.parse().unwrap());
         assert_eq!(of("2001:db8:1:2::1"), of("2001:db8:1:2:ffff::9"));
         assert_ne!(of("2001:db8:1:2::1"), of("2001:db8:1:3::1"));
@@ -249,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_known_is_bounded_and_whom_somebody_tries_hard_stays() {
+    fn table_is_bounded_and_keeps_most_attacked_names() {
         let (mut tries, now) = (Tries::default(), Instant::now());
         while tries.begin(&of("anna"), now).is_ok() {}
         for number in 0..=KNOWN_MAX {

@@ -1,11 +1,11 @@
-//! Adds up a report from all data that a node has.
+//! Aggregates a report from all data on this node.
 //!
 //! ```text
-//! … contacts and states, from before there were tallies │ tallies, a record for each quarter of an hour │ that of the state
+//! … contacts and agent states, before interval statistics existed │ 15-minute statistics records │ current interval
 //! ```
 //!
-//! A wait or a conversation is recorded when its contact is closed. So the records of the day after the report count, too,
-//! and of all later ones those that are [late](LATE_AFTER).
+//! Waits and conversations are recorded when their contact closes, so the records of the day after
+//! the report period also count, as do any later records that are [late](LATE_AFTER).
 
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
@@ -22,20 +22,21 @@ use super::DAY;
 use crate::storage::StorageError;
 use crate::storage::records::{By, Forgotten, LoggedRecord, Query, RecordStore};
 
-/// Records in memory at the same time. With 2,500 agents, a tally takes some 0.5 MB.
+/// Number of records read into memory at once. With 2,500 agents, one interval statistics record
+/// takes about 0.5 MB.
 const RECORDS_AT_ONCE: usize = 32;
 
-/// The input of a report besides the records.
+/// The inputs of a report other than the records.
 pub(super) struct Asked {
     pub subject: Subject,
     pub time: Range<LogTime>,
     pub scale: Scale,
     /// The current states of agents.
     pub states: Vec<Record>,
-    /// The time that agents have spent since their current activity began.
+    /// The time that each agent has spent in their current activity.
     pub times: Vec<(AgentId, AgentTime)>,
     pub now: LogTime,
-    /// The data that is in no record yet.
+    /// Interval statistics that have not been recorded yet.
     pub tally: Arc<Tally>,
 }
 
@@ -46,7 +47,7 @@ pub(super) struct AskedRepeats {
     pub forgotten: Forgotten,
 }
 
-/// The reasons why a report cannot be made.
+/// An error that prevents a report from being computed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Uncounted {
     #[error(transparent)]
@@ -67,7 +68,7 @@ pub(super) struct Earlier {
 /// A report, and whether records may be missing.
 pub(super) type Added = (Report, bool);
 
-/// Adds up a report, and the earlier one that it is compared with.
+/// Aggregates a report and, if given, the earlier period that it is compared with.
 pub(super) fn add_up_both(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -101,8 +102,8 @@ fn add_up(
 ) -> Result<Added, StorageError> {
     let Asked { subject, time, scale, states, times, now, tally } = asked;
     let recorded = time.start..time.end.plus(LATE_AFTER);
-    // Late records are written at any later time. Those that come from a peer meanwhile are not
-    // added any more.
+    // Late records can be written at any later time. Check for gaps first, since records fetched
+    // from a peer during the scan may be missed.
     let since = time.start..LogTime(u64::MAX);
     let mut lacks_some = records.may_lack(&since);
     let mut report = Report::new(subject, time, scale);
@@ -110,7 +111,7 @@ fn add_up(
     times.iter().for_each(|(agent, time)| report.add_time(agent, now, *time));
     report.add_tally(&tally);
 
-    // Tallies written since the state was read are part of its own tally.
+    // Skip statistics written since the state was read; they are already in `tally`.
     let earlier = |logged: &LoggedRecord| match &logged.record {
         Record::Tally(written) if written.since < tally.since => Some(written.since),
         _ => None,
@@ -120,7 +121,7 @@ fn add_up(
         false => ControlFlow::Continue(()),
     };
     let agents = subject == Subject::Agent;
-    // Contacts from before the first tally are added up one by one.
+    // Contacts that predate the first interval statistics are aggregated individually.
     let mut first_tally = LogTime(u64::MAX);
     if tally.since > LogTime(0) {
         let late = recorded.end..LogTime(u64::MAX);
@@ -150,14 +151,14 @@ fn add_up(
     let late = recorded.end..first_tally;
     if !late.is_empty() {
         let found = find(records, recent, By::LateContacts, late, |logged| {
-            // Also the passages on long ways, which are amendments.
+            // Amendments include the chunks of long histories.
             if let Record::Contact(_) | Record::Amendment(_) = &logged.record {
                 report.add(&logged.record);
             }
             go_on(&report)
         });
         lacks_some |= match found {
-            // After an upgrade, the rest of the report does not wait for the index.
+            // After an upgrade, mark the report incomplete rather than wait for the index.
             Err(StorageError::Unindexed { .. }) => true,
             found => !found?,
         };
@@ -165,9 +166,9 @@ fn add_up(
     Ok((report, lacks_some || records.may_lack(&since)))
 }
 
-/// Passes the records of a kind that were written in a period to `see` in log order, until it
-/// breaks: from the disk by the index, and then from memory, where there are other kinds, too.
-/// Returns whether the records are complete.
+/// Calls `see` in log order, until it breaks, on the records written in a period: first on-disk
+/// records matching `by`, then in-memory records of any kind. Returns whether the records are
+/// complete.
 fn find(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -201,8 +202,8 @@ fn find(
     Ok(is_whole)
 }
 
-/// Passes the records of a period to `see` in log order, from the disk and from memory, until it
-/// breaks. Returns whether the records are complete.
+/// Calls `see` in log order, until it breaks, on all on-disk and in-memory records of a period.
+/// Returns whether the records are complete.
 fn visit(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -229,7 +230,7 @@ fn count_repeats(
     is_wanted: impl Fn() -> bool,
 ) -> Result<bool, Uncounted> {
     let AskedRepeats { within, now, forgotten } = asked;
-    // Later contacts are left out, as in the rest of the report.
+    // Exclude contacts after `now`, as the rest of the report does.
     let end = time.end.plus(*within).min(now.plus(Millis(1)));
     let around = LogTime(time.start.0.saturating_sub(within.0))..end;
     let lacks_some = records.may_lack(&around);
@@ -268,12 +269,13 @@ fn count_repeats(
         }
         repeats.finish(&queue, report);
     }
-    // The index of visits has no customers, so erased customers count until their records are
+    // The visit index holds no customer names, so erased customers count until their records are
     // deleted.
     Ok(lacks_some || records.may_lack(&around) || !records.has_forgotten(forgotten))
 }
 
-/// The same time of day some days later or earlier. Without a time zone, days have 24 hours.
+/// Returns the same local time `days` later, or earlier if negative. Without a time zone, days have
+/// 24 hours.
 pub(super) fn days_later(zone: Option<&Zone>, at: LogTime, days: i32) -> LogTime {
     let later = zone.and_then(|zone| zone.days_later(at, days));
     later.unwrap_or_else(|| LogTime(at.0.saturating_add_signed(i64::from(days) * DAY.0 as i64)))

@@ -1,4 +1,4 @@
-//! Reports about a period.
+//! Historical reports.
 
 mod adding;
 
@@ -32,9 +32,9 @@ use crate::storage::records::{Forgotten, LoggedRecord, RecordStore};
 const DAY: Millis = Millis::days(1);
 const HALF_HOUR: Millis = Millis::minutes(30);
 const WEEK: Millis = Millis::days(7);
-/// The most days of a report: a year, and the same day of the year before.
+/// Maximum report length in days: enough for a year plus the same day of the previous year.
 const DAYS_MAX: u64 = 400;
-/// The most days within which a contact counts as a repeat.
+/// Maximum repeat-contact window, in days.
 const REPEAT_DAYS_MAX: u32 = 31;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -70,8 +70,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         if within.is_some() && subject != Subject::Queue {
             return Err(Status::invalid_argument("customers come again to queues"));
         }
-        // One report at a time, as it keeps a processor busy for seconds. Boards do not wait for
-        // it.
+        // Run one report at a time, since each occupies a CPU for seconds. Dashboards use separate
+        // permits.
         let turn = RT::timeout(TURN_DEADLINE, self.reports.clone().acquire_owned()).await;
         let busy = || Status::unavailable("this node makes another report; try again");
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
@@ -101,11 +101,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let (freshness, (asked, earlier, repeats, scope)) = taken.await?;
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let sight = Sight::new(&scope, &state);
-        // Dropped with this call, so that the work stops when the client leaves.
+        // Dropped with this future, so that the work stops if the client disconnects.
         let call = Arc::new(());
         let is_wanted = Arc::downgrade(&call);
         let added = RT::spawn_blocking(move || {
-            // Taken before the disk is read, so that no record is missed in between.
+            // Fetch these before reading the disk, so that no record is missed in between.
             let recent = state.recent_records();
             let is_wanted = || is_wanted.strong_count() > 0;
             let added = add_up_both(&records, &recent, asked, earlier, repeats, is_wanted);
@@ -128,7 +128,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// Whether the row of a queue, an agent or a site is within a limit. That of an agent has the contacts of all their queues.
+/// Returns whether the row for a queue, agent or site is in scope. An agent's row covers all of the
+/// agent's queues.
 fn is_seen(sight: &Sight, subject: Subject, id: &str) -> bool {
     match subject {
         Subject::Queue => has_queue(sight.scope(), id),
@@ -137,7 +138,7 @@ fn is_seen(sight: &Sight, subject: Subject, id: &str) -> bool {
     }
 }
 
-/// The input for today's counters of agents, which are added up on a blocking thread.
+/// The inputs for today's agent counters, which are aggregated on a blocking thread.
 pub(in crate::api) struct AgentsToday(Asked);
 
 impl AgentsToday {
@@ -147,7 +148,7 @@ impl AgentsToday {
         Self(asked(centre, Subject::Agent, time, Scale::default()))
     }
 
-    /// The row of each agent by id, and whether records may be missing.
+    /// Returns each agent's row by id, and whether records may be missing.
     pub(in crate::api) fn add_up(
         self,
         records: &RecordStore,
@@ -167,7 +168,7 @@ fn uncounted(why: Uncounted) -> Status {
     }
 }
 
-/// The time within which a contact counts as a repeat.
+/// Validates a repeat-contact window given in days.
 pub(super) fn repeats_within(days: u32) -> Result<Millis, Status> {
     if days == 0 || days > REPEAT_DAYS_MAX {
         let why = format!("a customer comes again within 1 to {REPEAT_DAYS_MAX} days");
@@ -176,7 +177,7 @@ pub(super) fn repeats_within(days: u32) -> Result<Millis, Status> {
     Ok(Millis::days(days.into()))
 }
 
-/// `first` is the beginning of the report.
+/// Builds the inputs for counting repeat contacts in a report that starts at `first`.
 fn asked_repeats(centre: &Centre, within: Millis, first: LogTime) -> Result<AskedRepeats, Status> {
     let now = centre.now();
     if let Some(kept) = centre.retention().contacts
@@ -191,7 +192,7 @@ fn asked_repeats(centre: &Centre, within: Millis, first: LogTime) -> Result<Aske
     Ok(AskedRepeats { within, now, forgotten: Forgotten::by(centre) })
 }
 
-/// The same input for the period `days` earlier.
+/// Builds the inputs for the comparison period, `days` earlier.
 fn earlier(
     centre: &Centre,
     subject: Subject,
@@ -206,7 +207,7 @@ fn earlier(
     Ok(Earlier { asked: asked(centre, subject, time, scale), days, zone })
 }
 
-/// The time zone of the reporting days. None: the cluster has no rules for them.
+/// Returns the time zone of the reporting days, or `None` if none is configured.
 fn zone_of(centre: &Centre) -> Result<Option<Zone>, Status> {
     time_zone(centre).map_err(|error| {
         let why = format!("the time zone of the reporting days cannot be read: {error}");
@@ -214,10 +215,11 @@ fn zone_of(centre: &Centre) -> Result<Option<Zone>, Status> {
     })
 }
 
-/// Gives a report the days of the centre, and the weeks or parts of days that are its intervals.
+/// Adds the centre's reporting days to `scale`, and the week or part-day boundaries of its
+/// intervals.
 fn with_days(centre: &Centre, time: &Range<LogTime>, scale: Scale) -> Result<Scale, Status> {
     let scale = Scale { settings: centre.settings().clone(), ..scale };
-    // Quarters of an hour are the same in all time zones.
+    // 15-minute intervals align in all time zones.
     let Some(every) = scale.every.filter(|every| *every > INTERVAL) else { return Ok(scale) };
     let zone = zone_of(centre)?;
     let dated = match &zone {
@@ -228,26 +230,26 @@ fn with_days(centre: &Centre, time: &Range<LogTime>, scale: Scale) -> Result<Sca
     dated.map_err(|error| Status::invalid_argument(error.to_string()))
 }
 
-/// The same by the clock of a time zone.
+/// Computes the interval boundaries of `scale` in the local time of `zone`.
 fn by_the_clock(
     zone: &Zone,
     time: &Range<LogTime>,
     every: Millis,
     mut scale: Scale,
 ) -> Result<Scale, OutOfTime> {
-    // The settings list the days from yesterday on.
+    // The settings list day starts only from yesterday onwards.
     scale.settings.day_starts = day_starts(zone, time.start)?;
     if every == WEEK {
         scale.weeks = week_starts(zone, time)?;
     } else if every > HALF_HOUR && every < DAY {
-        // Shorter ones go by the clock in any case, as it is changed by whole hours, and on Lord Howe Island by half an
-        // hour.
+        // Shorter intervals always align with local time, since clocks change by whole hours, or by
+        // half an hour on Lord Howe Island.
         scale.parts = part_starts(zone, time, every)?;
     }
     Ok(scale)
 }
 
-/// The input of a report whose scale has its days.
+/// Builds the inputs of a report. `scale` must already contain its reporting days.
 fn asked(centre: &Centre, subject: Subject, time: Range<LogTime>, scale: Scale) -> Asked {
     let ended = centre.now();
     let states = centre.tables().agents().filter_map(|agent| present_state(agent, ended));
@@ -262,21 +264,23 @@ fn asked(centre: &Centre, subject: Subject, time: Range<LogTime>, scale: Scale) 
     Asked { subject, time, scale, states, times, now: ended, tally: centre.tally().clone() }
 }
 
-/// Today's service targets.
+/// Returns the current service level target of each queue.
 pub(super) fn targets(centre: &Centre) -> BTreeMap<QueueId, ServiceTarget> {
     let queues = centre.tables().queues();
     queues.map(|queue| (queue.id().clone(), queue.config.target)).collect()
 }
 
-/// The starts of the weeks in a period, for days that were listed one by one. These have no names: in nearly all
-/// countries, the day at noon of UTC is the same.
+/// Returns the week starts in a period when reporting days are listed explicitly.
+///
+/// Such days have no weekday, so the weekday is taken at noon UTC, which falls on the same day in
+/// nearly all countries.
 fn weeks(settings: &Settings, time: &Range<LogTime>) -> Result<Vec<LogTime>, OutOfTime> {
     let around = LogTime(time.start.0.saturating_sub(DAY.0))..time.end.plus(DAY);
     let mondays = week_starts(&Zone::utc(), &around)?.into_iter();
     Ok(mondays.map(|monday| settings.day_start(monday.plus(Millis::hours(12)))).collect())
 }
 
-/// The full quarters of an hour that cover a period.
+/// Expands a period to whole 15-minute intervals.
 pub(super) fn quarters(time: &Range<LogTime>) -> Range<LogTime> {
     let end = interval_start(time.end);
     let end = if end < time.end { end.plus(INTERVAL) } else { end };
@@ -319,7 +323,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_report_has_whole_quarters_of_an_hour() {
+    fn period_is_expanded_to_whole_quarter_hours() {
         let of = |from, to| quarters(&(LogTime(from)..LogTime(to)));
         assert_eq!(of(900_000, 1_800_000), LogTime(900_000)..LogTime(1_800_000));
         assert_eq!(of(900_001, 1_800_001), LogTime(900_000)..LogTime(2_700_000));
@@ -345,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn a_report_that_needs_days_tells_why_it_has_none() {
+    fn invalid_time_zone_fails_reports_that_need_days() {
         let days = |zone, start, every| {
             let (centre, scale) = (centre_in(zone), Scale { every, ..Scale::default() });
             with_days(&centre, &(LogTime(start)..LogTime(start)), scale)
@@ -363,8 +367,8 @@ mod tests {
     }
 
     #[test]
-    fn intervals_of_any_length_go_by_the_clock_of_the_centre() {
-        // Days of 2026 on which the clock is changed.
+    fn intervals_follow_local_time_across_dst() {
+        // The days of the DST changes in 2026.
         for (name, midnights) in [
             ("Europe/Kyiv", [1_774_735_200_000, 1_792_875_600_000]),
             ("Australia/Lord_Howe", [1_775_307_600_000, 1_791_034_200_000]),

@@ -1,6 +1,8 @@
-//! What an ID token (OpenID Connect Core 1.0, section 3.1.3.7) or the UserInfo endpoint says of a person.
+//! User claims from an ID token (OpenID Connect Core 1.0, section 3.1.3.7) or the UserInfo
+//! endpoint.
 //!
-//! The token's signature is not checked: the token comes from the token endpoint itself, in TLS that ends at this node.
+//! The token's signature is not verified, because the token comes directly from the token endpoint
+//! over a TLS connection that terminates at this node.
 
 use acd::config::Provider;
 use acd::ids::PrincipalId;
@@ -12,21 +14,23 @@ use serde_json::Value;
 
 use super::GOOGLE;
 
-/// The difference of clocks that does not matter, in seconds.
+/// Tolerated clock skew, in seconds.
 const SKEW: f64 = 60.0;
 
-/// Somebody whom the provider lets in.
+/// A user authenticated by the provider.
 #[derive(Debug, PartialEq)]
 pub(super) struct Claims {
     pub principal: PrincipalId,
-    /// The roles of their groups.
+    /// The roles granted by the user's groups.
     pub roles: Roles,
-    /// Limits of some of these.
+    /// The scopes that restrict some of those roles.
     pub limits: Vec<RoleLimit>,
 }
 
 impl Claims {
-    /// Reads an ID token. `nonce`: that of the person's browser; none: they are signed in already. The error is for people.
+    /// Parses and validates an ID token. The error is a human-readable message.
+    ///
+    /// `nonce` is the browser's nonce, or `None` when renewing an existing session.
     pub fn read(
         id_token: &str,
         provider: &Provider,
@@ -40,7 +44,7 @@ impl Claims {
         }
         let client = provider.client.as_str();
         let audience = texts(claims.get("aud"));
-        // Others may trust the token as well, if it was made for us.
+        // Additional audiences are acceptable if this client is the authorised party.
         let is_ours = match text("azp") {
             Some(party) => party == client,
             None => audience.len() == 1,
@@ -55,8 +59,8 @@ impl Claims {
         if nonce.is_some_and(|nonce| text("nonce") != Some(nonce)) {
             return Err("the ID token belongs to another browser".to_owned());
         }
-        // Anybody may have opened an account under an address that was theirs for a while. Google names the company (`hd`) of those
-        // that one manages.
+        // An unmanaged Google account may use an address that its holder no longer owns. Google
+        // sets `hd` for accounts managed by an organisation.
         let is_managed = text("hd").is_some() || text("email").is_some_and(is_gmail);
         let is_by_address = text("iss") == Some(GOOGLE) && provider.person.as_str() == "email";
         if nonce.is_some() && is_by_address && !is_managed {
@@ -73,8 +77,8 @@ impl Claims {
         Ok(person)
     }
 
-    /// Reads the answer of the UserInfo endpoint (section 5.3), and whether it has the person's groups: some providers tell them
-    /// in ID tokens only.
+    /// Parses a UserInfo response (section 5.3). Also returns whether it includes groups, which
+    /// some providers send only in ID tokens.
     pub fn of_user_info(
         status: StatusCode,
         body: &[u8],
@@ -125,7 +129,7 @@ fn decode(id_token: &str) -> Option<Value> {
     serde_json::from_slice(&BASE64URL_NOPAD.decode(claims.as_bytes()).ok()?).ok()
 }
 
-/// A claim with one text or many.
+/// Returns the values of a claim that is a string or an array of strings.
 fn texts(claim: Option<&Value>) -> Vec<&str> {
     match claim {
         Some(Value::String(one)) => vec![one],
@@ -134,7 +138,7 @@ fn texts(claim: Option<&Value>) -> Vec<&str> {
     }
 }
 
-/// The name in the cluster of somebody whom the provider calls so.
+/// Maps the provider's name for a user to a principal.
 fn principal(name: &str, provider: &Provider) -> Result<PrincipalId, String> {
     let lower = name.trim().to_lowercase();
     let domain =
@@ -186,7 +190,7 @@ pub(super) mod tests {
         Scope { teams: vec![TeamId::new("night").unwrap()], ..Scope::default() }
     }
 
-    /// Reads a token with some claims instead of the usual ones.
+    /// Parses a token in which `other` overrides the default claims.
     fn read(other: &Value) -> Result<Claims, String> {
         let mut claims = json!({
             "iss": "https://id.example", "aud": "desk", "exp": NOW_MS / 1_000 + 60, "nonce": "n",
@@ -200,7 +204,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_token_names_the_person_and_the_roles_of_their_groups() {
+    fn token_yields_principal_and_group_roles() {
         let olena = |roles| {
             let (principal, limits) = (PrincipalId::new("olena").unwrap(), Vec::new());
             Claims { principal, roles, limits }
@@ -217,7 +221,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn tokens_of_others_for_others_and_of_yesterday_let_nobody_in() {
+    fn foreign_expired_and_malformed_tokens_are_rejected() {
         for (other, words) in [
             (json!({ "iss": "https://id.example.net" }), "is by"),
             (json!({ "aud": "wiki" }), "is for wiki"),
@@ -240,7 +244,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_google_account_counts_if_a_company_manages_it() {
+    fn google_account_must_be_managed() {
         let by_google = Provider { issuer: label(GOOGLE), person: label("email"), ..provider() };
         for (email, company, is_let_in) in
             [("olena@example.com", Some("example.com"), true), ("olena@example.com", None, false)]
@@ -256,7 +260,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn the_user_info_names_the_person_and_maybe_their_groups() {
+    fn user_info_yields_principal_and_optional_groups() {
         let read = |status, body: &Value| {
             let body = body.to_string();
             Claims::of_user_info(status, body.as_bytes(), &provider())
@@ -275,7 +279,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn an_address_that_anybody_could_claim_names_nobody() {
+    fn unverified_email_is_rejected() {
         let by_mail = Provider { person: label("email"), ..provider() };
         let read = |verified: Value| {
             let claims = json!({

@@ -1,4 +1,4 @@
-//! What a provider says of itself (OpenID Connect Discovery 1.0), and addresses there.
+//! Provider metadata (OpenID Connect Discovery 1.0) and URL helpers.
 
 use hyper::StatusCode;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -11,25 +11,25 @@ const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b
 #[derive(Debug, PartialEq, Deserialize)]
 pub(super) struct Endpoints {
     pub issuer: String,
-    /// Address at which people sign in.
+    /// The URL at which users sign in.
     pub authorization_endpoint: String,
     pub token_endpoint: String,
-    /// Address that tells who somebody is.
+    /// The URL that returns a user's claims.
     pub userinfo_endpoint: Option<String>,
-    /// Address at which people sign out.
+    /// The URL at which users sign out.
     pub end_session_endpoint: Option<String>,
-    /// Ways in which clients may send their secret. Empty: by `Authorization: Basic`.
+    /// The supported client authentication methods. Empty means `Authorization: Basic`.
     #[serde(default)]
     pub token_endpoint_auth_methods_supported: Vec<String>,
 }
 
 impl Endpoints {
-    /// Address of an issuer's list of endpoints.
+    /// Returns the URL of an issuer's discovery document.
     pub fn address(issuer: &str) -> String {
         format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'))
     }
 
-    /// Reads the answer of an issuer. The error is for people.
+    /// Parses and validates a discovery document. The error is a human-readable message.
     pub fn read(issuer: &str, status: StatusCode, body: &[u8]) -> Result<Self, String> {
         if status != StatusCode::OK {
             return Err(format!("{} answers {status}", Self::address(issuer)));
@@ -52,18 +52,18 @@ impl Endpoints {
     }
 }
 
-/// Fields as in a query or a form.
+/// URL-encodes fields for a query string or form.
 pub(super) fn encode(fields: &[(&str, &str)]) -> String {
     let field = |(name, value): &(&str, &str)| format!("{name}={}", escape(value));
     fields.iter().map(field).collect::<Vec<_>>().join("&")
 }
 
-/// A text as it stands in a query or a form.
+/// Percent-encodes a value for a query string or form.
 pub(super) fn escape(text: &str) -> String {
     utf8_percent_encode(text, RESERVED).to_string()
 }
 
-/// An address with a query. It may have one already.
+/// Appends query parameters to a URL, which may already have some.
 pub(super) fn with_query(address: &str, fields: &[(&str, &str)]) -> String {
     let separator = if address.contains('?') { '&' } else { '?' };
     format!("{address}{separator}{}", encode(fields))
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn endpoints_are_those_of_the_issuer_that_was_asked_and_are_reached_in_tls() {
+    fn endpoints_require_matching_issuer_and_https() {
         let of = |issuer: &str, tokens: &str| {
             format!(
                 r#"{{"issuer":"{issuer}","authorization_endpoint":"https://id.example/in",
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_cannot_add_a_field() {
+    fn query_values_are_escaped() {
         let fields = [("state", "a&b=c"), ("scope", "openid profile")];
         assert_eq!(
             with_query("https://id.example/in?tenant=1", &fields),

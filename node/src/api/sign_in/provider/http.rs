@@ -1,4 +1,4 @@
-//! One request to the provider: HTTP/1.1 in TLS, on a connection of its own.
+//! Sends a request to the provider using HTTP/1.1 over TLS, on a new connection each time.
 
 use std::error::Error;
 use std::io;
@@ -20,21 +20,21 @@ use tonic::Status;
 
 use super::tunnel::Tunnel;
 
-/// The longest answer. Those of providers have a few KB.
+/// Maximum response size, in bytes. Typical responses are a few KB.
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 const HTTPS: u16 = 443;
 
 /// A request to the provider.
 pub(super) struct Question<'a> {
-    /// An address with HTTPS.
+    /// An HTTPS URL.
     pub to: &'a str,
-    /// A form to post. None: the address is only read.
+    /// The form to POST, or `None` for a GET request.
     pub form: Option<String>,
-    /// The header `Authorization`.
+    /// The value of the `Authorization` header.
     pub authorization: Option<String>,
 }
 
-/// Asks the provider. The status may be any.
+/// Sends a request through `tunnel` and returns the response, whatever its status.
 pub(super) async fn ask<S>(
     tunnel: &mut Tunnel<S>,
     tls: Arc<ClientConfig>,
@@ -67,7 +67,7 @@ where
     }
     let request = request.body(form.unwrap_or_default()).map_err(io::Error::other)?;
 
-    // An IPv6 address has brackets in a URI only.
+    // Strip the brackets that enclose an IPv6 address in a URI.
     let host = host.trim_start_matches('[').trim_end_matches(']');
     let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
     tunnel.connect(host, uri.port_u16().unwrap_or(HTTPS)).await?;
@@ -80,7 +80,7 @@ where
         let body = Limited::new(response.into_body(), ANSWER_BYTES_MAX).collect().await?;
         Ok::<_, Box<dyn Error + Send + Sync>>((status, body.to_bytes()))
     };
-    // The connection ends when nobody has a question any more. Its errors are those of the exchange.
+    // The connection ends once the sender is dropped. Its errors also surface through the exchange.
     let (answer, _) = future::join(exchange, connection).await;
     answer.map_err(io::Error::other)
 }
@@ -115,13 +115,14 @@ mod tests {
         identity::trusting(roots, Arc::new(SystemClock)).expect("TLS")
     }
 
-    /// A provider that speaks one version of TLS.
+    /// A mock provider that supports a single TLS version.
     struct Provider {
         shown: CertifiedKey<KeyPair>,
         speaks: &'static SupportedProtocolVersion,
     }
 
-    /// Answers a request that ends so, and returns it; empty: there was none.
+    /// Answers one request that ends with `end`. Returns the request, or an empty string if none
+    /// arrived.
     async fn provide(
         stream: DuplexStream,
         Provider { shown, speaks }: &Provider,
@@ -145,12 +146,12 @@ mod tests {
         let answer = b"HTTP/1.1 400 Bad Request\r\ncontent-length: 2\r\n\r\n{}";
         stream.write_all(answer).await.expect("it is read");
         stream.flush().await.expect("it is read");
-        // The other end says when it is enough.
+        // Wait for the client to close the connection.
         while let Ok(1..) = stream.read(&mut [0; 1]).await {}
         asked
     }
 
-    /// Asks a provider through a gateway.
+    /// Sends a request to a mock provider through a mock gateway.
     async fn ask_through_a_gateway(
         tls: Arc<ClientConfig>,
         asked: &Provider,
@@ -158,7 +159,7 @@ mod tests {
         let (say, mut said) = mpsc::unbounded_channel();
         let (hear, heard) = unbounded();
         let hears = |message| {
-            // Whoever has the answer listens no more.
+            // The node drops the receiver once it has the response.
             let _ = hear.unbounded_send(Ok(WithProviderRequest { message: Some(message) }));
         };
         let (gateway, provider) = duplex(1 << 16);
@@ -194,7 +195,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_gateway_passes_on_what_it_cannot_read() {
+    async fn gateway_relays_only_ciphertext() {
         for speaks in [&TLS12, &TLS13] {
             let provider = Provider { shown: certified(), speaks };
             let (answer, asked) = ask_through_a_gateway(trusting(&provider.shown), &provider).await;
@@ -214,7 +215,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_gateway_that_answers_for_the_provider_is_not_believed() {
+    async fn gateway_cannot_impersonate_provider() {
         let gateway = Provider { shown: certified(), speaks: &TLS13 };
         let (answer, asked) = ask_through_a_gateway(trusting(&certified()), &gateway).await;
         assert!(answer.is_err());

@@ -1,21 +1,24 @@
-//! People who sign in by an OpenID provider: the authorization code flow with PKCE, in which nodes are the relying party.
+//! OpenID Connect sign-in: the authorization code flow with PKCE, with the node as relying party.
 //!
 //! ```text
-//!  browser ──▶ gateway ══ bytes of TLS in a call ══▶ node ──▶ the log
-//!     │           └────────── TCP ──────────▶ provider ◀── it is asked by the node
+//!  browser ──▶ gateway ══ TLS tunnelled over gRPC ══▶ node ──▶ the log
+//!     │           └────────── TCP ──────────▶ provider ◀── queried by the node
 //!     └──────────────── signs in ────────────────▲
 //! ```
 //!
-//! A gateway that somebody broke into must not become an admin, so its word about a person counts for nothing. Nodes ask the
-//! provider themselves, and take only what it says in TLS. They mostly have no way out: the gateway opens the connection and
-//! passes on the bytes, but cannot read or change them. So there are no keys of the provider to fetch, to pin and to renew.
+//! A compromised gateway must not be able to gain admin rights, so its claims about a user are
+//! never trusted. The node queries the provider itself and trusts only what it receives over TLS.
+//! Since nodes usually have no outbound access, the gateway opens the connection and relays the
+//! bytes, which it can neither read nor modify. As a result, there are no provider signing keys to
+//! fetch, pin or rotate.
 //!
-//! - `begin`: where the person signs in. The gateway sends the browser there.
-//! - `finish`: the browser is back with a code. The node changes it for tokens, vouches for the person in the log
-//!   ([`acd::voucher`]), and opens a session.
-//! - `renew`: within a minute the node asks again, by the refresh token. A no ends the session, and so does silence of the
-//!   browser. While the provider does not work, people stay in.
-//! - `leave`: where the person signs out of the provider, as the next one at this computer may be somebody else.
+//! - `begin` returns the sign-in URL, to which the gateway redirects the browser.
+//! - `finish` exchanges the browser's code for tokens, writes an IdP assertion to the log
+//!   ([`acd::voucher`]) and opens a session.
+//! - `renew` revalidates the user with the refresh token, at least once a minute. The session ends
+//!   if the provider denies access or the browser stops renewing. Users stay signed in during a
+//!   provider outage.
+//! - `leave` returns the provider's sign-out URL, since the computer may be shared.
 
 mod claims;
 mod endpoints;
@@ -61,29 +64,30 @@ use super::read_address;
 use crate::identity::{node_principal, outside_config, sha256};
 use crate::sessions::key_of;
 
-/// The time for a whole call.
+/// Timeout for a whole call.
 const CALL_WITHIN: Duration = Duration::from_secs(15);
-/// The time for one answer of the provider.
+/// Timeout for one request to the provider.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
-/// The time after which the endpoints of the provider are read again, and the authorities that this machine trusts.
+/// How long the provider's endpoints and this machine's trusted CAs are cached.
 const KNOWN_FOR: Duration = Duration::from_secs(3_600);
-/// The time for which a provider that does not work is not asked: each try may take seconds.
+/// How long to back off from a provider that is down, since each attempt can take seconds.
 const DOWN_FOR: Duration = Duration::from_secs(5);
 
 const GOOGLE: &str = "https://accounts.google.com";
-/// Google gives refresh tokens by parameters of its own instead of the scope `offline_access`, and further ones only to whoever
-/// agrees again ("Using OAuth 2.0 for Web Server Applications", offline access).
+/// Parameters that Google requires for refresh tokens instead of the `offline_access` scope. It
+/// issues further tokens only on renewed consent (see "Using OAuth 2.0 for Web Server
+/// Applications", offline access).
 const FOR_REFRESH_TOKENS: [(&str, &str); 2] = [("access_type", "offline"), ("prompt", "consent")];
 
-/// This node as a client of the provider.
+/// This node's OpenID Connect client.
 pub(super) struct RelyingParty<RT: AsyncRuntime> {
     entrance: Entrance<RT>,
     known: Mutex<Option<Known<RT::Instant>>>,
-    /// Until when the provider does not work, as far as a gateway reaches it.
+    /// Until when the provider is considered down, for each gateway through which it is reached.
     down: Mutex<BTreeMap<PrincipalId, RT::Instant>>,
 }
 
-/// The provider's endpoints, as this node read them.
+/// The cached provider endpoints and TLS configuration.
 #[derive(Clone)]
 struct Known<I> {
     tls: Arc<ClientConfig>,
@@ -91,7 +95,7 @@ struct Known<I> {
     until: I,
 }
 
-/// Somebody who signs in by a provider.
+/// The context of one gateway call.
 struct Visit {
     provider: Provider,
     gateway: PrincipalId,
@@ -103,7 +107,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Self { entrance, known: Mutex::default(), down: Mutex::default() }
     }
 
-    /// Answers a call of a gateway.
+    /// Handles a `WithProvider` call from a gateway.
     pub fn talk(
         self: Arc<Self>,
         gateway: PrincipalId,
@@ -116,7 +120,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                 Ok(answer) => answer,
                 Err(_) => Err(Status::unavailable("the OpenID provider does not answer in time")),
             };
-            // Nobody hears it if the gateway is gone.
+            // The gateway may have disconnected.
             let _ = say.send(answer.map(|last| WithProviderResponse { message: Some(last) }));
         }));
         stream::unfold(said, |mut said| async move { Some((said.recv().await?, said)) }).boxed()
@@ -206,7 +210,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let ((roles, limits), next) = match answer {
             Some(Tokens { id_token, access_token, refresh_token }) => {
                 let (claims, has_groups) = match id_token.as_deref() {
-                    // A provider need not give another one (OpenID Connect Core 1.0, section 12.2).
+                    // A refresh response need not include an ID token (OpenID Connect Core 1.0,
+                    // section 12.2).
                     None => self.user_info(visit, access_token.as_deref()).await?,
                     id_token => {
                         let claims = self.claims(&visit.provider, id_token, None);
@@ -235,7 +240,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             vouched => vouched?,
         }
         if has_changed {
-            // The audit trail tells who had which roles, and when.
+            // Record the change, so that the audit log shows who had which roles when.
             let way = Label::new(&way).map_err(|why| Status::internal(why.to_string()))?;
             let signs_in = DutyCommand::SignIn { way, session: None }.into();
             self.entrance.submit(&Submission::new(session.principal.clone(), signs_in)).await?;
@@ -253,7 +258,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let Some(end) = &endpoints.end_session_endpoint else {
             return Ok(Said::GoTo(leave.return_to.clone()));
         };
-        // Without an ID token the provider asks the person whether they mean it.
+        // Without an ID token hint, the provider prompts the user to confirm.
         let secret = leave.client_secret.as_deref();
         let tokens = self.refresh(visit, secret, &leave.refresh_token).await.ok();
         let id_token = tokens.and_then(|tokens| tokens.id_token);
@@ -279,7 +284,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Claims::read(id_token, provider, nonce, self.entrance.sessions.wall().now_ms())
     }
 
-    /// Writes down that the provider lets somebody in, since it was asked.
+    /// Writes an IdP assertion to the log. Its validity is counted from `asked`, the time the
+    /// provider was queried.
     async fn vouch(
         &self,
         principal: &PrincipalId,
@@ -293,7 +299,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         self.entrance.submit(&Submission::new(node, vouches)).await
     }
 
-    /// Ends a session, as the provider says no.
+    /// Ends a session because the provider has denied access.
     async fn turn_out(&self, session: &SignInSession, why: &str) -> Status {
         let SignInSession { principal, key, .. } = session;
         tracing::info!(%principal, why, "the OpenID provider does not let somebody in any more");
@@ -306,7 +312,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Status::unauthenticated(format!("the OpenID provider does not let you in any more: {why}"))
     }
 
-    // -- Questions to the provider --------------------------------------------------------------------
+    // -- Requests to the provider -----------------------------------------------------------------
 
     async fn refresh(
         &self,
@@ -318,13 +324,15 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         self.tokens(visit, secret, &grant).await
     }
 
-    /// Whether the provider works, after somebody got neither yes nor no. Whoever was disabled may have asked something odd on
-    /// purpose: so it is asked about nobody.
+    /// Probes whether the provider is up after an inconclusive response.
+    ///
+    /// The probe uses a dummy token, because a disabled user could craft a request that makes the
+    /// provider appear to be down.
     async fn works(&self, visit: &mut Visit, secret: Option<&str>) -> bool {
         let Err(Failure::Other(why)) = self.refresh(visit, secret, "nobody").await else {
             return true;
         };
-        // Whoever closes the page in the middle of the question shows nothing.
+        // A cancelled call is no evidence of an outage.
         if visit.tunnel.is_left() {
             return true;
         }
@@ -349,7 +357,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Tokens::read(status, &body)
     }
 
-    /// What the provider tells of somebody to whoever has their access token, and whether their groups are in it.
+    /// Fetches a user's claims with their access token. Also returns whether the claims include
+    /// groups.
     async fn user_info(
         &self,
         visit: &mut Visit,
@@ -365,7 +374,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Claims::of_user_info(status, &body, &visit.provider).map_err(Failure::Other)
     }
 
-    /// The provider's endpoints, read now if this node does not have them.
+    /// Returns the provider's endpoints, fetching them if they are not cached.
     async fn known(&self, visit: &mut Visit) -> Result<Known<RT::Instant>, Failure> {
         let issuer = visit.provider.issuer.clone();
         if let Some(known) = self.still_known(issuer.as_str()) {
@@ -415,7 +424,7 @@ impl From<Failure> for Status {
     }
 }
 
-/// The address where a person signs in, with the request for a code (OpenID Connect Core 1.0, section 3.1.2.1).
+/// Builds the authentication request URL (OpenID Connect Core 1.0, section 3.1.2.1).
 fn sign_in_address(endpoints: &Endpoints, provider: &Provider, begin: &Begin) -> String {
     let scopes = provider.scopes.iter().map(Label::as_str);
     let scopes = iter::once("openid").chain(scopes).collect::<Vec<_>>().join(" ");
@@ -436,12 +445,13 @@ fn sign_in_address(endpoints: &Endpoints, provider: &Provider, begin: &Begin) ->
     with_query(&endpoints.authorization_endpoint, &query)
 }
 
-/// The code challenge for the browser's secret (PKCE, RFC 7636, section 4.2). It is also the nonce of the ID token.
+/// Returns the PKCE code challenge for `verifier` (RFC 7636, section 4.2), which also serves as the
+/// ID token's nonce.
 fn challenge(verifier: &str) -> String {
     BASE64URL_NOPAD.encode(&sha256(&[verifier.as_bytes()]))
 }
 
-/// The way in which a person signed in, for the audit trail.
+/// Describes how a user signed in, for the audit log.
 fn way(provider: &Provider, address: Option<IpAddr>, roles: Roles, limits: &[RoleLimit]) -> String {
     let from = address.map_or(String::new(), |address| format!(" from {address}"));
     let roles = if roles.is_empty() { String::new() } else { format!(" as {roles}") };
@@ -452,7 +462,7 @@ fn way(provider: &Provider, address: Option<IpAddr>, roles: Roles, limits: &[Rol
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Each change leaves it as good as before.
+    // Poisoning is harmless: every update leaves the data consistent.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -462,13 +472,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_challenge_is_that_of_rfc_7636() {
+    fn challenge_matches_rfc_7636_example() {
         let verifier = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
         assert_eq!(challenge(verifier), "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
     }
 
     #[test]
-    fn google_is_asked_for_refresh_tokens_by_its_own_parameters() {
+    fn google_gets_its_own_refresh_token_parameters() {
         let begin = Begin {
             redirect_uri: "https://desk.example/back".to_owned(),
             state: "state".to_owned(),

@@ -1,4 +1,4 @@
-//! Questions to the token endpoint, and its answers (RFC 6749).
+//! Token endpoint requests and responses (RFC 6749).
 
 use data_encoding::BASE64;
 use hyper::StatusCode;
@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::endpoints::{Endpoints, encode, escape};
 use super::http::Question;
 
-/// Answers about what the person has sent. Others are about the client, or about the provider's own state.
+/// Error codes that deny the user. Other codes concern the client or the provider's own state.
 const NO: [&str; 6] = [
     "invalid_grant",
     "invalid_request",
@@ -17,28 +17,28 @@ const NO: [&str; 6] = [
     "consent_required",
 ];
 
-/// The statuses under which providers say so. Others, such as 429, are about the moment.
+/// Statuses that indicate a definitive denial. Others, such as 429, are transient.
 const DECIDED: [StatusCode; 3] =
     [StatusCode::BAD_REQUEST, StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN];
 
 /// Entra ID's code for a throttled client, which it reports as `invalid_grant` with status 400.
 const ENTRA_THROTTLED: &str = "AADSTS50196";
 
-/// Reason, for people, for which there are no tokens.
+/// Why a token request failed, with a human-readable message.
 #[derive(Debug, PartialEq)]
 pub(super) enum Failure {
-    /// The provider does not let the person in, or not any more.
+    /// The provider denies the user access.
     No(String),
-    /// It says neither yes nor no.
+    /// The response was inconclusive.
     Other(String),
 }
 
-/// The provider's answer to a code or a refresh token.
+/// A successful token response.
 #[derive(Deserialize)]
 pub(super) struct Tokens {
     pub id_token: Option<String>,
     pub access_token: Option<String>,
-    /// The next one. None: the one before stays good.
+    /// The next refresh token, or `None` if the previous token remains valid.
     pub refresh_token: Option<String>,
 }
 
@@ -49,7 +49,7 @@ struct Refusal {
 }
 
 impl Tokens {
-    /// The question for tokens. `grant`: what they are given for.
+    /// Builds a token request with the given `grant` parameters.
     pub fn question<'a>(
         endpoints: &'a Endpoints,
         client: &str,
@@ -74,7 +74,7 @@ impl Tokens {
         Question { to: &endpoints.token_endpoint, form: Some(encode(&fields)), authorization }
     }
 
-    /// Reads the answer.
+    /// Parses a token response.
     pub fn read(status: StatusCode, body: &[u8]) -> Result<Self, Failure> {
         if status == StatusCode::OK {
             return serde_json::from_slice(body).map_err(|error| {
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn the_secret_of_the_client_is_shown_as_the_provider_wants_it() {
+    fn client_secret_is_sent_by_supported_method() {
         let shown = |methods: &[&str], secret| {
             let endpoints = endpoints(methods);
             let question = Tokens::question(&endpoints, "desk", secret, &[("code", "x y")]);
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_said_about_the_person_is_a_no() {
+    fn only_errors_about_user_count_as_denial() {
         let read = |status, body: &str| Tokens::read(status, body.as_bytes()).err();
         let disabled = r#"{"error":"invalid_grant","error_description":"User disabled"}"#;
         let no = Failure::No("invalid_grant: User disabled".to_owned());

@@ -1,4 +1,4 @@
-//! A connection to the OpenID provider: bytes in the call of a gateway.
+//! A connection to the OpenID provider, tunnelled through a gateway's gRPC call.
 
 use std::io;
 use std::pin::Pin;
@@ -13,18 +13,19 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::mpsc::UnboundedSender;
 use tonic::Status;
 
-/// The messages for the gateway.
+/// Sender for messages to the gateway.
 pub(super) type Say = UnboundedSender<Result<WithProviderResponse, Status>>;
 
-/// A gateway that opens connections, one after the other. `S` is what it says.
+/// A tunnel through a gateway, carrying one connection at a time. `S` is the stream of messages
+/// from the gateway.
 pub(super) struct Tunnel<S> {
     heard: S,
     say: Say,
-    /// Bytes that were received and are not read yet.
+    /// Bytes received but not yet read.
     rest: Bytes,
-    /// Whether nothing more comes.
+    /// Whether the current connection has reached EOF.
     is_over: bool,
-    /// Whether the gateway has given up the call.
+    /// Whether the gateway has ended the call.
     is_left: bool,
 }
 
@@ -36,7 +37,7 @@ where
         Self { heard, say, rest: Bytes::new(), is_over: true, is_left: false }
     }
 
-    /// Opens a connection. What still comes from the one before is dropped.
+    /// Opens a new connection, discarding any remaining data of the previous one.
     pub async fn connect(&mut self, host: &str, port: u16) -> io::Result<()> {
         self.say(Said::Connect(Connect { host: host.to_owned(), port: u32::from(port) }))?;
         loop {
@@ -58,7 +59,7 @@ where
         Ok(())
     }
 
-    /// Whether nobody opens connections any more.
+    /// Returns whether the gateway has ended the call.
     pub fn is_left(&self) -> bool {
         self.is_left || self.say.is_closed()
     }
@@ -86,7 +87,7 @@ where
                 Some(Ok(WithProviderRequest { message: Some(Heard::Data(data)) })) => {
                     tunnel.rest = data;
                 }
-                // TLS knows whether it was the end.
+                // Report EOF; TLS detects truncation.
                 Some(Ok(_)) | None => tunnel.is_over = true,
                 Some(Err(status)) => {
                     let why = status.message().to_owned();
@@ -100,7 +101,7 @@ where
     }
 }
 
-/// Requests are short: nothing waits for the gateway.
+/// Writes have no backpressure, since requests are short.
 impl<S> AsyncWrite for Tunnel<S>
 where
     S: Stream<Item = Result<WithProviderRequest, Status>> + Unpin,

@@ -13,7 +13,7 @@ use crate::storage::records::tests::contact;
 use crate::storage::records::tests::passages::{declined, passage};
 use crate::storage::records::{MemoryIndex, segment_file};
 
-/// A minute in which Anna was ready.
+/// Returns a record of one minute in which Anna was ready.
 fn minute(number: u64) -> AgentRecord {
     AgentRecord {
         agent: AgentId::new("anna").unwrap(),
@@ -25,8 +25,8 @@ fn minute(number: u64) -> AgentRecord {
     }
 }
 
-/// The records of 40 minutes, one per entry. Tallies begin after the tenth, and include all
-/// later records.
+/// Returns 40 minutes of records, one minute per entry. Interval statistics start after the tenth
+/// and cover all later records.
 fn records() -> (Vec<LoggedRecord>, Tally) {
     let mut records = Vec::new();
     let mut tally = Tally::default();
@@ -37,7 +37,7 @@ fn records() -> (Vec<LoggedRecord>, Tally) {
         };
         let state = minute(number);
         log(0, Record::Agent(Box::new(state.clone())));
-        // The first entry of a quarter of an hour ends the previous tally.
+        // The first entry of a 15-minute interval closes the previous interval.
         if number > 10 && number % 15 == 0 {
             let written = std::mem::replace(&mut tally, Tally::since(stamp));
             log(1, Record::Tally(Box::new(written)));
@@ -52,7 +52,7 @@ fn records() -> (Vec<LoggedRecord>, Tally) {
 }
 
 #[test]
-fn what_is_recorded_counts_once_whether_it_is_in_a_file_or_not() {
+fn records_count_once_on_disk_or_in_memory() {
     for (on_disk, recent_from) in [(0, 1), (40, 1), (20, 11), (40, 41), (29, 30), (30, 20)] {
         let (records, tally) = records();
         let written = records.iter().filter(|logged| logged.index <= on_disk).cloned();
@@ -77,8 +77,8 @@ fn what_is_recorded_counts_once_whether_it_is_in_a_file_or_not() {
 }
 
 #[test]
-fn a_mail_that_is_closed_days_later_counts_on_its_day_whatever_the_time_of_the_report() {
-    // It is answered at once, and passed on.
+fn email_closed_days_later_counts_on_its_own_day() {
+    // The e-mail is answered immediately and then transferred.
     let (billing, sales) = (QueueId::new("billing").unwrap(), QueueId::new("sales").unwrap());
     let (agent, site) = (AgentId::new("anna").unwrap(), SiteId::new("kyiv").unwrap());
     let way = [
@@ -102,10 +102,10 @@ fn a_mail_that_is_closed_days_later_counts_on_its_day_whatever_the_time_of_the_r
     let mut written = Tally::since(arrived);
     let target = ServiceTarget { percent: 80, within: DAY, short_abandon: Millis::ZERO };
     written.add_contact(&mail, |_| target);
-    // What is of agents is written apart.
+    // Agent rows are written to a separate record.
     let of_queues = written.rows.into_iter().filter(|(key, _)| key.subject == Subject::Queue);
     let written = Tally { rows: of_queues.collect(), ..written };
-    // By the rules of version 2, there are no tallies.
+    // Feature level 2 has no interval statistics.
     let (of_3, of_2) = (Record::Tally(Box::new(written)), Record::Contact(Box::new(mail)));
     for (record, tally) in [(of_3, Tally::since(closed)), (of_2, Tally::default())] {
         let (logged, tally) =
@@ -140,7 +140,7 @@ fn a_mail_that_is_closed_days_later_counts_on_its_day_whatever_the_time_of_the_r
 }
 
 #[test]
-fn a_passage_that_was_recorded_days_later_counts_on_its_day_when_its_tally_is_deleted() {
+fn late_history_chunk_counts_after_interval_statistics_expire() {
     let arrived = LogTime(100 * DAY.0);
     let mail = ContactRecord { arrived, ..contact(1) };
     let record = passage(&mail, 0, declined(Millis(10)));
@@ -169,14 +169,14 @@ fn a_passage_that_was_recorded_days_later_counts_on_its_day_when_its_tally_is_de
 }
 
 #[test]
-fn what_is_damaged_is_left_out_and_missed() {
+fn damaged_records_are_skipped_and_reported_missing() {
     let (folder, store) = store_of(&[]);
     let (records, tally) = records();
     for range in [0..=29, 30..=30, 31..=40] {
         let written = records.iter().filter(|logged| range.contains(&logged.index)).cloned();
         store.write_segment(range.clone(), written.collect()).unwrap();
     }
-    // The tally of the second quarter of an hour is the last record of its file.
+    // The statistics of the second interval are the last record in their file.
     let file = folder.path().join(segment_file(30, 30));
     let mut bytes = std::fs::read(&file).unwrap();
     *bytes.last_mut().unwrap() ^= 1;
@@ -197,7 +197,8 @@ fn what_is_damaged_is_left_out_and_missed() {
     assert_eq!(ready, [14 * 60_000, 60_000, 600_000]);
 }
 
-/// Whether a report of the first quarter of an hour, in which tallies began, may lack records.
+/// Returns whether a report on the first 15-minute interval, in which interval statistics began, is
+/// incomplete.
 fn incomplete(store: &RecordStore, tally: Tally) -> bool {
     let asked = Asked {
         subject: Subject::Agent,
@@ -212,7 +213,7 @@ fn incomplete(store: &RecordStore, tally: Tally) -> bool {
 }
 
 #[test]
-fn a_damaged_later_file_is_missed_in_a_report_from_before_the_first_tally() {
+fn damaged_later_file_makes_pre_statistics_report_incomplete() {
     let folder = tempfile::tempdir().unwrap();
     let open = || {
         let disk = Arc::new(RealDisk::new(folder.path()));
@@ -234,7 +235,7 @@ fn a_damaged_later_file_is_missed_in_a_report_from_before_the_first_tally() {
 }
 
 #[test]
-fn a_report_says_that_later_records_have_not_come_from_other_nodes_yet() {
+fn report_is_incomplete_until_later_records_are_fetched() {
     let (_folder, store) = store_of(&[]);
     let (records, tally) = records();
     let write = |range: std::ops::RangeInclusive<u64>| {
@@ -242,7 +243,7 @@ fn a_report_says_that_later_records_have_not_come_from_other_nodes_yet() {
         store.write_segment(range.clone(), written.collect()).unwrap();
     };
     write(0..=20);
-    // The node was away, and got its state by a snapshot.
+    // The node was offline and caught up from a snapshot.
     store.restored(39, LogTime(60_000 * 39));
     assert!(incomplete(&store, tally.clone()));
     write(40..=40);
@@ -253,7 +254,7 @@ fn a_report_says_that_later_records_have_not_come_from_other_nodes_yet() {
 }
 
 #[test]
-fn who_comes_again_is_found_whether_it_is_in_a_file_or_not() {
+fn repeats_are_counted_on_disk_and_in_memory() {
     let queue = QueueId::new("billing").unwrap();
     let came = |number: u64, customer: &str| {
         let at = LogTime(number * DAY.0);
@@ -271,7 +272,7 @@ fn who_comes_again_is_found_whether_it_is_in_a_file_or_not() {
     let all = [came(1, one), came(2, other), came(3, one), came(30, other), came(31, "anonymous")];
     for on_disk in 0..=all.len() {
         let (_folder, store) = store_of(&all[..on_disk]);
-        // Some records are on disk and in memory.
+        // Some records are both on disk and in memory.
         let recent: Vec<_> =
             all[on_disk.saturating_sub(1)..].iter().cloned().map(Arc::new).collect();
         let time = LogTime(0)..LogTime(40 * DAY.0);
@@ -289,7 +290,7 @@ fn who_comes_again_is_found_whether_it_is_in_a_file_or_not() {
 }
 
 #[test]
-fn what_happened_a_day_before_stands_beside_it() {
+fn report_compares_with_previous_day() {
     let (_folder, store) = store_of(&[]);
     let (records, tally) = records();
     let recent: Vec<_> = records.into_iter().map(Arc::new).collect();
@@ -313,7 +314,7 @@ fn what_happened_a_day_before_stands_beside_it() {
 }
 
 #[test]
-fn a_week_before_is_the_same_time_of_the_clock() {
+fn days_later_keeps_local_time_across_dst() {
     let kyiv: Zone = "Europe/Kyiv".parse().unwrap();
     // 2026-04-01 10:00 local time, after the change to summer time.
     let (summer, day) = (LogTime(1_775_026_800_000), DAY.0);
