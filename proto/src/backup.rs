@@ -1,5 +1,5 @@
-//! A backup as bytes: how the items of `stored/v1/backup.proto` follow each other in a file. Whoever
-//! writes one and whoever reads one, on either side of the wire, does it by this.
+//! The backup file format: framing and ordering of the items in `stored/v1/backup.proto`. Shared by
+//! all writers and readers, in nodes and clients.
 
 use std::fmt;
 
@@ -10,36 +10,36 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 use crate::stored::v1::backup_item::Item;
 use crate::stored::v1::{BackupEnd, BackupItem};
 
-/// What a backup begins with.
+/// The magic bytes at the start of a backup.
 pub const MAGIC: [u8; 8] = *b"QC-BACK\n";
-/// The version of the format that is written, and the only one that is read.
+/// The only format version that is read and written.
 pub const VERSION: u32 = 1;
-/// Bytes of an item.
+/// Maximum size of an item.
 pub const ITEM_BYTES_MAX: usize = 1 << 20;
-/// Bytes of state or records in one item.
+/// Size of the state or record data in one item.
 pub const PIECE_BYTES: usize = 256 << 10;
-/// Bytes before the first item.
+/// Size of the file header.
 const START_BYTES: usize = 12;
-/// Bytes before an item.
+/// Size of an item's frame header.
 const FRAME_BYTES: usize = 12;
 
-/// Why bytes are no backup.
+/// An error from reading a backup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BadBackup {
-    /// They begin as something else.
+    /// The data does not start with the magic bytes.
     Other,
-    /// The format is another one.
+    /// The format version is not supported.
     Version(u32),
-    /// They are not as they were written.
+    /// The data is corrupt.
     Damaged {
-        /// Bytes from the beginning.
+        /// Byte offset of the corruption.
         at: u64,
-        /// What is wrong there.
+        /// Description of the corruption.
         what: &'static str,
     },
-    /// They end too early.
+    /// The data is truncated.
     Short {
-        /// How many there are.
+        /// Number of bytes read.
         bytes: u64,
     },
 }
@@ -69,7 +69,7 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// A backup of which nothing is written, and what it begins with.
+    /// Creates a writer and returns it with the file header.
     pub fn begin() -> (Self, Bytes) {
         let mut writer = Self::default();
         let start = [&MAGIC[..], &VERSION.to_be_bytes()].concat();
@@ -77,7 +77,7 @@ impl Writer {
         (writer, start.into())
     }
 
-    /// The bytes of the next item. It is not the last.
+    /// Encodes the next item, which must not be the end marker.
     pub fn item(&mut self, item: Item) -> Bytes {
         let framed = frame(item);
         self.count(&framed);
@@ -85,7 +85,7 @@ impl Writer {
         framed
     }
 
-    /// The bytes of the last item.
+    /// Encodes the end marker.
     pub fn end(self) -> Bytes {
         let checksum = self.checksum.digest128().to_be_bytes();
         frame(Item::End(BackupEnd {
@@ -108,8 +108,8 @@ fn frame(item: Item) -> Bytes {
     [&length.to_be_bytes()[..], &check.to_be_bytes(), &message].concat().into()
 }
 
-/// Reads a backup that comes in pieces, however they are cut, and checks all of it. Nothing of it may be
-/// relied on before [`finish`](Self::finish).
+/// Incrementally reads and verifies a backup that arrives in arbitrary chunks. Items must not be
+/// trusted until [`finish`](Self::finish) succeeds.
 #[derive(Default)]
 pub struct Reader {
     pending: Vec<u8>,
@@ -117,21 +117,21 @@ pub struct Reader {
     checksum: Xxh3,
     bytes: u64,
     items: u64,
-    /// The number of the item that came last: 0 before the first.
+    /// Ordinal of the last item's kind, or 0 before the first item.
     position: u8,
 }
 
 impl Reader {
-    /// A backup of which nothing has come.
+    /// Creates an empty reader.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Takes the next bytes; the items that are complete with them go to `each`.
+    /// Consumes the next chunk and passes each completed item to `each`.
     ///
     /// # Errors
     ///
-    /// [`BadBackup`], and what `each` says. Nothing can go on from there.
+    /// Returns [`BadBackup`] or an error from `each`. The reader must not be used after an error.
     pub fn push<E: From<BadBackup>>(
         &mut self,
         bytes: &[u8],
@@ -150,17 +150,18 @@ impl Reader {
         Ok(())
     }
 
-    /// Whether everything has come.
+    /// Checks that the backup is complete.
     ///
     /// # Errors
     ///
-    /// [`BadBackup::Short`].
+    /// Returns [`BadBackup::Short`] if the backup is truncated.
     pub fn finish(&self) -> Result<(), BadBackup> {
         let bytes = self.bytes + self.pending.len() as u64;
         if self.position == END { Ok(()) } else { Err(BadBackup::Short { bytes }) }
     }
 
-    /// What begins here, with its bytes, if all of it is there.
+    /// Parses the header or item at the start of `rest` and returns it with its length, or `None`
+    /// if it is incomplete.
     fn next(&mut self, rest: &[u8]) -> Result<Option<(Option<Item>, usize)>, BadBackup> {
         if !self.started {
             let Some((start, _)) = rest.split_first_chunk::<START_BYTES>() else { return Ok(None) };

@@ -1,16 +1,16 @@
-//! The codec of the gRPC services is that of tonic. Programs also know it by these names.
+//! Re-exports of tonic's gRPC codec under the names that existing clients use.
 
 use bytes::Bytes;
 use prost::{DecodeError, Message};
 pub use tonic_prost::{ProstCodec as MessageCodec, ProstDecoder as MessageDecoder};
 
-/// Any message. The same as [`Message::decode`].
+/// An alias for [`Message::decode`], implemented for every message.
 pub trait FromBytes: Message + Default {
-    /// Decodes the message. Its fields with bytes share the memory of `bytes`.
+    /// Decodes a message. Its `bytes` fields share memory with the input.
     ///
     /// # Errors
     ///
-    /// As [`Message::decode`].
+    /// See [`Message::decode`].
     fn from_bytes(bytes: Bytes) -> Result<Self, DecodeError>;
 }
 

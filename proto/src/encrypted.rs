@@ -1,12 +1,13 @@
-//! A file that only those can read who know its passphrase, such as a backup.
+//! Passphrase encryption for files such as backups.
 //!
 //! ```text
 //! magic 8 | iterations 4 | salt 16 | part | part | … | last part
 //! ```
 //!
-//! The key comes from the passphrase and the salt, by PBKDF2-HMAC-SHA256. A part has 64 KiB, the last one what is left of the
-//! file, each with the tag of AES-256-GCM behind it. The nonce of a part is its number, and whether it is the last: so nobody can
-//! change, swap or repeat parts, or cut the file short, without being found out.
+//! The key is derived from the passphrase and salt with PBKDF2-HMAC-SHA256. Each part holds 64 KiB,
+//! except the last, and is followed by its AES-256-GCM tag. A part's nonce encodes its number and
+//! whether it is the last, so modifying, reordering or repeating parts, or truncating the file, is
+//! detected.
 
 use std::io::{self, Cursor, ErrorKind, Read};
 use std::num::NonZeroU32;
@@ -16,20 +17,21 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, MAX_TAG_LEN, NONCE_LEN, Nonce, U
 use ring::pbkdf2::{PBKDF2_HMAC_SHA256, derive};
 use ring::rand::{SecureRandom, SystemRandom};
 
-/// OWASP's recommendation for PBKDF2-HMAC-SHA256. Each attempt takes about a third of a second, with the right passphrase or a
-/// wrong one.
+/// OWASP's recommended iteration count for PBKDF2-HMAC-SHA256. Each key derivation takes about a
+/// third of a second.
 pub const ITERATIONS: u32 = 600_000;
-/// The limit for files from elsewhere: more would take minutes.
+/// Maximum iteration count accepted when reading a file. Higher counts would take minutes.
 const ITERATIONS_MAX: u32 = 20_000_000;
 const MAGIC: [u8; 8] = *b"QC-ENCR\n";
 const SALT_BYTES: usize = 16;
 const HEAD_BYTES: usize = MAGIC.len() + 4 + SALT_BYTES;
-/// Bytes of a part before it is encrypted.
+/// Plaintext size of a full part.
 const PART_BYTES: usize = 64 << 10;
-/// Bytes of a full part with its tag.
+/// Encrypted size of a full part, including its tag.
 const ENCRYPTED_BYTES: usize = PART_BYTES + MAX_TAG_LEN;
 
-/// The key for a passphrase and a salt. None: the number of iterations is impossible. Blocks for a third of a second.
+/// Derives the key for a passphrase and salt, or returns `None` if `iterations` is out of range.
+/// Blocks for about a third of a second.
 pub fn key(passphrase: &[u8], iterations: u32, salt: &[u8]) -> Option<LessSafeKey> {
     let iterations = NonZeroU32::new(iterations).filter(|n| n.get() <= ITERATIONS_MAX)?;
     let mut key = [0; 32];
@@ -44,20 +46,21 @@ fn nonce(number: u64, is_last: bool) -> Nonce {
     Nonce::assume_unique_for_key(nonce)
 }
 
-/// Encrypts bytes as they come.
+/// A streaming encrypter.
 pub struct Encrypter {
     key: LessSafeKey,
-    /// What is not encrypted yet: it may be the last part.
+    /// Buffered plaintext, held back because it may be the last part.
     part: Vec<u8>,
     number: u64,
 }
 
 impl Encrypter {
-    /// Nothing has come yet. Also returns what the file begins with. Blocks for a third of a second.
+    /// Creates an encrypter and returns it with the file header. Blocks for about a third of a
+    /// second.
     ///
     /// # Errors
     ///
-    /// The system has no entropy.
+    /// Fails if the system's entropy source is unavailable.
     pub fn begin(passphrase: &[u8]) -> io::Result<(Self, Vec<u8>)> {
         let mut salt = [0; SALT_BYTES];
         let drawn = SystemRandom::new().fill(&mut salt).ok();
@@ -66,11 +69,11 @@ impl Encrypter {
         Ok((Self { key, part: Vec::new(), number: 0 }, head))
     }
 
-    /// Takes the next bytes. Returns what is ready for the file.
+    /// Consumes more plaintext and returns the ciphertext that is ready to be written.
     ///
     /// # Errors
     ///
-    /// They cannot be encrypted, which does not happen.
+    /// Fails if encryption fails, which does not happen in practice.
     pub fn push(&mut self, bytes: &[u8]) -> io::Result<Vec<u8>> {
         self.part.extend_from_slice(bytes);
         let mut ready = Vec::new();
@@ -82,11 +85,11 @@ impl Encrypter {
         Ok(ready)
     }
 
-    /// The end of the file.
+    /// Returns the final ciphertext.
     ///
     /// # Errors
     ///
-    /// As for [`push`](Self::push).
+    /// See [`push`](Self::push).
     pub fn end(mut self) -> io::Result<Vec<u8>> {
         let part = mem::take(&mut self.part);
         self.encrypt(part, true)
@@ -105,14 +108,14 @@ fn impossible() -> io::Error {
     io::Error::other("nothing can be encrypted on this machine")
 }
 
-/// Why a file is not read.
+/// An error from opening a possibly encrypted file.
 #[derive(Debug)]
 pub enum Unreadable {
-    /// The system does not let it be read.
+    /// An I/O error.
     Io(io::Error),
-    /// It is encrypted, and no passphrase was given.
+    /// The file is encrypted and no passphrase was given.
     NoPassphrase,
-    /// The passphrase is another one, or the beginning of the file is damaged.
+    /// The passphrase is wrong, or the start of the file is corrupt.
     WrongPassphrase,
 }
 
@@ -130,12 +133,14 @@ impl fmt::Display for Unreadable {
 
 impl std::error::Error for Unreadable {}
 
-/// Reads a file, whether it is encrypted or not. `passphrase` is only used if it is. Damage is an error of the kind
-/// [`ErrorKind::InvalidData`] where it is read. Blocks for a third of a second if it is encrypted.
+/// Opens a file for reading, decrypting it with `passphrase` if it is encrypted.
+///
+/// Reading a corrupt part yields [`ErrorKind::InvalidData`]. Blocks for about a third of a second
+/// if the file is encrypted.
 ///
 /// # Errors
 ///
-/// [`Unreadable`].
+/// See [`Unreadable`].
 pub fn open(
     file: impl Read + 'static,
     passphrase: Option<&[u8]>,
@@ -143,22 +148,23 @@ pub fn open(
     open_with_any(file, passphrase.as_slice())
 }
 
-/// Whether a file is encrypted. Returns a reader that starts at the beginning again, so that the file can be a pipe.
+/// Returns whether a file is encrypted, and a reader positioned at its start. Does not seek, so the
+/// file can be a pipe.
 ///
 /// # Errors
 ///
-/// Those of the reader.
+/// Returns any error from the reader.
 pub fn is_encrypted<R: Read>(mut file: R) -> io::Result<(bool, impl Read + use<R>)> {
     let mut magic = Vec::new();
     (&mut file).take(MAGIC.len() as u64).read_to_end(&mut magic)?;
     Ok((magic == MAGIC, Cursor::new(magic).chain(file)))
 }
 
-/// Like [`open`], with several passphrases that are tried in turn, for a third of a second each.
+/// Like [`open`], but tries several passphrases in turn, at about a third of a second each.
 ///
 /// # Errors
 ///
-/// [`Unreadable`].
+/// See [`Unreadable`].
 pub fn open_with_any(
     mut file: impl Read + 'static,
     passphrases: &[impl AsRef<[u8]>],
@@ -190,7 +196,7 @@ pub fn open_with_any(
 struct Decrypter<R> {
     file: R,
     key: LessSafeKey,
-    /// What was read behind the part: if nothing follows, it is the last one.
+    /// Read-ahead beyond the current part, used to detect the last part.
     ahead: Vec<u8>,
     part: Cursor<Vec<u8>>,
     number: u64,

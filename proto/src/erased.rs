@@ -1,5 +1,7 @@
-//! The list of customers who were erased, as it is kept outside the cluster. A backup that is older than an erasure still
-//! has the customer: whoever restores it needs this list.
+//! The list of erased customers, kept outside the cluster.
+//!
+//! A backup taken before an erasure still contains the customer, so restoring it requires this
+//! list.
 //!
 //! ```text
 //! # …
@@ -9,42 +11,44 @@
 //! recording kyiv:2026-12-21/pbx1-1797746878.0-*
 //! ```
 //!
-//! The last entry that erased a customer, in this life of the cluster, tells whether a backup knows it: what is recorded of
-//! them since then stays. A connector that was away since before the backup learns only from this list which recordings it
-//! has to delete.
+//! The index of the last entry that erased a customer, within the given epoch, shows whether a
+//! backup already reflects the erasure. Data recorded about the customer after that entry is kept.
+//! For a connector that has been offline since before the backup, this list is the only source of
+//! the recordings that it must delete.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-/// What stands above the list.
+/// The comment at the top of the file.
 const HEAD: &str = "\
 # Customers of whom Quorumcall forgets what it recorded, by keyed hashes, and the names of their recordings.
 # `quorumcall node restore --erased` reads this.
 # Whoever has it can try out whether a number is in it: keep it as you keep backups, but not among them.
 ";
 
-/// Customers who were erased.
+/// A list of erased customers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ErasedList {
-    /// The key of the hashes. None: nobody was erased.
+    /// The hash key, or `None` if no customer has been erased.
     pub key: Option<u128>,
-    /// The life of the cluster whose log has the entries.
+    /// The cluster epoch to which the log indexes refer.
     pub epoch: Option<u64>,
-    /// Hashes of what they are called, each with the last entry that erased them. None: the list does not tell.
+    /// Hashes of customer identifiers, each with the index of the last entry that erased it, if
+    /// known.
     pub customers: BTreeMap<u128, Option<u64>>,
-    /// References of their recordings.
+    /// References to the customers' recordings.
     pub recordings: BTreeSet<String>,
 }
 
-/// The keyed hash by which the cluster knows an erased customer.
+/// Returns the keyed hash by which the cluster identifies an erased customer.
 pub fn hashed(key: u128, customer: &str) -> u128 {
     crate::keyed_hash(key, customer.as_bytes())
 }
 
-/// The file of the list, as somebody answers who restores a backup: `none` stands for an empty one, because nobody was
-/// erased. None: there is no answer.
+/// Converts an operator's answer during a restore to the path of the list. `none` selects an empty
+/// list. Returns `None` for a blank answer.
 pub fn named(answer: &str) -> Option<PathBuf> {
     match answer.trim() {
         "" => None,
@@ -77,9 +81,9 @@ impl FromStr for ErasedList {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let mut list = Self::default();
-        // Some editors begin a file with a mark of their own.
+        // Some editors prepend a byte order mark.
         for (at, line) in text.trim_start_matches('\u{feff}').lines().enumerate() {
-            // Such a name may have any characters.
+            // A recording reference may contain any character.
             if let Some(reference) = line.trim().strip_prefix("recording ") {
                 list.recordings.insert(reference.to_owned());
                 continue;

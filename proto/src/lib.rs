@@ -12,7 +12,7 @@ pub mod text_file;
 
 use ring::hmac;
 
-/// What is written to disk: log entries, snapshots, records.
+/// On-disk formats: log entries, snapshots and records.
 pub mod stored {
     /// Version 1.
     #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
@@ -22,7 +22,7 @@ pub mod stored {
     }
 }
 
-/// What nodes say to each other.
+/// The protocol between nodes.
 pub mod peer {
     /// Version 1.
     #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
@@ -31,7 +31,7 @@ pub mod peer {
     }
 }
 
-/// What front ends, desktops and operators say to nodes.
+/// The client API for ingresses, desktops and operators.
 pub mod api {
     /// Version 1.
     #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
@@ -41,9 +41,9 @@ pub mod api {
     }
 }
 
-/// What every gRPC server tells, whatever it is a server of.
+/// Standard gRPC services.
 pub mod grpc {
-    /// Whether it serves.
+    /// Health checking.
     pub mod health {
         /// Version 1.
         #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
@@ -52,7 +52,7 @@ pub mod grpc {
         }
     }
 
-    /// What its services look like.
+    /// Server reflection.
     pub mod reflection {
         /// Version 1.
         #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
@@ -62,57 +62,64 @@ pub mod grpc {
     }
 }
 
-/// Metadata of a status: the node has not begun what it was asked for.
+/// Status metadata key: the node did not start executing the call.
 pub const NOT_DONE: &str = "not-done";
 
-/// Metadata of a status or an answer: the seconds after which it makes sense to ask again.
+/// Status or response metadata key: the number of seconds to wait before retrying.
 pub const RETRY_AFTER: &str = "retry-after";
 
-/// Metadata of the answer to whoever puts a contact in again that has ended: the milliseconds since it was put in first.
+/// Response metadata key, set when a contact that has ended is enqueued again: the milliseconds
+/// since it was first enqueued.
 pub const CONTACT_OVER: &str = "quorumcall-contact-over";
 
-/// Metadata of a `Work` call that a gateway sends late: the milliseconds since the reported event.
+/// Request metadata key on a delayed `Work` call from a gateway: the milliseconds since the
+/// reported event.
 pub const EVENT_AGE: &str = "quorumcall-age-ms";
 
-/// Metadata of `Reads.ListRecords` and `Reads.ListContacts`: the client saves the result, so the audit log records an export.
+/// Request metadata key on `Reads.ListRecords` and `Reads.ListContacts`: the client saves the
+/// result, so the audit log records an export.
 pub const EXPORT: &str = "quorumcall-export";
 
-/// Metadata of a call that a gateway makes for a program: the address from which that asks the gateway.
+/// Request metadata key on a call that a gateway makes for an integration: the integration's source
+/// address.
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";
 
-/// The protocol that a log-in by SSH names in TLS (ALPN) at the node of another machine. It has no certificate, and sends the line
-/// `session SECRET` instead. After the answer `ok`, gRPC follows.
+/// The ALPN protocol with which an SSH login connects to a remote node.
+///
+/// The client has no certificate and sends the line `session SECRET` instead. gRPC follows the
+/// reply `ok`.
 pub const VISIT_PROTOCOL: &[u8] = b"quorumcall-visit";
 
-/// The end of the HTTP/2 authority of calls to an island.
+/// The suffix of the HTTP/2 authority of calls to an island.
 const ISLANDS: &str = ".quorumcall.internal";
 
-/// The HTTP/2 authority of calls to an island: a city that serves its own callers while it is cut off. Its node answers all other
-/// calls as a member of the cluster.
+/// Returns the HTTP/2 authority that addresses the island with `epoch`. Its node handles all other
+/// calls as a cluster member.
 pub fn island_authority(epoch: u64) -> String {
     format!("island-{epoch:016x}{ISLANDS}")
 }
 
-/// The island that an HTTP/2 authority names. None: it is that of a call to the node itself.
+/// Returns the epoch of the island that an HTTP/2 authority addresses, or `None` for a call to the
+/// node itself.
 pub fn island_of(authority: &str) -> Option<u64> {
     let epoch = authority.strip_prefix("island-")?.strip_suffix(ISLANDS)?;
     u64::from_str_radix(epoch, 16).ok()
 }
 
-/// The methods of all services: `quorumcall.api.v1.Commands/Submit`.
+/// The full names of all gRPC methods, such as `quorumcall.api.v1.Commands/Submit`.
 pub const METHODS: &[&str] = include!("generated/methods.rs");
 
 /// All .proto files as an encoded `google.protobuf.FileDescriptorSet`, for gRPC reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!("generated/descriptors.bin");
 
-/// The first half of the HMAC-SHA256 of some bytes.
+/// Returns the HMAC-SHA256 of `bytes`, truncated to 128 bits.
 pub fn keyed_hash(key: u128, bytes: &[u8]) -> u128 {
     let key = hmac::Key::new(hmac::HMAC_SHA256, &key.to_be_bytes());
     let tag = hmac::sign(&key, bytes);
     tag.as_ref().iter().take(16).fold(0, |hash, byte| hash << 8 | u128::from(*byte))
 }
 
-/// A copy of [`DESCRIPTORS`].
+/// Returns a copy of [`DESCRIPTORS`].
 pub fn descriptors() -> Vec<u8> {
     DESCRIPTORS.to_vec()
 }

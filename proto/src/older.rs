@@ -1,8 +1,8 @@
-//! What programs of earlier releases read.
+//! Emulates how earlier releases decode the log.
 //!
-//! While a cluster is upgraded, nodes of two releases apply the same log. An older program skips the fields that its release
-//! did not have; of two commands in one message, the last that it knows holds. So everybody skips a field until the cluster
-//! goes by the rules that brought it.
+//! During an upgrade, nodes of two releases apply the same log. An older binary skips unknown
+//! fields, and of two commands in one message it uses the last that it knows. To stay consistent,
+//! every node skips a field until the cluster reaches the feature level that introduced it.
 
 use prost::DecodeError;
 use prost::encoding::{
@@ -10,8 +10,8 @@ use prost::encoding::{
     skip_field,
 };
 
-/// Fields that messages of the log have got, by the numbers on the way from a submission to them, and the version of the
-/// rules that brought each.
+/// Fields added to log messages: each field's path of field numbers from a submission, and the
+/// feature level that introduced it.
 pub const LATER: &[(&[u32], u32)] = &[
     (&[4, 14], 4),  // ClusterCommand.isolated
     (&[4, 15], 4),  // ClusterCommand.end_island
@@ -30,12 +30,14 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[16], 5),     // Submission.numbers
 ];
 
-/// The same submission for a program that goes by a version of the rules. Later fields get a number that no message has, so
-/// that the decoder skips them, and refuses what it cannot skip, as that of an older program does.
+/// Rewrites a submission as seen at feature level `rules`.
+///
+/// Later fields are renumbered to an unused field number. The decoder then skips them, and rejects
+/// what it cannot skip, exactly as an older binary would.
 ///
 /// # Errors
 ///
-/// It is no message.
+/// Fails if `submission` is not a valid protobuf message.
 pub fn without_later(submission: &[u8], rules: u32) -> Result<Vec<u8>, DecodeError> {
     let later = LATER.iter().filter(|(_, since)| *since > rules);
     let later: Vec<&[u32]> = later.map(|(field, _)| *field).collect();
@@ -76,7 +78,7 @@ fn hide(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, DecodeError> {
     Ok(read)
 }
 
-/// The fields of a group, without the number by which it ends.
+/// Returns the fields of a group, without its end tag.
 fn within_group(group: &[u8]) -> Result<&[u8], DecodeError> {
     let mut rest = group;
     loop {

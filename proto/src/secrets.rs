@@ -1,4 +1,4 @@
-//! How `Debug` prints messages of the stored formats that contain secrets: without them.
+//! `Debug` implementations that redact the secrets in stored messages.
 
 use std::fmt;
 
@@ -6,7 +6,7 @@ use crate::stored::v1::config_command::PutWebhook;
 use crate::stored::v1::duty_command::SetPassword;
 use crate::stored::v1::{Password, Webhook, WebhookConfig};
 
-/// The id of a webhook. Its URL can be a secret, too.
+/// Returns a webhook's id. The URL is omitted because it can be a secret too.
 fn id(config: Option<&WebhookConfig>) -> &str {
     config.map_or("", |config| config.id.as_str())
 }

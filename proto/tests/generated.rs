@@ -1,5 +1,7 @@
-//! `src/generated` is what the .proto files say. It stands in the repository, so that building the programs takes no
-//! compiler of protobuf. After a change of a .proto file:
+//! Checks that `src/generated` matches the .proto files.
+//!
+//! The generated code is committed so that building does not require a protobuf compiler. After
+//! changing a .proto file, run:
 //!
 //! ```text
 //! UPDATE_PROTO=1 cargo test -p quorumcall-proto
@@ -22,7 +24,7 @@ const FOLDERS: [&str; 5] = [
     "quorumcall/stored/v1",
 ];
 
-/// Writes Rust, and the descriptors that gRPC reflection tells clients.
+/// Generates the Rust code and the descriptors for gRPC reflection.
 fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     let mut files = Vec::new();
     for folder in FOLDERS {
@@ -37,19 +39,19 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     tonic_prost_build::configure()
         .bytes(".")
         .btree_map(".")
-        // What is in it must not come into a log by way of `Debug`.
+        // These messages hold secrets that must not reach a log through `Debug`.
         .skip_debug([
             "quorumcall.peer.v1.FetchAuthorityResponse",
             "quorumcall.api.v1.SaveBackupRequest",
             "quorumcall.api.v1.SignedIn",
             "quorumcall.api.v1.WithInvitationRequest",
             "quorumcall.api.v1.WithPasswordRequest",
-            // `src/secrets.rs` prints the rest of these.
+            // These have redacting `Debug` implementations in `src/secrets.rs`.
             "quorumcall.stored.v1.ConfigCommand.PutWebhook",
             "quorumcall.stored.v1.DutyCommand.SetPassword",
             "quorumcall.stored.v1.Password",
             "quorumcall.stored.v1.Webhook",
-            // With all that is in them.
+            // These also include their nested messages.
             ".quorumcall.api.v1.WithProviderRequest",
             ".quorumcall.api.v1.WithProviderResponse",
         ])
@@ -60,7 +62,7 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// The list of methods for `src/lib.rs`.
+/// Generates the method list for `src/lib.rs`.
 fn methods(files: &FileDescriptorSet) -> String {
     let mut paths = Vec::new();
     for file in &files.file {
@@ -74,7 +76,7 @@ fn methods(files: &FileDescriptorSet) -> String {
 }
 
 #[test]
-fn the_generated_code_is_that_of_the_proto_files() {
+fn generated_code_matches_proto_files() {
     let kept = PathBuf::from("src/generated");
     if env::var_os("UPDATE_PROTO").is_some() {
         return generate(&kept).expect("proper .proto files");

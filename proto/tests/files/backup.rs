@@ -37,7 +37,7 @@ fn read(bytes: &[u8], cut: usize) -> Result<usize, BadBackup> {
 }
 
 #[test]
-fn what_is_written_is_read_back_however_it_is_cut() {
+fn backup_round_trips_with_any_chunk_size() {
     let all = backup();
     for cut in [1, 7, 12, 500, all.len()] {
         assert_eq!(read(&all, cut), Ok(9));
@@ -45,7 +45,7 @@ fn what_is_written_is_read_back_however_it_is_cut() {
 }
 
 #[test]
-fn one_that_is_cut_short_anywhere_is_refused() {
+fn truncated_backup_is_rejected() {
     let all = backup();
     for length in 0..all.len() {
         assert!(read(&all[..length], 64).is_err(), "{length} bytes");
@@ -56,7 +56,7 @@ fn one_that_is_cut_short_anywhere_is_refused() {
 }
 
 #[test]
-fn one_that_was_changed_anywhere_is_refused() {
+fn corrupted_backup_is_rejected() {
     let all = backup();
     for at in 0..all.len() {
         let mut changed = all.clone();

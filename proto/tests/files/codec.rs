@@ -7,12 +7,12 @@ use quorumcall_proto::stored::v1::LogId;
 use tonic::codec::{Decoder, Streaming};
 use tonic::{Code, Status};
 
-/// The first message in the body of a call, or the status that its sender gets.
+/// Returns the first message in a call's body, or the status that the sender would receive.
 fn first(
     decoder: impl Decoder<Item = AppendRequest, Error = Status> + Send + 'static,
     message: &str,
 ) -> Result<Option<AppendRequest>, (Code, String)> {
-    // Not compressed, and its length in four bytes.
+    // The gRPC frame header: uncompressed, with a four-byte length.
     let body = format!("\0\0\0\0{}{message}", char::from(message.len() as u8));
     let mut messages = Streaming::new_request(decoder, body, None, None);
     let first = pin!(messages.message()).poll(&mut Context::from_waker(Waker::noop()));
@@ -21,7 +21,7 @@ fn first(
 }
 
 #[test]
-fn programs_read_messages_with_the_decoder_by_its_released_name() {
+fn decoder_works_under_its_released_name() {
     let whole = "\x1a\x09\n\x02\x08\x07\x12\x03abc";
     let log_id = Some(LogId { term: 7, ..LogId::default() });
     let entries = vec![LogEntry { log_id, payload: "abc".into() }];

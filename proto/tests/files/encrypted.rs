@@ -1,10 +1,10 @@
-//! Encrypted files.
+//! Tests of encrypted files.
 
 use std::io::{Cursor, Read};
 
 use quorumcall_proto::encrypted::{Encrypter, open};
 
-/// What a file begins with, bytes of a part, and of its tag.
+/// Sizes of the file header, a part and a tag.
 const HEAD_BYTES: usize = 28;
 const PART_BYTES: usize = 64 << 10;
 const TAG_BYTES: usize = 16;
@@ -28,7 +28,7 @@ fn read(file: &[u8], passphrase: Option<&[u8]>) -> Result<Vec<u8>, String> {
 }
 
 #[test]
-fn whoever_knows_the_passphrase_reads_what_was_written_whatever_its_length() {
+fn encryption_round_trips_at_any_length() {
     let text: Vec<u8> = (0..3 * PART_BYTES).map(|n| (n % 251) as u8).collect();
     for length in [0, 1, PART_BYTES - 1, PART_BYTES, PART_BYTES + 1, 3 * PART_BYTES] {
         let (first, second) = text[..length].split_at(length / 3);
@@ -39,7 +39,7 @@ fn whoever_knows_the_passphrase_reads_what_was_written_whatever_its_length() {
 }
 
 #[test]
-fn others_read_nothing_and_damage_is_found() {
+fn wrong_passphrase_and_corruption_are_detected() {
     let text = vec![7; 2 * PART_BYTES + 5];
     let file = encrypted(&[&text]);
     assert_eq!(read(&file, None), Err("it is encrypted by a passphrase".into()));
@@ -57,7 +57,7 @@ fn others_read_nothing_and_damage_is_found() {
 }
 
 #[test]
-fn a_file_that_is_not_encrypted_is_read_as_it_is() {
+fn unencrypted_file_is_read_unchanged() {
     for text in [&b""[..], b"short", &[1; 100]] {
         assert_eq!(read(text, Some(PASSPHRASE)).as_deref(), Ok(text));
     }

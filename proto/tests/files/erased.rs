@@ -3,7 +3,7 @@ use std::path::PathBuf;
 use quorumcall_proto::erased::{ErasedList, hashed, named};
 
 #[test]
-fn a_list_comes_back_as_it_was_also_from_an_editor() {
+fn list_round_trips_and_survives_editing() {
     let customers = [(0, None), (1, Some(0)), (u128::MAX, Some(u64::MAX))].into();
     let (key, epoch) = (Some(7 << 99), Some(1 << 63));
     let list = ErasedList { key, epoch, customers, ..ErasedList::default() };
@@ -25,7 +25,7 @@ fn a_list_comes_back_as_it_was_also_from_an_editor() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_by_its_line() {
+fn invalid_list_is_rejected_with_line_number() {
     let zero = "0".repeat(32);
     for (text, why) in [
         ("key 1", "line 1: a key or hash has 32 digits, 0-9 and a-f".to_owned()),
@@ -46,7 +46,7 @@ fn what_is_no_list_is_refused_by_its_line() {
 }
 
 #[test]
-fn whoever_says_that_nobody_was_erased_names_an_empty_list() {
+fn answer_none_selects_empty_list() {
     assert_eq!(named(" \n"), None);
     assert_eq!(named("erased today.txt\n"), Some(PathBuf::from("erased today.txt")));
     let empty = std::fs::read_to_string(named("none\n").expect("a file")).expect("it can be read");
@@ -54,6 +54,6 @@ fn whoever_says_that_nobody_was_erased_names_an_empty_list() {
 }
 
 #[test]
-fn a_customer_has_the_hash_by_which_stored_states_know_them() {
+fn customer_hash_matches_stored_states() {
     assert_eq!(hashed(5, "+380441234567"), 0x6009_69b0_a47a_3837_9793_cfd0_1a8f_574f);
 }

@@ -1,7 +1,7 @@
 use quorumcall_proto::{island_authority, island_of};
 
 #[test]
-fn calls_to_an_island_name_it_and_others_name_none() {
+fn island_authority_round_trips_and_others_do_not_parse() {
     for epoch in [1, 0x0123_4567_89ab_cdef, u64::MAX] {
         assert_eq!(island_of(&island_authority(epoch)), Some(epoch));
     }

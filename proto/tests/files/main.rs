@@ -1,4 +1,4 @@
-//! The formats of files, and what messages print.
+//! Tests of file formats and of the `Debug` output of messages.
 
 mod arguments;
 mod backup;

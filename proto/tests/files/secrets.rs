@@ -3,7 +3,7 @@ use quorumcall_proto::stored::v1::duty_command::{Command as Chosen, SetPassword}
 use quorumcall_proto::stored::v1::{ConfigCommand, DutyCommand, Password, Webhook, WebhookConfig};
 
 #[test]
-fn no_secret_comes_into_a_log_by_way_of_a_message_around_it() {
+fn debug_output_redacts_nested_secrets() {
     let secret = || "secret".to_owned();
     let config = Some(WebhookConfig { url: secret(), ..WebhookConfig::default() });
     let put = PutWebhook { config: config.clone(), secret: Some(secret()), expected: None };

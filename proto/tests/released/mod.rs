@@ -1,7 +1,7 @@
-//! Programs of a release, nodes in the middle of an upgrade, and stored data rely on what the .proto files said then:
-//! each service, method, message, field and value is still there.
+//! Checks that every released service, method, message, field and enum value still exists.
 //!
-//! The files beside this one, named by commits, have them. For a new release:
+//! Released clients, nodes in a rolling upgrade and stored data depend on them. The files in this
+//! directory, named by commit, record each release's contract. To add a release, run:
 //!
 //! ```text
 //! WRITE_RELEASED=NAME cargo test -p quorumcall-proto released
@@ -18,7 +18,7 @@ use quorumcall_proto::older;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
-/// What a message, an enum or a service has, by its kind and full name.
+/// The members of each message, enum and service, keyed by kind and full name.
 type Contract = BTreeMap<String, BTreeSet<String>>;
 
 fn contract(files: &FileDescriptorSet) -> Contract {
@@ -66,7 +66,8 @@ fn add_enum(scope: &str, values: &EnumDescriptorProto, all: &mut Contract) {
     all.insert(format!("enum {scope}.{}", values.name()), texts.collect());
 }
 
-/// `7 optional uint32 grade`, `2 .quorumcall.api.v1.Refused refused of answer`.
+/// Formats a field, as in `7 optional uint32 grade` or
+/// `2 .quorumcall.api.v1.Refused refused of answer`.
 fn field_text(message: &DescriptorProto, field: &FieldDescriptorProto) -> String {
     let label = match field.label() {
         Label::Repeated => "repeated ",
@@ -88,7 +89,7 @@ fn today() -> Contract {
     contract(&FileDescriptorSet::decode(&*descriptors).expect("descriptors"))
 }
 
-/// What a release said.
+/// Loads the contract of a release.
 fn released(path: &Path) -> Contract {
     let text = fs::read_to_string(path).expect("a text");
     let lines = text.lines().map(|line| {
@@ -99,7 +100,7 @@ fn released(path: &Path) -> Contract {
     lines.collect()
 }
 
-/// Finds the fields of a message, and of those in it, that a release did not have, by the numbers on the way to them.
+/// Collects the field-number paths of all fields in a message, recursively, that a release lacked.
 fn find_later(message: &str, way: &[u32], releases: [&Contract; 2], found: &mut Vec<Vec<u32>>) {
     let [today, release] = releases.map(|contract| contract.get(&format!("message {message}")));
     for field in today.into_iter().flatten() {
@@ -113,9 +114,9 @@ fn find_later(message: &str, way: &[u32], releases: [&Contract; 2], found: &mut 
     }
 }
 
-/// Otherwise a node of that release and one of this come to different states while a cluster is upgraded.
+/// Otherwise nodes of that release and of this one would diverge during an upgrade.
 #[test]
-fn what_a_release_does_not_know_in_the_log_is_skipped_until_its_rules_hold() {
+fn new_log_fields_are_skipped_below_their_feature_level() {
     for (release, level) in [("5d74c742", 3), ("092e8bd4", 4)] {
         let contract = released(&Path::new(FOLDER).join(release));
         let mut found = Vec::new();
@@ -130,10 +131,11 @@ fn what_a_release_does_not_know_in_the_log_is_skipped_until_its_rules_hold() {
     }
 }
 
-/// A program that does not know a word refuses the command. So the command's row in `acd/src/command/terms.rs` has to say that
-/// it needs later rules if it has such a word: add the new one here after that.
+/// An older binary rejects a command with an unknown enum value, so the command's row in
+/// `acd/src/command/terms.rs` must require a later feature level for that value. Add a new value
+/// here only after doing so.
 #[test]
-fn commands_with_a_word_that_a_release_does_not_know_need_later_rules() {
+fn new_enum_values_require_later_feature_level() {
     let release = released(&Path::new(FOLDER).join("5d74c742"));
     let later = today().into_iter().filter_map(|(name, has)| {
         let had = release.get(&name).filter(|_| name.starts_with("enum quorumcall.stored."))?;
@@ -143,7 +145,7 @@ fn commands_with_a_word_that_a_release_does_not_know_need_later_rules() {
 }
 
 #[test]
-fn what_a_release_said_is_still_understood() {
+fn released_contract_is_still_supported() {
     let today = today();
     if let Some(name) = env::var_os("WRITE_RELEASED") {
         let line = |(name, has): (&String, &BTreeSet<String>)| {
