@@ -1,10 +1,11 @@
-//! Local time becomes instants, [`COMPILED_DAYS`] ahead.
+//! Compiles local opening hours to instants, [`COMPILED_DAYS`] ahead.
 //!
-//! The outcome depends on the hours and on the local date, not on the time of day: what is compiled twice a day is
-//! the same twice.
+//! The result depends only on the hours and the local date, so compiling twice on the same day
+//! gives the same result.
 //!
-//! Cost: two time zone lookups an opening, 6,400 a calendar at the most, each well below a
-//! microsecond; an interval is 16 bytes, so at most 50 KB a calendar in the log and the state.
+//! Each opening costs two time zone lookups of well under a microsecond, at most 6,400 per
+//! calendar. An interval takes 16 bytes, so a calendar takes at most 50 KB in the log and the
+//! state.
 
 use std::ops::Range;
 
@@ -19,28 +20,28 @@ use crate::day::{COMPILED_DAYS, DAY_MINUTES, Opening};
 use crate::local::LocalHours;
 use crate::zone::{OutOfTime, Zone};
 
-/// Hours begin this long before the day of the compilation: the leader's clock, which decides
-/// what is open, may be behind that of whoever compiles just after midnight.
+/// Compiled hours start this long before the day of compilation. The leader's clock decides what is
+/// open, and may lag that of a client compiling just after midnight.
 const CLOCK_MARGIN: Millis = Millis::hours(1);
 
 /// Opening hours as instants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Compiled {
-    /// Open intervals, in order, without overlaps.
+    /// Open intervals, sorted and non-overlapping.
     pub open: Vec<Interval>,
-    /// Up to when they are complete.
+    /// The time up to which `open` is complete.
     pub covers_until: LogTime,
 }
 
-/// Opening hours, compiled at `from`.
+/// Compiles opening hours for [`COMPILED_DAYS`] local days, starting with the day of `from`.
 ///
-/// They are complete up to the midnight that ends [`COMPILED_DAYS`] local days; that of `from` is the first.
-/// Openings that touch or overlap, as over midnight, are one interval. Where the clock is changed, missing times
-/// open and close after the gap, and times that come twice open at the first and close at the second.
+/// Openings that touch or overlap, for example across midnight, are merged into one interval. At a
+/// clock change, a time in a gap maps to the end of the gap. A repeated time opens at its first
+/// occurrence and closes at its second.
 ///
 /// # Errors
 ///
-/// Years that log time does not reach.
+/// Fails if the dates are outside the range of log time.
 pub fn compile(hours: &LocalHours, from: LogTime) -> Result<Compiled, Rejection> {
     compile_hours(hours, from).map_err(Rejection::from)
 }
@@ -51,8 +52,8 @@ fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<Compiled, OutOfTim
     let begin = LogTime(zone.day_start(today)?.0.saturating_sub(CLOCK_MARGIN.0));
     let covers_until = zone.day_start(day_after(today, i32::from(COMPILED_DAYS))?)?;
     let mut open: Vec<Interval> = Vec::new();
-    // What opened the day before yesterday may have gone on until late yesterday. Later openings
-    // never start earlier, so each either extends the last interval or follows it.
+    // An opening from two days ago may extend until late yesterday. Openings are visited in start
+    // order, so each either extends the last interval or follows it.
     for day in -2..i32::from(COMPILED_DAYS) {
         let date = day_after(today, day)?;
         for opening in hours.of(date).openings() {
@@ -70,7 +71,7 @@ fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<Compiled, OutOfTim
     Ok(Compiled { open, covers_until })
 }
 
-/// The interval of an opening on a date. In a gap it may be empty.
+/// Returns the interval of an opening on `date`. It may be empty if it falls in a clock gap.
 fn interval(hours: &LocalHours, date: Date, opening: Opening) -> Result<Interval, OutOfTime> {
     let zone = &hours.time_zone;
     let clock = |date: Date, minutes: u16| {
@@ -86,19 +87,19 @@ fn interval(hours: &LocalHours, date: Date, opening: Opening) -> Result<Interval
     Ok(Interval { start, end })
 }
 
-/// When reporting days start, compiled at `from`: yesterday (the leader's clock may be behind),
-/// [`COMPILED_DAYS`] from today on, and the day that follows them.
+/// Returns the starts of the reporting days around `from`: yesterday (in case the leader's clock
+/// lags), [`COMPILED_DAYS`] days from today, and the day after those.
 pub fn day_starts(zone: &Zone, from: LogTime) -> Result<Vec<LogTime>, OutOfTime> {
     let start = |day| zone.day_start(day_after(date_of(zone, from)?, day)?);
     let days = -1..=i32::from(COMPILED_DAYS);
     let mut starts: Vec<_> = days.map(start).collect::<Result<_, _>>()?;
-    // A day that a change of the clock leaves out starts when the next does.
+    // A day skipped by a clock change starts at the same instant as the next.
     starts.dedup();
     Ok(starts)
 }
 
-/// When the weeks of some time start, on Mondays: that in which it begins, and all others up to the first one that does
-/// not start before its end.
+/// Returns the Monday week boundaries that cover `time`, from the week containing its start to the
+/// first boundary at or after its end.
 pub fn week_starts(zone: &Zone, time: &Range<LogTime>) -> Result<Vec<LogTime>, OutOfTime> {
     let date = date_of(zone, time.start)?;
     let mut monday = day_after(date, -i32::from(date.weekday().to_monday_zero_offset()))?;
@@ -110,11 +111,14 @@ pub fn week_starts(zone: &Zone, time: &Range<LogTime>) -> Result<Vec<LogTime>, O
     Ok(starts)
 }
 
-/// When the parts of days start that have this length by the clock, such as 00:00, 06:00, 12:00 and 18:00: from the
-/// day in which the time begins, up to the first one that does not start before its end. Where the clock is changed, a
-/// part is shorter or longer. If an hour comes twice, parts of up to an hour come twice, too.
+/// Returns the boundaries of parts of the day with the given local `length`, such as 00:00, 06:00,
+/// 12:00 and 18:00.
 ///
-/// Cost: a time zone lookup a day. A day on which the clock is changed needs more, for each part.
+/// The boundaries run from the day containing the start of `time` to at least its end. A part that
+/// spans a clock change is shorter or longer. If an hour repeats, parts of up to one hour repeat
+/// too.
+///
+/// Costs one time zone lookup per day, plus lookups for each part on a day with a clock change.
 pub fn part_starts(
     zone: &Zone,
     time: &Range<LogTime>,
@@ -139,12 +143,12 @@ pub fn part_starts(
                     starts.push(zone.closing_at(local)?);
                 }
             }
-            // First all of the hour that comes twice, then all of it again.
+            // Order the whole first occurrence of the repeated hour before the second.
             starts.sort_unstable();
         }
         (date, day) = (tomorrow, next_day);
     }
-    // A part that a change of the clock leaves out starts when the next does.
+    // A part skipped by a clock change starts at the same instant as the next.
     starts.dedup();
     Ok(starts)
 }
@@ -162,9 +166,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn weeks_start_on_monday_also_where_the_clock_is_changed() {
+    fn weeks_start_on_monday_across_clock_change() {
         let kyiv: Zone = "Europe/Kyiv".parse().expect("a time zone");
-        // From Wednesday, 2026-10-21, to Tuesday, 2026-10-27. The clock is put back on the Sunday between them.
+        // From Wednesday 2026-10-21 to Tuesday 2026-10-27. Clocks go back on the Sunday in between.
         let (wednesday, tuesday) = (LogTime(1_792_584_000_000), LogTime(1_793_095_200_000));
         let weeks = week_starts(&kyiv, &(wednesday..tuesday)).expect("they have dates");
         let (hour, first) = (Millis::hours(1).0, 1_792_357_200_000);
@@ -174,9 +178,9 @@ mod tests {
     }
 
     #[test]
-    fn parts_of_a_day_go_by_the_clock_also_where_it_is_changed() {
-        // In minutes from a midnight on. Kyiv changes the clock by an hour at 3:00 and 4:00, Lord Howe Island by half
-        // an hour at 2:00, and Cairo by an hour at midnight.
+    fn day_parts_follow_local_time_across_clock_change() {
+        // Minutes since the given midnight. Kyiv changes by an hour at 3:00 and 4:00, Lord Howe
+        // Island by half an hour at 2:00, and Cairo by an hour at midnight.
         for (zone, midnight, length, minutes) in [
             ("Europe/Kyiv", 1_774_735_200_000, 360, [0, 300, 660, 1_020, 1_380, 1_740]),
             ("Europe/Kyiv", 1_774_735_200_000, 45, [0, 45, 90, 135, 180, 210]),
@@ -200,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_of_an_hour_come_twice_with_it() {
+    fn parts_within_repeated_hour_occur_twice() {
         let kyiv: Zone = "Europe/Kyiv".parse().expect("a time zone");
         // From 3:00 to 5:00 on 2026-10-25.
         let three = LogTime(1_792_886_400_000);

@@ -1,4 +1,4 @@
-//! The hours of a day as people write them: `["09:00-13:00", "14:00-18:00"]`.
+//! The opening hours of one day, in their written form: `["09:00-13:00", "14:00-18:00"]`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -7,57 +7,56 @@ use acd::limits;
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Serialize, Serializer};
 
-/// Number of local days that are compiled, that of the compilation included.
+/// Number of local days that are compiled, including the day of compilation.
 pub const COMPILED_DAYS: u16 = 400;
 
-/// Minutes of a day on the clock.
+/// Minutes in a 24-hour day.
 pub(crate) const DAY_MINUTES: u16 = 24 * 60;
 
-/// How often a day may open: every day of those compiled, and it still fits a calendar.
+/// Maximum number of openings per day, chosen so that all compiled days fit in a calendar.
 const OPENINGS_PER_DAY_MAX: usize = limits::CALENDAR_INTERVALS_MAX / COMPILED_DAYS as usize;
 
-/// `"09:00-13:00"`: from one time of the clock up to, not including, another.
+/// A half-open range of local time, such as `"09:00-13:00"`.
 ///
-/// If the second is earlier than the first it is of the next day: `"22:00-02:00"`. A day ends at
-/// `24:00`.
+/// An end before the start is on the next day, as in `"22:00-02:00"`. A day ends at `24:00`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Opening {
     /// Minutes since midnight, below [`DAY_MINUTES`].
     from: u16,
-    /// Minutes since midnight, [`DAY_MINUTES`] at most; not the same as `from`.
+    /// Minutes since midnight, at most [`DAY_MINUTES`] and different from `from`.
     to: u16,
 }
 
-/// The text gives no opening hours.
+/// An error from parsing opening hours.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidHours {
-    /// Another form, or times that no clock shows.
+    /// The format is wrong or a time is out of range.
     #[error(
         "{text:?} are no opening hours: write HH:MM-HH:MM, from 00:00 to 24:00, such as \
          \"09:00-18:00\" or, over midnight, \"22:00-02:00\""
     )]
     Form {
-        /// The start of it.
+        /// The beginning of the invalid text.
         text: String,
     },
-    /// Open from a time up to the same time.
+    /// The opening ends when it starts.
     #[error("{opening} ends when it begins: leave it out, or write 00:00-24:00 for a whole day")]
     Empty {
         /// The opening.
         opening: Opening,
     },
-    /// Two openings of a day at one time, or in the wrong order.
+    /// Two openings of a day overlap or are out of order.
     #[error(
         "{second} begins before {first} is over: write the openings of a day in order, without \
          overlap"
     )]
     Overlap {
-        /// The one that stands first.
+        /// The opening listed first.
         first: Opening,
-        /// The one after it.
+        /// The opening listed second.
         second: Opening,
     },
-    /// More openings than a day may have.
+    /// The day has too many openings.
     #[error("{count} openings in a day: write at most {OPENINGS_PER_DAY_MAX}")]
     TooMany {
         /// Number of openings.
@@ -66,19 +65,19 @@ pub enum InvalidHours {
 }
 
 impl Opening {
-    /// Its beginning, in minutes since midnight.
+    /// Returns the start, in minutes since midnight.
     pub fn from(self) -> u16 {
         self.from
     }
 
-    /// When it closes, in minutes since the midnight before it opened: over midnight it is more
-    /// than those of a day.
+    /// Returns the end, in minutes since the midnight before the start. Exceeds 24 hours if the
+    /// opening spans midnight.
     pub fn until(self) -> u16 {
         if self.to < self.from { self.to + DAY_MINUTES } else { self.to }
     }
 }
 
-/// Minutes since midnight of a time written `HH:MM`, 24:00 at most.
+/// Parses `HH:MM`, at most 24:00, into minutes since midnight.
 fn parse_clock(text: &str) -> Option<u16> {
     let (hours, minutes) = text.split_once(':')?;
     let number = |text: &str| {
@@ -122,15 +121,15 @@ impl<'de> Deserialize<'de> for Opening {
     }
 }
 
-/// The openings that begin on one day, in order, without overlaps. None: closed.
+/// The openings that start on one day, sorted and non-overlapping. Empty if the day is closed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DayHours(Vec<Opening>);
 
 impl DayHours {
-    /// Nothing opens.
+    /// A day without openings.
     pub const CLOSED: Self = Self(Vec::new());
 
-    /// Checks order and number.
+    /// Creates a day's hours, checking the order and number of openings.
     pub fn new(openings: Vec<Opening>) -> Result<Self, InvalidHours> {
         if openings.len() > OPENINGS_PER_DAY_MAX {
             return Err(InvalidHours::TooMany { count: openings.len() });
@@ -141,12 +140,12 @@ impl DayHours {
         }
     }
 
-    /// The openings, in order.
+    /// Returns the openings, in order.
     pub fn openings(&self) -> &[Opening] {
         &self.0
     }
 
-    /// Whether nothing opens on that day.
+    /// Returns `true` if the day has no openings.
     pub fn is_closed(&self) -> bool {
         self.0.is_empty()
     }
@@ -173,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn an_opening_is_two_times_of_the_clock() {
+    fn opening_parses_two_local_times() {
         for (text, from, until) in [
             ("09:00-13:00", 540, 780),
             ("00:00-24:00", 0, 1_440),
@@ -188,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_clock_shows_is_refused() {
+    fn invalid_times_are_rejected() {
         for bad in [
             "",
             "-",
@@ -216,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn the_openings_of_a_day_follow_each_other() {
+    fn openings_must_be_ordered_without_overlap() {
         assert!(day(&[]).expect("closed").is_closed());
         assert!(day(&["09:00-13:00", "13:00-18:00", "22:00-02:00"]).is_ok());
         for pair in [

@@ -1,8 +1,8 @@
-//! Opening hours and reporting days as people say them, and which instants they are.
+//! Opening hours and reporting days in local time, and their conversion to instants.
 //!
-//! Time zone data may differ between nodes and change under a running cluster, so the state machine knows none.
-//! Whoever reads `centre.toml` compiles it, and the leader goes on from there by the same rules, which the cluster
-//! keeps as text ([`acd::timetable`]).
+//! Time zone data may differ between nodes and change while a cluster runs, so the state machine
+//! does not use it. The client that reads `centre.toml` compiles the hours, and the leader extends
+//! them by the same rules, which the cluster stores as text ([`acd::timetable`]).
 
 mod compile;
 mod day;

@@ -1,4 +1,4 @@
-//! Hours of the week in a time zone, and the days that are not like others.
+//! Weekly opening hours in a time zone, with holidays and special days.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::day::DayHours;
 use crate::zone::Zone;
 
-/// Hours of the week in a time zone, and the days that are not like others.
+/// Weekly opening hours in a time zone, with holidays and special days.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LocalHours {
@@ -23,18 +23,17 @@ pub struct LocalHours {
     pub time_zone: Zone,
     /// The openings of each day of the week.
     pub weekly: WeeklyHours,
-    /// Days closed from their first instant to their last: the night before ends at midnight,
-    /// and nothing opens.
+    /// Days that are closed entirely. An opening from the previous night ends at midnight.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub holidays: BTreeSet<Day>,
-    /// What opens on these days instead of the hours of the week. What opened the evening before
-    /// goes on to its end. None of them is a holiday.
+    /// Days whose hours replace the weekly hours. An opening from the previous evening runs to its
+    /// end. Must not include a holiday.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub special: BTreeMap<Day, DayHours>,
 }
 
 impl LocalHours {
-    /// The openings of a date.
+    /// Returns the openings on `date`.
     pub fn of(&self, date: Date) -> &DayHours {
         const CLOSED: &DayHours = &DayHours::CLOSED;
         if self.is_holiday(date) {
@@ -43,18 +42,18 @@ impl LocalHours {
         self.special.get(&Day(date)).unwrap_or_else(|| self.weekly.of(date.weekday()))
     }
 
-    /// Whether a day is a holiday.
+    /// Returns whether `date` is a holiday.
     pub fn is_holiday(&self, date: Date) -> bool {
         self.holidays.contains(&Day(date))
     }
 
-    /// A day that is named as a holiday and as a special day.
+    /// Returns a day that is listed as both a holiday and a special day, if any.
     pub fn contradiction(&self) -> Option<&Day> {
         self.special.keys().find(|day| self.holidays.contains(day))
     }
 }
 
-/// The openings of each day of the week. A day that is left out is closed.
+/// The openings of each day of the week. An omitted day is closed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct WeeklyHours {
@@ -75,7 +74,7 @@ pub struct WeeklyHours {
 }
 
 impl WeeklyHours {
-    /// The openings of a day of the week.
+    /// Returns the openings on `weekday`.
     pub fn of(&self, weekday: Weekday) -> &DayHours {
         match weekday {
             Weekday::Monday => &self.mon,
@@ -89,11 +88,11 @@ impl WeeklyHours {
     }
 }
 
-/// A date, written `"2026-12-25"`. Read also without quotes, as TOML has dates of its own.
+/// A date, written as `"2026-12-25"`. Unquoted TOML dates are also accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Day(pub Date);
 
-/// The text is no date.
+/// An error from parsing a date.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is no date: write year, month and day, such as \"2026-12-25\"")]
 pub struct InvalidDay {
@@ -104,7 +103,7 @@ impl FromStr for Day {
     type Err = InvalidDay;
 
     fn from_str(text: &str) -> Result<Self, InvalidDay> {
-        // The library also reads other forms of ISO 8601; here a date is written in one way.
+        // The library also accepts other ISO 8601 forms; allow only the canonical one.
         let found = text.parse::<Date>().ok().filter(|date| date.to_string() == text);
         found.map(Self).ok_or_else(|| InvalidDay { text: text.chars().take(64).collect() })
     }
@@ -142,21 +141,21 @@ impl<'de> Deserialize<'de> for Day {
 }
 
 impl LocalHours {
-    /// As a cluster keeps them.
+    /// Serialises the hours to the form that the cluster stores.
     ///
     /// # Errors
     ///
-    /// [`Rejection::OutOfRange`]: more holidays and special days than it keeps.
+    /// Returns `Rejection::OutOfRange` if there are too many holidays and special days.
     pub fn to_rules(&self) -> Result<Rules, Rejection> {
-        // Texts, lists and maps with texts as keys: nothing that JSON lacks.
+        // Cannot fail: the value has only strings, lists and maps with string keys.
         Rules::new(&serde_json::to_string(self).expect("JSON"))
     }
 
-    /// Reads what a cluster keeps.
+    /// Parses the form that the cluster stores.
     ///
     /// # Errors
     ///
-    /// A later release wrote them in another form.
+    /// Fails if a newer release wrote the rules in a different format.
     pub fn from_rules(rules: &Rules) -> Result<Self, serde_json::Error> {
         serde_json::from_str(rules.as_str())
     }

@@ -1,16 +1,16 @@
-//! Time zones, and which instant a time of the clock is.
+//! Time zones, and conversion of local times to instants.
 //!
-//! The clock is put forward and back. Where it is put forward, times are missing (a *gap*); where
-//! it is put back, times come twice (a *fold*):
+//! When clocks go forward, some local times are skipped (a *gap*). When they go back, some are
+//! repeated (a *fold*):
 //!
-//! | the time is | it opens at | it closes at |
+//! | local time | opens at | closes at |
 //! |---|---|---|
-//! | there once | that instant | that instant |
-//! | missing | the first instant after the gap | the first instant after the gap |
-//! | there twice | the first of the two | the second of the two |
+//! | unambiguous | that instant | that instant |
+//! | in a gap | the first instant after the gap | the first instant after the gap |
+//! | in a fold | the first occurrence | the second occurrence |
 //!
-//! So in doubt it is open. What lies in a gap altogether is not open at all. Days follow each
-//! other without holes: one ends, at 24:00, with the first instant of the next.
+//! Ambiguity thus resolves in favour of being open, but an opening that lies entirely in a gap is
+//! empty. Days are contiguous: 24:00 is the first instant of the next day.
 
 use std::fmt;
 use std::str::FromStr;
@@ -23,13 +23,13 @@ use jiff::{Timestamp, ToSpan as _};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Serialize, Serializer};
 
-/// A time zone, written by its IANA name: `"Europe/Kyiv"`.
+/// A time zone, identified by its IANA name, such as `"Europe/Kyiv"`.
 ///
-/// Its rules are those built into this program, not those of the machine.
+/// Uses the time zone database bundled in the binary, not the system's.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Zone(TimeZone);
 
-/// The text names no time zone.
+/// An error from parsing a time zone name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is no time zone: write an IANA name, such as \"Europe/Kyiv\"")]
 pub struct InvalidZone {
@@ -40,7 +40,7 @@ impl FromStr for Zone {
     type Err = InvalidZone;
 
     fn from_str(text: &str) -> Result<Self, InvalidZone> {
-        // "Etc/Unknown" is in no list of zones; the library has it to stand for a missing one.
+        // "Etc/Unknown" is not a real zone, but the library's placeholder for a missing one.
         let found = TimeZoneDatabase::bundled().get(text).ok().filter(|zone| !zone.is_unknown());
         found.map(Self).ok_or_else(|| InvalidZone { text: text.chars().take(64).collect() })
     }
@@ -48,7 +48,7 @@ impl FromStr for Zone {
 
 impl fmt::Display for Zone {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Every zone of the database has a name.
+        // Every zone in the database has a name.
         f.write_str(self.0.iana_name().unwrap_or("UTC"))
     }
 }
@@ -71,8 +71,8 @@ impl<'de> Deserialize<'de> for Zone {
     }
 }
 
-/// An instant that log time cannot say, or a date no calendar has: neither happens between 1970
-/// and the end of log time.
+/// An instant or date is outside the supported range. Does not occur between 1970 and the end of
+/// log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the time is not between 1970 and 2999")]
 pub struct OutOfTime;
@@ -90,31 +90,32 @@ impl From<OutOfTime> for Rejection {
 }
 
 impl Zone {
-    /// The time zone of a contact centre that names none.
+    /// Returns UTC, the default time zone of a contact centre.
     pub fn utc() -> Self {
         Self(TimeZone::UTC)
     }
 
-    /// The rules of its clock, for dates and times that people read.
+    /// Returns the underlying time zone, for formatting dates and times.
     pub fn rules(&self) -> &TimeZone {
         &self.0
     }
 
-    /// The date at an instant.
+    /// Returns the local date at an instant.
     pub fn date_at(&self, at: LogTime) -> Result<Date, OutOfTime> {
         let ms = i64::try_from(at.0).map_err(|_| OutOfTime)?;
         Ok(self.0.to_datetime(Timestamp::from_millisecond(ms)?).date())
     }
 
-    /// The same time of the clock some days later, or earlier. None: log time cannot say it.
+    /// Returns the same local time `days` days later, or earlier if negative. Returns `None` if out
+    /// of range.
     pub fn days_later(&self, at: LogTime, days: i32) -> Option<LogTime> {
         let at = Timestamp::from_millisecond(i64::try_from(at.0).ok()?).ok()?;
         let there = self.0.to_datetime(at).checked_add(days.days()).ok()?;
         self.opening_at(there).ok()
     }
 
-    /// The next instant after `now` at which the clock shows this time. Of a time that is missing, it is the first one after
-    /// the gap. None: log time cannot say it.
+    /// Returns the next instant after `now` with the local time `time`, or `None` if out of range.
+    /// A time in a gap maps to the first instant after the gap.
     pub fn next(&self, now: LogTime, time: Time) -> Option<LogTime> {
         let today = self.date_at(now).ok()?;
         (0_i32..=2).find_map(|days| {
@@ -124,22 +125,22 @@ impl Zone {
         })
     }
 
-    /// The first instant of a day: midnight, or later where that is missing.
+    /// Returns the first instant of a day: midnight, or the end of the gap if midnight is skipped.
     pub(crate) fn day_start(&self, date: Date) -> Result<LogTime, OutOfTime> {
         self.opening_at(date.at(0, 0, 0, 0))
     }
 
-    /// The instant at which an opening begins that starts at a time of the clock.
+    /// Converts the local start time of an opening to an instant.
     pub fn opening_at(&self, local: DateTime) -> Result<LogTime, OutOfTime> {
         self.instant(local, |first, _| first)
     }
 
-    /// The instant at which an opening ends that closes at a time of the clock.
+    /// Converts the local end time of an opening to an instant.
     pub(crate) fn closing_at(&self, local: DateTime) -> Result<LogTime, OutOfTime> {
         self.instant(local, |_, second| second)
     }
 
-    /// The instant of a time of the clock; `choose` is asked where there are two.
+    /// Converts a local time to an instant, calling `choose` to resolve a fold.
     fn instant(
         &self,
         local: DateTime,
@@ -151,14 +152,14 @@ impl Zone {
                 choose(before.to_timestamp(local)?, after.to_timestamp(local)?)
             }
             AmbiguousOffset::Gap { after, .. } => {
-                // Read with the new offset, a missing time is before the clock is put forward.
+                // Interpreted with the new offset, a skipped time falls before the transition.
                 let earlier = after.to_timestamp(local)?;
                 let mut changes = self.0.following(earlier);
                 let change = changes.find(|change| change.offset() == after);
                 change.ok_or(OutOfTime)?.timestamp()
             }
         };
-        // Log time begins with 1970, and so does what may be open.
+        // Log time starts in 1970, so clamp earlier instants.
         Ok(LogTime(u64::try_from(at.as_millisecond()).unwrap_or(0)))
     }
 }
@@ -178,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_zone_is_one_that_the_program_knows() {
+    fn only_bundled_zones_are_accepted() {
         for name in ["Europe/Kyiv", "Africa/Cairo", "America/Asuncion", "UTC", "Europe/Kiev"] {
             assert_eq!(zone(name).to_string(), name);
         }
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_time_is_the_first_instant_after_the_gap() {
+    fn skipped_time_maps_to_end_of_gap() {
         let kyiv = zone("Europe/Kyiv");
         // The clock goes from 03:00 to 04:00.
         let after = at("2026-03-29T01:00:00Z");
@@ -206,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_that_comes_twice_opens_at_the_first_and_closes_at_the_second() {
+    fn repeated_time_opens_at_first_and_closes_at_second() {
         let kyiv = zone("Europe/Kyiv");
         // The clock goes from 04:00 back to 03:00.
         let twice = date(2026, 10, 25).at(3, 30, 0, 0);
@@ -215,34 +216,34 @@ mod tests {
     }
 
     #[test]
-    fn a_day_without_midnight_starts_after_the_gap() {
-        // In both the clock goes from 00:00 to 01:00.
+    fn day_without_midnight_starts_after_gap() {
+        // In both zones the clock goes from 00:00 to 01:00.
         let cairo = zone("Africa/Cairo").day_start(date(2026, 4, 24));
         assert_eq!(cairo, Ok(at("2026-04-24T01:00:00+03:00")));
         let asuncion = zone("America/Asuncion").day_start(date(2023, 10, 1));
         assert_eq!(asuncion, Ok(at("2023-10-01T01:00:00-03:00")));
-        // A day that was left out altogether starts when the next does.
+        // A day that was skipped entirely starts when the next does.
         let apia = zone("Pacific/Apia");
         assert_eq!(apia.day_start(date(2011, 12, 30)), apia.day_start(date(2011, 12, 31)));
-        // Where midnight comes twice, the day starts with the first.
+        // If midnight is repeated, the day starts at the first occurrence.
         let havana = zone("America/Havana").day_start(date(2026, 11, 1));
         assert_eq!(havana, Ok(at("2026-11-01T00:00:00-04:00")));
     }
 
     #[test]
-    fn a_week_later_the_clock_is_the_same() {
+    fn days_later_preserves_local_time() {
         let kyiv = zone("Europe/Kyiv");
         let (winter, summer) = (at("2026-03-25T10:00:00+02:00"), at("2026-04-01T10:00:00+03:00"));
         assert_eq!(kyiv.days_later(winter, 7), Some(summer));
         assert_eq!(kyiv.days_later(summer, -7), Some(winter));
-        // That time is missing.
+        // The target time is in a gap.
         let missing = kyiv.days_later(at("2026-03-22T03:30:00+02:00"), 7);
         assert_eq!(missing, Some(at("2026-03-29T04:00:00+03:00")));
         assert_eq!(kyiv.days_later(LogTime(u64::MAX), 7), None);
     }
 
     #[test]
-    fn the_next_time_of_the_clock_is_today_tomorrow_or_the_second_of_two() {
+    fn next_finds_local_time_across_gaps_and_folds() {
         let kyiv = zone("Europe/Kyiv");
         let next = |now: &str, hour, minute| {
             let time = Time::new(hour, minute, 0, 0).expect("a time");
@@ -250,17 +251,17 @@ mod tests {
         };
         assert_eq!(next("2026-12-24T10:42:00+02:00", 18, 0), at("2026-12-24T18:00:00+02:00"));
         assert_eq!(next("2026-12-24T18:00:00+02:00", 18, 0), at("2026-12-25T18:00:00+02:00"));
-        // The clock is put forward in that night, and 3:30 is missing.
+        // Clocks go forward that night, skipping 3:30.
         assert_eq!(next("2026-03-28T20:00:00+02:00", 18, 0), at("2026-03-29T18:00:00+03:00"));
         assert_eq!(next("2026-03-29T02:00:00+02:00", 3, 30), at("2026-03-29T04:00:00+03:00"));
-        // It is put back in this one, and 3:30 comes twice.
+        // Clocks go back this night, repeating 3:30.
         assert_eq!(next("2026-10-25T03:00:00+03:00", 3, 30), at("2026-10-25T03:30:00+03:00"));
         assert_eq!(next("2026-10-25T03:40:00+03:00", 3, 30), at("2026-10-25T03:30:00+02:00"));
         assert_eq!(next("2026-10-25T03:40:00+02:00", 3, 30), at("2026-10-26T03:30:00+02:00"));
     }
 
     #[test]
-    fn nothing_is_before_1970() {
+    fn times_outside_log_time_are_clamped_or_rejected() {
         assert_eq!(zone("UTC").day_start(date(1969, 12, 31)), Ok(LogTime(0)));
         assert_eq!(zone("UTC").date_at(LogTime(u64::MAX)), Err(OutOfTime));
     }
