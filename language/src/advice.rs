@@ -1,29 +1,33 @@
-//! What alarms mean, and the commands with which to begin. The console and the supervisors' page have them beside each alarm,
-//! and `quorumcall explain` prints them.
+//! Explanations of alarms, with a suggested first command for each.
+//!
+//! The console and the supervisor web app show them next to each alarm, and `quorumcall explain`
+//! prints them.
 
 use crate::tr;
 
-/// What stands for the object of an alarm in a command.
+/// The placeholders for an alarm's object in a command.
 const OBJECTS: [&str; 4] = ["SITE", "NODE", "QUEUE", "WEBHOOK"];
 
-/// What an alarm means, and what to do about it.
+/// The meaning of an alarm and the suggested response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Advice {
-    /// What has happened, and what ends it.
+    /// What happened, and what clears the alarm.
     pub meaning: &'static str,
-    /// The command with which to begin, without `quorumcall`. Whoever takes one that ends with ` _` has to complete it.
+    /// The suggested first command, without `quorumcall`. A trailing ` _` marks an argument for the
+    /// user to fill in.
     pub line: String,
-    /// The command for a queue of which nobody is on a break. None: another kind of alarm.
+    /// For queue alarms, the alternative command if no agent is on a break.
     pub otherwise: Option<String>,
 }
 
 impl Advice {
-    /// The kinds of alarms about which there is some.
+    /// Returns the kinds of alarm that have advice.
     pub fn kinds() -> impl Iterator<Item = &'static str> {
         MEANINGS.iter().flat_map(|(kinds, _)| kinds.iter().copied())
     }
 
-    /// The advice about an alarm, such as `site-lost:lviv`, or about its kind. None: this release does not know the kind.
+    /// Returns the advice for an alarm id such as `site-lost:lviv`, or for an alarm kind. Returns
+    /// `None` if this release does not know the kind.
     pub fn on(alarm: &str) -> Option<Self> {
         let (kind, object) = match alarm.split_once(':') {
             Some((kind, object)) => (kind, Some(object)),
@@ -40,7 +44,8 @@ impl Advice {
         Some(Self { meaning, line: about(line), otherwise: otherwise.map(about) })
     }
 
-    /// The same while a drill may keep a city out on purpose. `drilled`: the city, and the number of the drill.
+    /// Like `on`, but accounts for a drill. `drilled` is the deliberately partitioned site and the
+    /// drill's id.
     pub fn during(drilled: Option<(&str, u64)>, alarm: &str) -> Option<Self> {
         let (kind, object) = alarm.split_once(':').unwrap_or_default();
         let is_out = matches!(kind, "site-lost" | "site-silent");
@@ -55,7 +60,7 @@ impl Advice {
         })
     }
 
-    /// All that it says, for a page of text.
+    /// Formats the advice as plain text.
     pub fn text(&self) -> String {
         let lines = [Some(&self.line), self.otherwise.as_ref()].into_iter().flatten();
         let lines: String = lines.map(|line| format!("  quorumcall {line}\n")).collect();
@@ -63,10 +68,10 @@ impl Advice {
     }
 }
 
-/// What has happened, and what ends it, in the reader's language.
+/// Returns an alarm's explanation in the current language.
 type Meaning = fn() -> &'static str;
 
-/// All kinds of alarms.
+/// The explanations of all alarm kinds.
 const MEANINGS: &[(&[&str], Meaning)] = &[
     (&["no-quorum"], || {
         tr!(
@@ -217,7 +222,7 @@ const MEANINGS: &[(&[&str], Meaning)] = &[
     }),
 ];
 
-/// The command with which to begin, and the one for a queue of which nobody is on a break.
+/// Returns the suggested first command, and the alternative for a queue with no agent on a break.
 fn commands(kind: &str) -> (&'static str, Option<&'static str>) {
     const END_BREAKS: &str = "agent ready --queue QUEUE --presence not-ready";
     match kind {
@@ -241,7 +246,7 @@ fn commands(kind: &str) -> (&'static str, Option<&'static str>) {
         "webhook-missed" => ("webhook list", None),
         "queue-waiting" => (END_BREAKS, Some("contact list --queue QUEUE")),
         "queue-unserved" | "queue-behind" => (END_BREAKS, Some("agent move --to QUEUE --for 1h _")),
-        // The others are about nodes.
+        // All remaining alarms concern nodes.
         _ => ("node show NODE", None),
     }
 }
@@ -251,14 +256,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kind_of_alarms_is_explained_too() {
+    fn alarm_kind_without_object_has_advice() {
         let lost = Advice::on("site-lost").expect("a kind");
         assert!(lost.text().ends_with("\n  quorumcall site show SITE\n"), "{}", lost.text());
         assert_eq!(Advice::on("site-lots"), None);
     }
 
     #[test]
-    fn nobody_is_sent_to_repair_what_a_drill_does_on_purpose() {
+    fn advice_during_drill_points_to_drill() {
         let line = |alarm| Advice::during(Some(("lviv", 3)), alarm).expect("advice").line;
         assert_eq!(line("site-lost:lviv"), "drill show 3");
         assert_eq!(line("site-lost:kyiv"), "site show kyiv");

@@ -1,4 +1,4 @@
-//! The translations of a language, and how a message is found in them.
+//! Fluent bundles and message lookup.
 
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -18,10 +18,10 @@ static IN_RUSSIAN: LazyLock<Bundle> = LazyLock::new(|| bundle(Language::Russian)
 fn bundle(language: Language) -> Bundle {
     let names: Vec<LanguageIdentifier> = language.code().parse().into_iter().collect();
     let mut bundle = Bundle::new_concurrent(names);
-    // Terminals show the marks that would isolate values from text in the other direction.
+    // Terminals would display the bidirectional isolation marks.
     bundle.set_use_isolating(false);
     for file in messages(language) {
-        // A message with an error is left out, and stays English; tests find it.
+        // A malformed message is skipped and stays English; tests catch this.
         let file = FluentResource::try_new((*file).to_owned()).unwrap_or_else(|(good, _)| good);
         let _ = bundle.add_resource(file);
     }
@@ -34,14 +34,15 @@ pub struct Message {
     message: FluentMessage<'static>,
 }
 
-/// The translation of an English text. None: the language is English, or has no such message.
+/// Looks up the translation of an English text. Returns `None` if the current language is English
+/// or has no such message.
 pub fn translation(english: &str) -> Option<Message> {
     let bundle: &'static Bundle = match Language::current() {
         Language::English => return None,
         Language::Ukrainian => &IN_UKRAINIAN,
         Language::Russian => &IN_RUSSIAN,
     };
-    // A text that is translated already, with an English name in it, has the id of that name.
+    // An already translated text that contains an English name would get that name's id.
     if english.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) {
         return None;
     }
@@ -49,13 +50,13 @@ pub fn translation(english: &str) -> Option<Message> {
     Some(Message { bundle, message })
 }
 
-/// The id of a text: `{count} agents wait.` is `count-agents-wait`.
+/// Returns the message id of an English text: `{count} agents wait.` becomes `count-agents-wait`.
 pub fn id(english: &str) -> String {
     let mut id = String::with_capacity(english.len());
     for part in english.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty())
     {
         match id.is_empty() {
-            // An id begins with a letter.
+            // An id must start with a letter.
             true if part.starts_with(|c: char| c.is_ascii_digit()) => id.push('n'),
             true => {}
             false => id.push('-'),
@@ -66,19 +67,19 @@ pub fn id(english: &str) -> String {
 }
 
 impl Message {
-    /// The text of a message without values.
+    /// Formats a message that has no arguments.
     pub fn text(&self) -> Cow<'static, str> {
         self.write(None)
     }
 
-    /// The text of a message, unless it has values.
+    /// Formats the message, or returns `None` if it needs arguments.
     pub fn whole(&self) -> Option<Cow<'static, str>> {
         let mut missing = Vec::new();
         let text = self.bundle.format_pattern(self.message.value()?, None, &mut missing);
         missing.is_empty().then_some(text)
     }
 
-    /// The text with its values. `count` decides about plurals.
+    /// Formats the message with arguments. `count` selects the plural form.
     pub fn with(
         &self,
         values: &[(&'static str, String)],
@@ -96,7 +97,7 @@ impl Message {
 
     fn write(&self, values: Option<&FluentArgs<'_>>) -> Cow<'static, str> {
         let Some(pattern) = self.message.value() else { return Cow::Borrowed("") };
-        // A value that is missing is shown by its name; tests find it.
+        // A missing argument is shown by name; tests catch this.
         self.bundle.format_pattern(pattern, values, &mut Vec::new())
     }
 }
@@ -109,7 +110,7 @@ mod tests {
 
     use super::*;
 
-    /// The ids of a language's messages.
+    /// Returns the message ids of a language.
     fn ids(language: Language) -> BTreeSet<String> {
         let mut ids = BTreeSet::new();
         for file in messages(language) {
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn an_id_is_the_text_with_hyphens() {
+    fn id_is_hyphenated_text() {
         assert_eq!(id("{count} agents wait: call them!"), "count-agents-wait-call-them");
         assert_eq!(id("2 of {all}"), "n2-of-all");
         assert_eq!(id("QUEUE"), "QUEUE");

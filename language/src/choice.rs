@@ -1,14 +1,16 @@
-//! The language in which a command talks to people.
+//! Selects the output language of a command.
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal};
 
 use crate::{Language, tr};
 
-/// Chooses the language of this process: the one that was asked for, else that of the locale at a terminal, and English
-/// in files and pipes. JSON and the errors beside it are always English.
+/// Sets the language of this process.
+///
+/// Uses `asked` if given, otherwise the locale on a terminal and English for files and pipes. JSON
+/// output and its errors are always in English.
 pub fn choose(asked: Option<Language>, is_json: bool) {
-    // Errors may go into a file while answers go to the terminal.
+    // Errors may be redirected to a file while output goes to the terminal.
     let is_read_here = || io::stdout().is_terminal() && io::stderr().is_terminal();
     let chosen = match is_json {
         true => None,
@@ -17,8 +19,8 @@ pub fn choose(asked: Option<Language>, is_json: bool) {
     chosen.unwrap_or(Language::English).choose();
 }
 
-/// Chooses the language before the command line is understood, because it may not be: the errors of its parser are
-/// for people, too.
+/// Sets the language from the raw command line before it is parsed, so that parse errors are
+/// translated too.
 pub fn choose_by_line(line: &[OsString]) {
     let (language, is_json) = wanted(line);
     choose(language, is_json);
@@ -28,12 +30,12 @@ pub fn choose_by_line(line: &[OsString]) {
 ///
 /// # Errors
 ///
-/// What to write instead.
+/// Returns a message that lists the valid values.
 pub fn parse_language(text: &str) -> Result<Language, String> {
     Language::parse(text).ok_or_else(|| tr!("write en, uk or ru").into())
 }
 
-/// The language that a line names, wherever it does, and whether it wants JSON.
+/// Returns the language specified anywhere on a command line, and whether JSON output is requested.
 fn wanted(line: &[OsString]) -> (Option<Language>, bool) {
     let words = line.iter().map(|word| word.to_str().unwrap_or_default());
     let words: Vec<_> = words.take_while(|word| *word != "--").collect();
@@ -48,7 +50,7 @@ fn wanted(line: &[OsString]) -> (Option<Language>, bool) {
     (value("--lang").and_then(Language::parse), is_json)
 }
 
-/// The language of the locale, if the terminal can show its letters.
+/// Returns the locale's language if the terminal uses UTF-8.
 fn of_locale() -> Option<Language> {
     let first = |names: [&str; 3]| {
         names.into_iter().filter_map(std::env::var_os).find(|value| !value.is_empty())
@@ -64,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_that_is_not_understood_has_a_language() {
+    fn language_is_found_in_invalid_command_line() {
         for (line, language, is_json) in [
             ("site drian --lang uk", Some(Language::Ukrainian), false),
             ("--lang=ru site drian", Some(Language::Russian), false),

@@ -1,6 +1,6 @@
-//! The languages in which Quorumcall talks to people.
+//! Localisation of Quorumcall's user-facing text.
 //!
-//! English stands in the code, so that a reader sees what is printed:
+//! The English text is written inline, so that the code shows what is printed:
 //!
 //! ```
 //! use language::{Language, tr};
@@ -11,16 +11,18 @@
 //! assert_eq!(Language::English.within(|| tr!("no queues")), "no queues");
 //! ```
 //!
-//! Translations are [Fluent](https://projectfluent.org) files in `texts/`; web pages read `pages.ftl` only, and
-//! `quorumcall explain` prints `errors.md`. The id of a message is the English text with hyphens ([`id`]), of the plural
-//! if there are two: `no-queues = немає черг`. A text without a translation stays English, and the test
-//! `every_text_is_translated` names it.
+//! Translations are [Fluent](https://projectfluent.org) files in `texts/`. The web app reads only
+//! `pages.ftl`, and `quorumcall explain` prints `errors.md`. A message's id is its hyphenated
+//! English text ([`id`]), using the plural form if there is one: `no-queues = немає черг`. A text
+//! without a translation stays English, and the test `every_text_is_translated` reports it.
 //!
-//! [`refusal`] puts a refusal into words, by its code and what it names. [`received`] translates what nodes write as text, where
-//! English is the only language, and [`quoted`] what may be the words of a library. [`Advice`] says what alarms mean.
+//! [`refusal`] formats a rejection from its code and values. [`received`] translates the
+//! English-only text that nodes produce, and [`quoted`] handles text that may come from a library.
+//! [`Advice`] explains alarms.
 //!
-//! The crate also reads what people write, in the same way at every entry point: [`fold`] and [`CollationKey`] compare and sort
-//! text, [`numbers`] completes telephone numbers, and [`durations`] parses durations.
+//! The crate also handles user input consistently at every entry point: [`fold`] and
+//! [`CollationKey`] compare and sort text, [`numbers`] completes telephone numbers, and
+//! [`durations`] parses durations.
 
 mod advice;
 mod bundle;
@@ -66,11 +68,11 @@ pub enum Language {
     Russian,
 }
 
-/// The language of this process: a position in [`Language::ALL`].
+/// The process-wide language, as an index into [`Language::ALL`].
 static CHOSEN: AtomicU8 = AtomicU8::new(0);
 
 thread_local! {
-    /// The language of this thread, if it differs.
+    /// A thread-local override of the language.
     static HERE: Cell<Option<Language>> = const { Cell::new(None) };
 }
 
@@ -78,7 +80,7 @@ impl Language {
     /// All languages.
     pub const ALL: [Self; 3] = [Self::English, Self::Ukrainian, Self::Russian];
 
-    /// The code of ISO 639.
+    /// Returns the ISO 639 code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::English => "en",
@@ -87,29 +89,29 @@ impl Language {
         }
     }
 
-    /// The language with a code.
+    /// Parses an ISO 639 code, ignoring case.
     pub fn parse(code: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|language| language.code().eq_ignore_ascii_case(code))
     }
 
-    /// The language of a locale as POSIX names it: `uk_UA.UTF-8`.
+    /// Returns the language of a POSIX locale name such as `uk_UA.UTF-8`.
     pub fn of_locale(locale: &str) -> Option<Self> {
         Self::parse(locale.split(['_', '.', '@', '-']).next()?)
     }
 
-    /// The language of this thread.
+    /// Returns the current thread's language.
     pub fn current() -> Self {
         HERE.get().unwrap_or_else(|| Self::ALL[usize::from(CHOSEN.load(Ordering::Relaxed))])
     }
 
-    /// Makes it the language of this process.
+    /// Sets the process-wide language.
     pub fn choose(self) {
         CHOSEN.store(self as u8, Ordering::Relaxed);
     }
 
-    /// Runs something in this language, on this thread.
+    /// Calls `run` with this as the current thread's language.
     pub fn within<T>(self, run: impl FnOnce() -> T) -> T {
-        /// Restores the language, also after a panic.
+        /// Restores the previous language on drop, even after a panic.
         struct Restore(Option<Language>);
         impl Drop for Restore {
             fn drop(&mut self) {
@@ -121,7 +123,7 @@ impl Language {
     }
 }
 
-/// A text that stands in the code, in the current language.
+/// Translates a static text into the current language.
 pub fn fixed(text: &'static str) -> &'static str {
     match translation(text).map(|message| message.text()) {
         Some(Cow::Borrowed(translated)) => translated,
@@ -129,23 +131,25 @@ pub fn fixed(text: &'static str) -> &'static str {
     }
 }
 
-/// A word that means something else elsewhere, after its context: `key: open` has a translation of its own, and is
-/// `open` in English.
+/// Translates an ambiguous word that is prefixed with its context. `key: open` has its own
+/// translation, and is `open` in English.
 pub fn in_context(text: &'static str) -> &'static str {
     let text = fixed(text);
     text.split_once(": ").map_or(text, |(_, word)| word)
 }
 
-/// A text that is known at run time only, such as a description from the command line's parser.
+/// Translates a text known only at run time, such as a description from the command-line parser.
 pub fn text(text: &str) -> Cow<'_, str> {
     translation(text).map_or(Cow::Borrowed(text), |message| message.text())
 }
 
-/// A text in the current language.
+/// Translates a text into the current language.
 ///
-/// `tr!("no queues")` is a `&'static str`. With values it is a `String`: `tr!("{site} is lost", site)`,
-/// `tr!("{site} is lost", site = row.name)`. With two texts, the first is for one: `tr!("{count} agent" | "{count}
-/// agents", count)`. The count comes first among the values, and is an integer.
+/// `tr!("no queues")` yields a `&'static str`. With arguments it yields a `String`:
+/// `tr!("{site} is lost", site)` or `tr!("{site} is lost", site = row.name)`.
+///
+/// Two texts give the singular and plural: `tr!("{count} agent" | "{count} agents", count)`. The
+/// count must be the first argument and an integer.
 #[macro_export]
 macro_rules! tr {
     (@ $name:ident) => { $name };
@@ -178,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_locale_names_its_language() {
+    fn language_is_parsed_from_locale() {
         assert_eq!(Language::of_locale("uk_UA.UTF-8"), Some(Language::Ukrainian));
         assert_eq!(Language::of_locale("ru"), Some(Language::Russian));
         assert_eq!(Language::of_locale("C.UTF-8"), None);
@@ -186,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn plurals_follow_the_rules_of_the_language() {
+    fn plurals_follow_language_rules() {
         let agents = |count: u64| tr!("{count} agent" | "{count} agents", count);
         assert_eq!(
             Language::English.within(|| (agents(1), agents(2))),
@@ -199,14 +203,14 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_translated_by_its_context() {
+    fn context_selects_translation() {
         let both = || (fixed("open"), in_context("key: open"));
         assert_eq!(Language::English.within(both), ("open", "open"));
         assert_eq!(Language::Ukrainian.within(both), ("відкрито", "відкрити"));
     }
 
     #[test]
-    fn what_has_no_translation_stays_english() {
+    fn untranslated_text_stays_english() {
         let site = "{ $x }";
         Language::Russian.within(|| {
             assert_eq!(tr!("this sentence has no translation"), "this sentence has no translation");

@@ -1,18 +1,20 @@
-//! Texts that come as English words alone, and what they name.
+//! Translates text that arrives only as formatted English.
 //!
-//! - What is stored: alarms, records and the audit trail.
-//! - What nodes answer when they carry out no command. gRPC has a code and words for it, and nodes of the release before send
-//!   no more.
-//! - Errors of a node's disk, which stand in such answers, in logs and in reports.
-//! - Messages of the client, most of which have such an answer in them, and those of libraries and of the system.
+//! Such text includes:
 //!
-//! Refusals of commands come with their values ([`refusal`](crate::refusal())), and what programs say themselves stands in
-//! [`tr!`](crate::tr).
+//! - Stored text: alarms, records and the audit log.
+//! - Error statuses from nodes. gRPC carries only a code and a message, and nodes of the previous
+//!   release send nothing more.
+//! - A node's storage errors, which appear in those statuses, in logs and in reports.
+//! - Client errors, most of which embed such a status, and errors from libraries and the OS.
 //!
-//! A text without values is found as it is. The form of the others is known, so the values can be found in them again:
-//! `lviv is lost: …` is `{site} is lost: …` with `site` = `lviv`. A value may be such a text itself, and several texts may
-//! stand behind each other: `no node answered within 10s: kyiv:7400: no answer in time; lviv:7400: this node does not
-//! lead`.
+//! Command rejections carry their values instead ([`refusal`](crate::refusal())), and locally
+//! generated text uses [`tr!`](crate::tr).
+//!
+//! A text without values is looked up directly. Other texts are matched against known templates to
+//! recover their values: `lviv is lost: …` matches `{site} is lost: …` with `site` = `lviv`. A
+//! value may itself be such a text, and texts may be chained:
+//! `no node answered within 10s: kyiv:7400: no answer in time; lviv:7400: this node does not lead`.
 
 mod templates;
 
@@ -26,25 +28,25 @@ use templates::ALL;
 use crate::Language;
 use crate::bundle::{id, translation};
 
-/// Longer texts stay English: no node writes them, and they would take long to search.
+/// Longer texts stay English, because no node produces them and matching would be slow.
 pub(super) const BYTES_MAX: usize = 4_096;
-/// A text, and texts in texts, three levels deep.
+/// Maximum depth: the text itself and three levels of nested texts.
 const LEVELS_MAX: usize = 4;
-/// The most parts between semicolons that are one sentence.
+/// Maximum number of semicolon-separated parts in one message.
 const PARTS_MAX: usize = 3;
-/// Values that are texts themselves.
+/// Placeholders whose values are themselves translatable texts.
 const TEXTS: [&str; 6] = ["error", "own", "roles", "state", "what", "why"];
-/// Other values of several words. Any other value is one word.
+/// Other placeholders whose values may contain spaces. All remaining values are single words.
 const NAMES: [&str; 3] = ["file", "kind", "text"];
 
-/// The templates of all texts with values.
+/// Returns all templates that have placeholders.
 fn all() -> impl Iterator<Item = &'static str> {
     let refusals = Rejection::sentences().map(|(_, sentence)| sentence);
     let all = alarm::SENTENCES.iter().chain(ALL.into_iter().flatten()).copied().chain(refusals);
     all.filter(|sentence| sentence.contains('{'))
 }
 
-/// A text from a node in the current language, as far as its form is known.
+/// Translates a text from a node into the current language. Unrecognised parts stay English.
 pub fn received(text: &str) -> Cow<'_, str> {
     if Language::current() == Language::English || text.len() > BYTES_MAX {
         return Cow::Borrowed(text);
@@ -52,8 +54,11 @@ pub fn received(text: &str) -> Cow<'_, str> {
     Cow::Owned(list(text, LEVELS_MAX))
 }
 
-/// Words that may be somebody else's, such as a parser's, perhaps behind the line they are about: `line 3: missing field
-/// …`. If they are not known, they become a quotation in the current language; in English they stay as they are.
+/// Translates a text that may come from a third party such as a parser, optionally prefixed as in
+/// `line 3: missing field …`.
+///
+/// Unrecognised English is put in quotation marks. If the current language is English, the text is
+/// unchanged.
 pub fn quoted(text: &str) -> Cow<'_, str> {
     if Language::current() == Language::English {
         return Cow::Borrowed(text);
@@ -70,18 +75,18 @@ pub fn quoted(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Whether it is an English sentence, whatever it names in quotation marks.
+/// Returns whether `text` is an English sentence, ignoring its quoted parts.
 fn is_english(text: &str) -> bool {
     let mut own = text.split(['`', '"']).step_by(2).flat_map(str::chars);
     text.contains(' ') && own.all(|c| c.is_ascii() || !c.is_alphabetic())
 }
 
-/// Texts with semicolons between them.
+/// Translates a semicolon-separated list of texts.
 fn list(text: &str, levels: usize) -> String {
     let mut translated = String::new();
     let mut rest = text;
     loop {
-        // A sentence may have a semicolon, so the longest one that is known counts.
+        // A message may itself contain a semicolon, so prefer the longest match.
         let ends = rest.match_indices("; ").map(|(at, _)| at).chain([rest.len()]);
         let ends: Vec<usize> = ends.take(PARTS_MAX).collect();
         let known = ends.iter().rev().find_map(|end| Some((*end, known(&rest[..*end], levels)?)));
@@ -93,7 +98,8 @@ fn list(text: &str, levels: usize) -> String {
     }
 }
 
-/// A sentence, or one behind others with colons, or words with commas. None: it is not known.
+/// Translates a message, a message after colon-separated prefixes, or a comma-separated list.
+/// Returns `None` if the text is not recognised.
 fn known(text: &str, levels: usize) -> Option<String> {
     let behind = |(at, _): (usize, &str)| {
         let end = sentence(&text[at + 2..], levels)?;
@@ -103,18 +109,18 @@ fn known(text: &str, levels: usize) -> Option<String> {
         let words: Option<Vec<_>> = text.split(", ").map(|word| sentence(word, levels)).collect();
         Some(words?.join(", "))
     };
-    // A colon behind a semicolon belongs to the next part.
+    // A colon after a semicolon belongs to the next part.
     let first = text.split_once("; ").map_or(text, |(first, _)| first);
     sentence(text, levels).or_else(|| first.match_indices(": ").find_map(behind)).or_else(words)
 }
 
-/// The pieces of a text between colons, each translated if it is known.
+/// Translates each recognised piece of a colon-separated text.
 fn pieces(text: &str, levels: usize) -> String {
     let piece = |piece: &str| sentence(piece, levels).unwrap_or_else(|| piece.to_owned());
     text.split(": ").map(piece).collect::<Vec<_>>().join(": ")
 }
 
-/// A text that stands in a source as it is, or was made from one template.
+/// Translates a text that is either a literal message or an instance of one template.
 fn sentence(text: &str, levels: usize) -> Option<String> {
     let levels = levels.checked_sub(1)?;
     // A single word may be a name.
@@ -128,22 +134,22 @@ fn sentence(text: &str, levels: usize) -> Option<String> {
     filled_in(template, values, levels)
 }
 
-/// The translation of a refusal with its values.
+/// Translates a rejection's template and fills in its values.
 pub(super) fn filled(sentence: &str, values: Vec<(&'static str, &str)>) -> Option<String> {
     filled_in(sentence, values, LEVELS_MAX - 1)
 }
 
-/// The translation of a template with its values.
+/// Translates a template and fills in its values.
 fn filled_in(template: &str, values: Vec<(&'static str, &str)>, levels: usize) -> Option<String> {
     let message = translation(template)?;
     let count = values.iter().find(|(name, _)| *name == "count");
     let count = count.and_then(|(_, count)| count.parse::<u64>().ok());
     let said = |(name, value): (&'static str, &str)| {
         let said = match name {
-            // A translation chooses its words by it: `[SSH-key]`.
+            // Translations use this as a selector: `[SSH-key]`.
             "kind" => id(value),
             "within" => duration(value),
-            // Single words are ours only where they name a role, a state or a limit.
+            // Single words are translated only where they denote a role, state or limit.
             "own" | "roles" | "state" | "what"
                 if value.split(", ").all(|one| !one.contains(' ')) =>
             {
@@ -158,7 +164,7 @@ fn filled_in(template: &str, values: Vec<(&'static str, &str)>, levels: usize) -
     Some(message.with(&values, count.map(|count| ("count", FluentValue::from(count)))))
 }
 
-/// The values of a text that was made from a template. None: it was not.
+/// Matches `text` against `template` and returns the values, or `None` if it does not match.
 pub(super) fn values_in<'a>(
     template: &'static str,
     text: &'a str,
@@ -168,11 +174,11 @@ pub(super) fn values_in<'a>(
     let Some((name, template)) = after.split_once('}') else {
         return rest.is_empty().then(Vec::new);
     };
-    // `{text:?}` stands in quotation marks.
+    // `{text:?}` is enclosed in quotation marks.
     let (name, mark) = name.strip_suffix(":?").map_or((name, ""), |name| (name, "\""));
     let is_long = TEXTS.contains(&name) || NAMES.contains(&name);
     let fits = |end: &usize| match name {
-        // Otherwise the name of a damaged file would begin with the node: `kyiv:7400: records/1.seg`.
+        // Otherwise the file name would include the node prefix, as in `kyiv:7400: records/1.seg`.
         "file" => !rest[..*end].contains(": "),
         _ => is_long || !rest[..*end].contains(char::is_whitespace),
     };
@@ -186,12 +192,12 @@ pub(super) fn values_in<'a>(
     if template.is_empty() {
         return Some(rest.len()).filter(fits).and_then(found);
     }
-    // What follows the value may be in it, too.
+    // The literal that follows the value may also occur inside it.
     let next = template.split('{').next()?;
     rest.match_indices(next).map(|(at, _)| at).take_while(fits).find_map(found)
 }
 
-/// A duration as Rust writes it, with the unit of the language: `1.5s`.
+/// Localises a duration in Rust's `Debug` format, such as `1.5s`.
 fn duration(text: &str) -> String {
     let unit = text.trim_start_matches(|c: char| !c.is_alphabetic());
     let number = text[..text.len() - unit.len()].replace('.', ",");
@@ -203,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_values_of_a_text_are_found_again() {
+    fn values_are_recovered_from_text() {
         let template = "node {node} at {site} does not answer";
         let found = values_in(template, "node 7 at lviv does not answer");
         assert_eq!(found, Some(vec![("node", "7"), ("site", "lviv")]));
@@ -224,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn no_template_hides_another() {
+    fn no_template_shadows_another() {
         for template in all() {
             let text = template.split(['{', '}']).step_by(2).collect::<Vec<_>>().join("x7");
             let first = all().find(|first| values_in(first, &text).is_some());
@@ -233,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn an_alarm_is_translated_with_its_names_and_other_texts_stay() {
+    fn alarm_is_translated_and_unknown_text_is_kept() {
         let alarm = "lviv is lost: nobody is offered anything there";
         assert_eq!(Language::English.within(|| received(alarm)), alarm);
         let translated = Language::Ukrainian.within(|| received(alarm));
@@ -242,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_single_word_is_translated_only_where_it_is_ours() {
+    fn single_word_is_translated_only_in_known_positions() {
         let ukrainian = |text| Language::Ukrainian.within(|| received(text).into_owned());
         assert!(ukrainian("aborted by olena: stop").ends_with("olena: stop"));
         assert_eq!(ukrainian("no more than 40 queues"), "черги: не більше 40");
@@ -250,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_in_texts_are_translated_and_what_is_not_known_stays() {
+    fn nested_texts_are_translated_and_unknown_parts_kept() {
         let text = "no node answered within 1.5s: kyiv:7400: the way to the leader broke: transport \
                     error: something new; lviv:7400: this node does not lead, or has just begun to; \
                     try again in a moment; odesa:7400: no answer in time";
@@ -263,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_before_a_file_is_no_part_of_its_name() {
+    fn file_name_excludes_preceding_text() {
         let text = "kyiv:7400: the records of this node cannot be read: records/1.seg is damaged: \
                     it is cut short; ask another node, or this one again in a minute";
         assert_eq!(
@@ -274,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn words_of_others_are_a_quotation_in_another_language() {
+    fn third_party_text_is_quoted_in_other_languages() {
         let all = [
             ("unknown field `назва`, expected `name`", "«unknown field `назва`, expected `name`»"),
             ("line 3: invalid type: string \"Львів\"", "рядок 3: «invalid type: string \"Львів\"»"),
@@ -289,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn a_kind_and_a_number_choose_the_words() {
+    fn kind_and_count_select_grammatical_form() {
         let russian = |text| Language::Russian.within(|| received(text).into_owned());
         assert_eq!(russian("there is no queue lost"), "очереди lost нет");
         assert_eq!(russian("there is no SSH key 5f2b"), "ключа SSH 5f2b нет");

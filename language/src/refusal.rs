@@ -1,4 +1,5 @@
-//! Refusals in the language of the reader: their code names the sentence, and their values come with them.
+//! Translates rejections. The code selects the template, which is filled with the rejection's
+//! values.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -9,8 +10,10 @@ use acd::time::Millis;
 use crate::received::{BYTES_MAX, filled, received, values_in};
 use crate::{Language, durations, tr};
 
-/// A refusal in the current language. `words`: the same in English. `values`: what it names. If there are none, they are read
-/// from the words, as those of [`refusal_values`].
+/// Formats a rejection in the current language.
+///
+/// `words` is the English message and `values` holds the template values. If `values` is empty,
+/// they are parsed from the message, as by [`refusal_values`].
 pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>) -> Cow<'a, str> {
     if let Some(with_units) = duration_out_of_range(code, words) {
         return Cow::Owned(with_units);
@@ -30,7 +33,8 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
     translated.map_or_else(|| received(words), Cow::Owned)
 }
 
-/// Words a duration's range error with units. The state machine counts milliseconds, and its words are replicated.
+/// Formats a duration's range error with units. The state machine's own message is replicated and
+/// uses milliseconds.
 fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
     let values = (code == "out-of-range").then(|| refusal_values(code, words))?;
     let [(_, subject), (_, value), (_, min), (_, max)] = values[..] else { return None };
@@ -47,15 +51,17 @@ fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
     }
 }
 
-/// A refusal of the contact centre in this process, in the current language.
+/// Formats a local `Rejection` in the current language.
 pub fn rejection(why: &Rejection) -> String {
     let values = why.values().into_iter().map(|(name, value)| (name.to_owned(), value));
     refusal(why.code(), &why.to_string(), &values.collect()).into_owned()
 }
 
-/// What a refusal names, for those that have only their code and their words: the first answers to requests and the acts in
-/// the audit trail are stored like that, and nodes of the release before tell all of them so. None are found if its code has no
-/// values, or its words are others.
+/// Parses the template values out of a rejection's English message.
+///
+/// Cached replies and audit entries store only the code and message, and nodes of the previous
+/// release send nothing more. Returns an empty list if the template has no values or does not
+/// match.
 pub fn refusal_values<'a>(code: &str, words: &'a str) -> Vec<(&'static str, &'a str)> {
     let found = Rejection::sentence(code).and_then(|sentence| values_in(sentence, words));
     found.unwrap_or_default()
@@ -71,8 +77,8 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_is_told_by_its_code_and_what_it_names() {
-        // Its words could be read as another name: `c1 is named twice`.
+    fn rejection_is_translated_from_code_and_values() {
+        // The message alone would parse with a different name: `c1 is named twice`.
         let (code, words) = ("named-twice", "attribute c1 is named twice is named twice");
         let values = [("kind", "attribute"), ("text", "c1 is named twice")];
         let ukrainian = Language::Ukrainian.within(|| told(code, words, &values));
@@ -84,8 +90,8 @@ mod tests {
     }
 
     #[test]
-    fn what_is_stored_as_words_is_understood_by_its_code_whatever_it_names() {
-        // Without the code, this would be `there is no {path} here`.
+    fn stored_rejection_is_parsed_using_its_code() {
+        // Without the code, this would match `there is no {path} here`.
         let (code, words) = ("unknown", "there is no queue here");
         assert_eq!(refusal_values(code, words), [("kind", "queue"), ("id", "here")]);
         assert_eq!(Language::Russian.within(|| told(code, words, &[])), "очереди here нет");
@@ -116,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn the_values_of_every_refusal_are_found_in_its_words() {
+    fn every_rejection_message_yields_its_values() {
         for (code, sentence) in Rejection::sentences() {
             let parts: Vec<_> = sentence.split(['{', '}']).collect();
             let names = parts.iter().skip(1).step_by(2).map(|name| name.trim_end_matches(":?"));

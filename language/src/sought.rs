@@ -1,23 +1,25 @@
-//! Words that people look for: in any case, and in Cyrillic or Latin letters.
+//! Search terms that match regardless of case and across Cyrillic and Latin script.
 
-/// A word, or a part of one, that somebody looks for.
+/// A search term: a word or part of a word.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sought {
-    /// [Folded](crate::fold).
+    /// The [folded](crate::fold) term.
     written: String,
-    /// As it sounds, in Latin letters.
+    /// The term's phonetic form in Latin letters.
     sound: String,
 }
 
 impl Sought {
-    /// A word as somebody typed it.
+    /// Creates a search term from user input.
     pub fn new(word: &str) -> Self {
         let written = crate::fold(word);
         Self { sound: sound(&written), written }
     }
 
-    /// Whether it is in a text, which is [folded](crate::fold). If one of the two is in Cyrillic letters, they are compared as they
-    /// sound, since people spell Сергій as Serhii, Sergiy or Serhij.
+    /// Returns whether the term occurs in `text`, which must be [folded](crate::fold).
+    ///
+    /// If either is in Cyrillic, they are also compared phonetically, because Сергій may be spelled
+    /// Serhii, Sergiy or Serhij.
     pub fn is_in(&self, text: &str) -> bool {
         text.contains(&self.written)
             || !self.sound.is_empty()
@@ -30,8 +32,8 @@ fn is_cyrillic(text: &str) -> bool {
     text.contains(|c: char| ('\u{400}'..='\u{4ff}').contains(&c))
 }
 
-/// The sound of a text, letter by letter, so that a part of the text has a part of the sound. Letters that Ukrainian and
-/// Russian names are spelled with in turn, such as `g` and `h`, are the same.
+/// Transliterates `text` letter by letter, so that substrings map to substrings. Letters that
+/// alternate in spellings of Ukrainian and Russian names, such as `g` and `h`, are merged.
 fn sound(text: &str) -> String {
     let mut all = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -76,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_found_in_either_script() {
+    fn name_is_found_in_either_script() {
         for (name, words) in [
             ("Тарас Шевченко", &["шевч", "Shevchenko", "TARAS", "taras"][..]),
             ("Сергій Гнатюк", &["Serhii", "sergiy", "hnatiuk", "hnatyuk"]),
@@ -94,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn latin_words_are_taken_as_they_are() {
+    fn latin_terms_match_latin_text_literally() {
         assert!(!Sought::new("gold").is_in("on hold"));
         assert!(!Sought::new("yes").is_in("ies"));
         assert!(!Sought::new("ь").is_in("anna"));

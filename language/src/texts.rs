@@ -1,8 +1,8 @@
-//! The files of `texts/`, which are built into the program.
+//! The files in `texts/`, embedded in the binary.
 
 use crate::Language;
 
-/// The files with messages. Those of `pages.ftl` are for web pages only.
+/// Lists the message files of a language. Excludes `pages.ftl`, which only the web app uses.
 macro_rules! messages {
     ($language:literal) => {
         messages! { $language:
@@ -16,7 +16,7 @@ macro_rules! messages {
     };
 }
 
-/// All messages of a language, in Fluent's form. English has none.
+/// Returns the Fluent sources of a language. English has none.
 pub fn messages(language: Language) -> &'static [&'static str] {
     match language {
         Language::English => &[],
@@ -25,7 +25,8 @@ pub fn messages(language: Language) -> &'static [&'static str] {
     }
 }
 
-/// The explanations of error codes: a heading and a text for each. None for English, whose texts are in `docs/errors/`.
+/// Returns the translated explanations of error codes, with one section per code. Returns `None`
+/// for English, whose texts are in `docs/errors/`.
 pub fn errors(language: Language) -> Option<&'static str> {
     match language {
         Language::English => None,
@@ -41,7 +42,7 @@ mod tests {
 
     use super::*;
 
-    /// Commands, settings and values in a text, each as often as it has them.
+    /// Returns the commands, settings and values quoted in a text, including duplicates.
     fn quoted(text: &str) -> Vec<String> {
         let quotes = text.split('`').skip(1).step_by(2);
         let in_a_line = |quote: &str| quote.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -51,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn no_file_is_left_out() {
+    fn every_message_file_is_embedded() {
         for language in [Language::Ukrainian, Language::Russian] {
             let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("texts").join(language.code());
             let files = fs::read_dir(folder).expect("a folder").count();
@@ -61,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn explanations_of_errors_lack_no_sentence_that_quotes_something() {
+    fn translated_error_explanations_keep_all_quoted_terms() {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/errors");
         let files =
             fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());

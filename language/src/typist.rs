@@ -1,7 +1,8 @@
-//! A question to the person who has typed the command.
+//! Prompts the user only if the command was typed interactively.
 //!
-//! Earlier releases do not ask it, and what runs their commands must not wait for an answer that nobody gives. So it is
-//! asked only at a shell's prompt. A program may type there, too: the question ends by itself.
+//! Earlier releases did not prompt, and scripts written for them must not block. The prompt
+//! therefore appears only for a command started from a shell prompt. It also times out, because a
+//! program may be typing there.
 
 use std::io::{self, BufRead, IsTerminal, Read};
 use std::os::fd::AsFd;
@@ -12,21 +13,21 @@ use rustix::termios::tcgetpgrp;
 
 use crate::tr;
 
-/// The time for an answer, in seconds.
+/// Prompt timeout, in seconds.
 const ANSWER_S: i64 = 60;
-/// The longest answer, in bytes.
+/// Maximum length of an answer, in bytes.
 const ANSWER_BYTES_MAX: u64 = 4_096;
 
-/// Asks the person who has typed this command, and waits for a minute. Without such a person or an answer, the text is
-/// empty.
+/// Prompts an interactive user and waits up to a minute. Returns an empty string if the command is
+/// not interactive or there is no answer.
 ///
 /// # Errors
 ///
-/// Standard input cannot be read.
+/// Fails if standard input cannot be read.
 pub fn ask_typist(question: &str) -> io::Result<String> {
     let input = io::stdin();
     let mut answer = String::new();
-    // What comes before the question is no answer, but the next command of a text that was pasted.
+    // Input that is already pending is not an answer but the next command of a pasted text.
     if !io::stderr().is_terminal() || !is_typed(&input) || has_input(&input, 0) {
         return Ok(answer);
     }
@@ -36,15 +37,17 @@ pub fn ask_typist(question: &str) -> io::Result<String> {
         input.lock().take(ANSWER_BYTES_MAX).read_line(&mut answer)?;
     }
     if !answer.ends_with('\n') {
-        // Nobody has ended the line of the question.
+        // Terminate the prompt's line, since the user did not.
         eprintln!();
     }
     Ok(answer)
 }
 
-/// Whether this command was typed at the prompt of a shell. Job control gives such a command a process group of its
-/// own, in the foreground, while the commands of a script stay in the script's group. A program that opens a terminal
-/// for one command makes that the leader of a session.
+/// Returns whether this command was typed at a shell prompt.
+///
+/// Job control gives such a command its own foreground process group, whereas a script's commands
+/// stay in the script's group. A program that opens a terminal for a single command makes that
+/// command a session leader.
 fn is_typed(terminal: impl AsFd) -> bool {
     let group = getpgrp();
     group == getpid()
@@ -52,7 +55,7 @@ fn is_typed(terminal: impl AsFd) -> bool {
         && tcgetpgrp(terminal).is_ok_and(|foreground| foreground == group)
 }
 
-/// Whether there is input, or its end, within so many seconds.
+/// Returns whether input or end-of-file arrives within `seconds`.
 fn has_input(input: impl AsFd, seconds: i64) -> bool {
     let limit = Timespec { tv_sec: seconds, tv_nsec: 0 };
     poll(&mut [PollFd::new(&input, PollFlags::IN)], Some(&limit)).is_ok_and(|ready| ready > 0)
@@ -65,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_waits_for_an_answer_for_ever() {
+    fn input_polling_detects_data_and_eof() {
         let (reader, mut writer) = io::pipe().expect("a pipe");
         assert!(!has_input(&reader, 0));
         writer.write_all(b"none\n").expect("a reader");

@@ -1,4 +1,5 @@
-//! Texts with values. [`tr!`](crate::tr) stands in a thousand places, so what it does is done here.
+//! Formatting of messages with arguments, kept out of line because [`tr!`](crate::tr) has about a
+//! thousand call sites.
 
 use std::fmt::{Display, Write};
 
@@ -6,10 +7,10 @@ use fluent_bundle::FluentValue;
 
 use crate::bundle::{Message, translation};
 
-/// Values, by their names.
+/// Named arguments.
 type Values<'a> = [(&'static str, &'a dyn Display)];
 
-/// A text with its values, in the current language.
+/// Translates `text` and fills in its arguments.
 pub fn filled(text: &'static str, values: &Values<'_>) -> String {
     match translation(text) {
         Some(message) => translated(&message, values, None),
@@ -17,7 +18,8 @@ pub fn filled(text: &'static str, values: &Values<'_>) -> String {
     }
 }
 
-/// The one of two texts that goes with the count, which is one of its values.
+/// Selects the singular or plural text by the count, translates it and fills in its arguments,
+/// including the count.
 pub fn counted<N>(
     one: &'static str,
     many: &'static str,
@@ -49,7 +51,7 @@ fn fill(text: &str, values: &Values<'_>) -> String {
     let mut filled = String::with_capacity(2 * text.len());
     for (at, part) in text.split(['{', '}']).enumerate() {
         match values.iter().find(|(name, _)| at % 2 == 1 && *name == part) {
-            // A string takes everything.
+            // Writing to a `String` cannot fail.
             Some((_, value)) => _ = write!(filled, "{value}"),
             None => filled.push_str(part),
         }
@@ -57,7 +59,7 @@ fn fill(text: &str, values: &Values<'_>) -> String {
     filled
 }
 
-/// Whether a text has these values and no others. This is known when a program is compiled.
+/// Returns whether the placeholders in `text` are exactly `names`. Evaluated at compile time.
 pub const fn has_values(text: &str, names: &[&str]) -> bool {
     let text = text.as_bytes();
     let (mut at, mut found) = (0, 0_u64);
@@ -77,7 +79,7 @@ pub const fn has_values(text: &str, names: &[&str]) -> bool {
     found == (1 << names.len()) - 1
 }
 
-/// Whether the name of a value begins here, and is this one.
+/// Returns whether the placeholder starting at `begin` is `name`.
 const fn is_named(text: &[u8], begin: usize, name: &[u8]) -> bool {
     let end = begin + name.len();
     if end >= text.len() || text[end] != b'}' {
@@ -95,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_has_all_its_values_and_no_others() {
+    fn placeholders_must_match_arguments_exactly() {
         let text = "{site} has {count} agents; {site} is lost";
         assert!(has_values(text, &["count", "site"]) && has_values("none", &[]));
         for others in [&["site"][..], &["count", "sit"], &["count", "site", "node"]] {

@@ -9,14 +9,15 @@ use acd::rejection::Rejection;
 use fluent_bundle::FluentResource;
 use language::{Language, id, received};
 
-/// The sources whose texts people read.
+/// The source directories with user-facing text.
 const SOURCES: [&str; 5] =
     ["admin-tui/src", "lab/src", "language/src", "node/src/program", "quorumcall/src"];
-/// Functions that take a text as it stands in the code, and translate it when it is shown.
+/// Functions that take a static text and translate it when it is displayed.
 const TAKES_TEXT: [&str; 5] = ["fact", "in_context", "left", "right", "whole"];
-/// The same in the console.
+/// Further such functions in the console.
 const TAKES_TEXT_IN_CONSOLE: [&str; 3] = ["number", "text", "wide"];
-/// Fields and functions whose texts people read, also if nothing marks them: `why: "…"`, `Err("…".into())`.
+/// Fields and functions whose texts are user-facing even without a marker, as in `why: "…"` or
+/// `Err("…".into())`.
 const READ: [&str; 11] = [
     "Err",
     "detail",
@@ -30,13 +31,13 @@ const READ: [&str; 11] = [
     "what",
     "why",
 ];
-/// These write into a centre.toml, and into the log of sshd, which are in English.
+/// Files that write to centre.toml or to the sshd log, both of which are in English.
 const ENGLISH: [&str; 2] = ["admin-tui/src/import/centre.rs", "quorumcall/src/ssh.rs"];
-/// The texts of nodes, which are translated when they are received.
+/// The templates of node messages, which are translated on receipt.
 const TEMPLATES: &str = "language/src/received/templates.rs";
-/// The sources that write them, and texts without values.
+/// The source directories that produce those messages, including messages without values.
 const WRITES: [&str; 5] = ["acd/src", "client/src", "hours/src", "node/src", "proto/src"];
-/// Errors that people read.
+/// Files that define user-facing errors.
 const ERRORS: [&str; 7] = [
     "acd/src/rejection.rs",
     "client/src/error.rs",
@@ -46,14 +47,15 @@ const ERRORS: [&str; 7] = [
     "node/src/read_index.rs",
     "node/src/replica/state.rs",
 ];
-/// Web pages and their scripts.
+/// The web app's pages and scripts.
 const PAGES: &str = "gateway/pages";
-/// Their translations, which no other program reads.
+/// The web app's translations, which nothing else reads.
 const PAGES_FILE: &str = "pages.ftl";
-/// What the contact centre says of a fault: `what: "a priority is listed twice"`, `limit("skills of an agent", …)`.
+/// Fields and functions through which the state machine describes an error, as in
+/// `what: "a priority is listed twice"` or `limit("skills of an agent", …)`.
 const SAYS: [&str; 7] = ["check_range", "in_range", "is_unsafe", "limit", "state", "what", "why"];
 
-/// Functions of the daemon that make an error, or a part of one, of the texts between their parentheses.
+/// Daemon functions that build an error, or part of one, from their string arguments.
 const EXPLAINS: [&str; 11] = [
     "bad",
     "damaged",
@@ -67,7 +69,7 @@ const EXPLAINS: [&str; 11] = [
     "refused",
     "unsuitable",
 ];
-/// Parts of the daemon whose errors are for logs and other nodes only.
+/// Daemon modules whose errors appear only in logs or go to other nodes.
 const UNSEEN: [&str; 5] = [
     "node/src/identity/handshake.rs",
     "node/src/metrics/",
@@ -75,7 +77,7 @@ const UNSEEN: [&str; 5] = [
     "node/src/storage/events/",
     "node/src/storage/screens/",
 ];
-/// Texts of errors that are not printed: headings of findings.
+/// Error texts that are never printed: the headings of findings.
 const UNPRINTED: [&str; 3] =
     ["records are missing", "the log cannot be applied", "the node's certificate runs out soon"];
 
@@ -86,8 +88,8 @@ enum Token {
     Sign(char),
 }
 
-/// The words, signs and texts of a source, as far as they matter here. Doc comments are texts, too: the command line
-/// prints them.
+/// Splits a source into the identifiers, punctuation and strings needed here. Doc comments count as
+/// strings, because the command line prints them.
 fn tokens(source: &str) -> Vec<Token> {
     let (mut tokens, mut docs) = (Vec::new(), Vec::new());
     let mut rest = source;
@@ -109,7 +111,7 @@ fn tokens(source: &str) -> Vec<Token> {
             tokens.push(Token::Text(text));
             rest = after;
         } else if first == '\'' {
-            // A character, which may be a quote, or a lifetime.
+            // Either a character literal, which may be a quote, or a lifetime.
             let end =
                 if rest.starts_with("'\\") { rest[3..].find('\'').map(|at| at + 4) } else { None };
             let plain =
@@ -129,7 +131,7 @@ fn tokens(source: &str) -> Vec<Token> {
     tokens
 }
 
-/// A string literal after its first quote, and what follows it.
+/// Parses a string literal after its opening quote, and returns it with the remaining input.
 fn literal(mut rest: &str) -> (String, &str) {
     let mut text = String::new();
     loop {
@@ -148,7 +150,7 @@ fn literal(mut rest: &str) -> (String, &str) {
     }
 }
 
-/// The sources below a folder without their tests, by path.
+/// Collects the sources under a directory by path, excluding tests.
 fn sources(folder: &Path, found: &mut BTreeMap<String, String>) {
     for entry in fs::read_dir(folder).expect("a folder") {
         let path = entry.expect("an entry").path();
@@ -157,7 +159,7 @@ fn sources(folder: &Path, found: &mut BTreeMap<String, String>) {
             sources(&path, found);
         } else if name.ends_with(".rs") && name != "tests.rs" {
             let source = fs::read_to_string(&path).expect("a source");
-            // Tests stand at the end, or in files of their own.
+            // Tests are at the end of a file or in separate files.
             let source =
                 source.split("#[cfg(test)]\nmod tests {").next().expect("a part").to_owned();
             found.insert(path.display().to_string(), source);
@@ -165,7 +167,7 @@ fn sources(folder: &Path, found: &mut BTreeMap<String, String>) {
     }
 }
 
-/// The variables between `open` and the end of a name.
+/// Returns the variable names that follow each occurrence of `open`.
 fn names(text: &str, open: &str) -> BTreeSet<String> {
     let name = |part: &str| {
         part.split(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned)
@@ -173,7 +175,7 @@ fn names(text: &str, open: &str) -> BTreeSet<String> {
     text.split(open).skip(1).filter_map(name).filter(|name| !name.is_empty()).collect()
 }
 
-/// The messages of a language with their text, by id.
+/// Returns a language's messages by id.
 fn messages(root: &Path, language: &str) -> BTreeMap<String, String> {
     let folder = fs::read_dir(root.join("language/texts").join(language)).expect("a folder");
     let files = folder.map(|entry| entry.expect("a file").path());
@@ -184,7 +186,7 @@ fn messages(root: &Path, language: &str) -> BTreeMap<String, String> {
     files.flat_map(|path| messages_of(&fs::read_to_string(path).expect("a text"))).collect()
 }
 
-/// The messages of a file with their text, by id.
+/// Returns a file's messages by id.
 fn messages_of(file: &str) -> BTreeMap<String, String> {
     let mut messages: BTreeMap<String, String> = BTreeMap::new();
     let mut last = None;
@@ -201,7 +203,7 @@ fn messages_of(file: &str) -> BTreeMap<String, String> {
     messages
 }
 
-/// Texts with the files they are from, by the ids of their messages.
+/// English texts with their source files, keyed by message id.
 type Texts = BTreeMap<String, (String, String)>;
 
 fn insert(texts: &mut Texts, text: String, path: &str) {
@@ -210,7 +212,7 @@ fn insert(texts: &mut Texts, text: String, path: &str) {
     assert_eq!(before, text, "{path}: both would have one translation");
 }
 
-/// Each text has a message with the same variables.
+/// Asserts that each text has a translation with the same variables.
 fn check(language: &str, texts: &Texts, messages: &BTreeMap<String, String>) {
     let missing: Vec<_> = texts.iter().filter(|(id, _)| !messages.contains_key(*id)).collect();
     assert!(missing.is_empty(), "{language} lacks {} texts: {missing:#?}", missing.len());
@@ -220,14 +222,15 @@ fn check(language: &str, texts: &Texts, messages: &BTreeMap<String, String>) {
     }
 }
 
-/// The texts of a script: `t('…')`, and the second one of `t('…', '…', {count})`.
+/// Returns the texts in a script: the argument of `t('…')`, or the second of
+/// `t('…', '…', {count})`.
 fn in_script(source: &str) -> Vec<String> {
     let text = |source: &str| {
         let (text, rest) = source.trim_start().strip_prefix('\'')?.split_once('\'')?;
         Some((text.to_owned(), rest.to_owned()))
     };
     let calls = source.match_indices("t(").filter(|(at, _)| {
-        // Of a longer name, or in a comment.
+        // Skip matches that end a longer name or are in a comment.
         !source[..*at].ends_with(|c: char| c.is_alphanumeric() || "_.$`".contains(c))
     });
     let found = calls.filter_map(|(at, call)| {
@@ -238,9 +241,9 @@ fn in_script(source: &str) -> Vec<String> {
     found.collect()
 }
 
-/// The texts of a page: those of elements with `data-t`.
+/// Returns the texts of the elements marked with `data-t`.
 fn in_markup(source: &str) -> Vec<String> {
-    // Others begin like it: `data-typed`.
+    // Other attributes share the prefix, such as `data-typed`.
     let is_whole = |rest: &&str| rest.starts_with(|next: char| next == '>' || next.is_whitespace());
     let marked = source.split(" data-t").skip(1).filter(is_whole);
     let marked = marked.filter_map(|rest| rest.split_once('>'));
@@ -248,7 +251,7 @@ fn in_markup(source: &str) -> Vec<String> {
     texts.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }
 
-/// The texts that stand in lists.
+/// Returns the string literals that are list elements.
 fn listed(tokens: &[Token]) -> Vec<String> {
     let listed = tokens.windows(2).filter_map(|two| match two {
         [Token::Sign('[' | ','), Token::Text(text)] => Some(text.clone()),
@@ -257,8 +260,8 @@ fn listed(tokens: &[Token]) -> Vec<String> {
     listed.collect()
 }
 
-/// The sentences that stand where people read them, and are not marked. Those of `format!` cannot be translated: they
-/// are None.
+/// Returns user-facing sentences that are not marked for translation. Sentences built with
+/// `format!` cannot be translated and have no message id.
 fn unmarked(tokens: &[Token]) -> Vec<(&str, Option<String>)> {
     let mut found = Vec::new();
     for (at, token) in tokens.iter().enumerate() {
@@ -280,7 +283,7 @@ fn unmarked(tokens: &[Token]) -> Vec<(&str, Option<String>)> {
             }
             _ => continue,
         };
-        // Single words are codes and kinds of things.
+        // Single words are codes or object kinds.
         let has_words = literals(text).any(|part| part.contains(char::is_alphabetic));
         if READ.contains(&word.as_str()) && has_words && text.contains(' ') {
             found.push((text.as_str(), message));
@@ -289,7 +292,8 @@ fn unmarked(tokens: &[Token]) -> Vec<(&str, Option<String>)> {
     found
 }
 
-/// The text of the `tr!` with which the tokens begin. Of two texts, the second one is the message.
+/// Returns the text of the `tr!` at the start of `tokens`. For a singular and plural pair, returns
+/// the plural.
 fn marked(tokens: &[Token]) -> Option<&String> {
     let [Token::Word(tr), Token::Sign('!'), Token::Sign('('), Token::Text(text), rest @ ..] =
         tokens
@@ -303,7 +307,8 @@ fn marked(tokens: &[Token]) -> Option<&String> {
     (tr == "tr").then_some(message)
 }
 
-/// The texts between the parentheses with which the tokens begin, but for those in `tr!`.
+/// Returns the string literals inside the parentheses at the start of `tokens`, except those in
+/// `tr!`.
 fn in_parentheses(tokens: &[Token]) -> Vec<&str> {
     let (mut texts, mut depth) = (Vec::new(), 0);
     for (at, token) in tokens.iter().enumerate() {
@@ -321,12 +326,12 @@ fn in_parentheses(tokens: &[Token]) -> Vec<&str> {
     texts
 }
 
-/// What stands between the values of a text.
+/// Returns the literal parts between a text's placeholders.
 fn literals(text: &str) -> impl Iterator<Item = &str> {
     text.split(['{', '}']).step_by(2)
 }
 
-/// The sources that write texts which are received, by path.
+/// Returns the path and tokens of each source whose texts are translated on receipt.
 fn written(root: &Path) -> Vec<(String, Vec<Token>)> {
     let mut all = BTreeMap::new();
     WRITES.iter().for_each(|folder| sources(&root.join(folder), &mut all));
@@ -334,7 +339,7 @@ fn written(root: &Path) -> Vec<(String, Vec<Token>)> {
     by_hand.map(|(path, source)| (path, tokens(&source))).collect()
 }
 
-/// The texts that a source shows in the language of the reader.
+/// Returns the texts that a source displays in the user's language.
 fn shown(path: &str, tokens: &[Token]) -> Vec<String> {
     if path.ends_with(TEMPLATES) {
         return listed(tokens);
@@ -351,7 +356,7 @@ fn shown(path: &str, tokens: &[Token]) -> Vec<String> {
         let is_opened = after(1) == Some(&Token::Sign('(')) && !is_defined;
         match word.as_str() {
             "tr" => shown.extend(marked(&tokens[at..]).cloned()),
-            // `one_of(count, "agent", "agents")`: the message is that of `{count} agents`.
+            // `one_of(count, "agent", "agents")` uses the message of `{count} agents`.
             "one_of" if is_opened => {
                 let texts = tokens[at..].iter().filter_map(|token| match token {
                     Token::Text(text) => Some(text),
@@ -401,7 +406,7 @@ fn every_text_is_translated() {
                 insert(&mut texts, text.clone(), &path);
             }
             let Token::Text(text) = token else { continue };
-            // What stands before or behind other words is found by itself.
+            // A prefix or suffix of a text is also looked up on its own.
             let ends = text.match_indices([':', ';']);
             let parts = ends.flat_map(|(at, _)| [text.get(..at), text.get(at + 2..)]).flatten();
             literals.extend(parts.chain([text.as_str()]).map(id));
@@ -417,7 +422,7 @@ fn every_text_is_translated() {
 }
 
 #[test]
-fn no_sentence_for_people_is_only_english() {
+fn no_user_facing_sentence_is_untranslated() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let mut all = BTreeMap::new();
     SOURCES.iter().for_each(|folder| sources(&root.join(folder), &mut all));
@@ -442,7 +447,7 @@ fn no_sentence_for_people_is_only_english() {
 }
 
 #[test]
-fn every_text_of_the_pages_is_translated() {
+fn every_web_app_text_is_translated() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let mut texts = Texts::new();
     for entry in fs::read_dir(root.join(PAGES)).expect("a folder") {
@@ -469,13 +474,13 @@ fn every_text_of_the_pages_is_translated() {
 }
 
 #[test]
-fn what_pages_and_the_console_both_say_is_translated_alike() {
+fn web_app_and_console_translate_shared_texts_alike() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     for language in ["uk", "ru"] {
         let file = root.join("language/texts").join(language).join(PAGES_FILE);
         let pages = messages_of(&fs::read_to_string(file).expect("a text"));
         let console = messages(&root, language);
-        // Single words agree with what they are about.
+        // Short texts may be inflected differently depending on context.
         let plans = pages.iter().filter(|(id, _)| id.split('-').count() > 3);
         let both: Vec<_> = plans.filter(|(id, _)| console.contains_key(*id)).collect();
         assert!(both.len() > 10, "plans are the same: {both:?}");
@@ -486,7 +491,7 @@ fn what_pages_and_the_console_both_say_is_translated_alike() {
 }
 
 #[test]
-fn texts_of_pages_are_found() {
+fn web_app_texts_are_extracted() {
     let script =
         "`t('no')` split('no') x.t('no') t(name) t('a {b}', {b})\n t(\n 'one', 'many', {n})";
     assert_eq!(in_script(script), ["a {b}", "many"]);
@@ -495,7 +500,7 @@ fn texts_of_pages_are_found() {
 }
 
 #[test]
-fn sentences_without_a_mark_are_found() {
+fn unmarked_sentences_are_found() {
     let source =
         "Failure { what: \"it is late\", why: format!(\"{a} is {b}\"), remedy: tr!(\"go on\") }
         Err(\"code\"); say(&format!(\"{a}: {b}\")); other(\"a name\");
@@ -514,7 +519,7 @@ fn sentences_without_a_mark_are_found() {
 }
 
 #[test]
-fn refusals_and_errors_are_translated_when_they_are_received() {
+fn rejections_and_errors_are_translated_on_receipt() {
     for (path, tokens) in written(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..")) {
         let has_errors = ERRORS.iter().any(|file| path.ends_with(file));
         let is_centre = ["apply/", "config/", "text.rs"]
@@ -526,7 +531,7 @@ fn refusals_and_errors_are_translated_when_they_are_received() {
             };
             let is_read = match word.as_str() {
                 "error" => has_errors,
-                // Single words are kinds of things.
+                // Single words are object kinds.
                 word => is_centre && SAYS.contains(&word) && text.contains(' '),
             };
             let has_words = literals(text).any(|part| part.contains(char::is_alphabetic));
@@ -540,7 +545,7 @@ fn refusals_and_errors_are_translated_when_they_are_received() {
 }
 
 #[test]
-fn errors_of_the_daemon_are_translated_when_they_are_printed() {
+fn daemon_errors_are_translated_when_printed() {
     let is_seen = |path: &str| {
         path.contains("node/src/") && !UNSEEN.iter().any(|unseen| path.contains(unseen))
     };
@@ -558,7 +563,7 @@ fn errors_of_the_daemon_are_translated_when_they_are_printed() {
         };
         for at in (0..tokens.len()).filter(|at| explains(*at)) {
             for text in in_parentheses(&tokens[at + 1..]) {
-                // Single words are codes, and the places of values.
+                // Single words are codes or placeholders.
                 let is_sentence = literals(text)
                     .any(|part| part.trim_matches(|c: char| !c.is_alphanumeric()).contains(' '));
                 if !is_sentence || UNPRINTED.contains(&text) {
@@ -573,7 +578,7 @@ fn errors_of_the_daemon_are_translated_when_they_are_printed() {
 }
 
 #[test]
-fn every_template_stands_in_the_sources() {
+fn every_template_occurs_in_sources() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let all = written(&root).into_iter().flat_map(|(_, tokens)| tokens);
     let texts = all.filter_map(|token| match token {
@@ -582,7 +587,7 @@ fn every_template_stands_in_the_sources() {
     });
     let texts = texts.collect::<Vec<_>>().join("\n");
     let templates = fs::read_to_string(root.join(TEMPLATES)).expect("a source");
-    // Those of others are the last.
+    // Third-party templates come last.
     let ours = templates.split("const SYSTEM").next().expect("a part");
     for template in listed(&tokens(ours)) {
         for part in literals(&template) {
@@ -593,7 +598,7 @@ fn every_template_stands_in_the_sources() {
 }
 
 #[test]
-fn a_source_is_read_as_the_compiler_reads_it() {
+fn tokeniser_matches_rust_lexing() {
     let text = |text: &str| Token::Text(text.into());
     let source = "f('\"', \"a \\\"b\\\" \\\n    c\") // \"no\"\n/// Does it,\n/// and more.\n///\n/// Long.\nfn x<'a>() {}";
     let found = tokens(source);

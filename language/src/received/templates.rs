@@ -1,15 +1,16 @@
-//! Texts with values that have neither a code nor values beside them, by origin. Texts without values are found as they stand.
+//! Templates of messages that arrive without a code or separate values, grouped by origin. Messages
+//! without values are looked up directly.
 
-/// All templates but those of refusals and alarms, which `acd` has. The first one that fits counts: a longer text stands
-/// before one that would take a part of it for a value.
+/// All templates except those of rejections and alarms, which are in `acd`. The first match wins,
+/// so a longer template must precede any template that would capture part of it as a value.
 pub(super) const ALL: [&[&str]; 7] = [EARLIER, REFUSED, DRILLS, NODES, CLIENT, SYSTEM, DISKS];
 
-/// What the values of a refusal say, if they are sentences: `queue billing`.
+/// Phrases that occur as values of rejections, such as `queue billing`.
 const REFUSED: &[&str] = &[
     "there is no {file}: the folder is empty, wiped, or not mounted",
     "there is no entry {expected}; the next one is {found}",
     "there is no {path} here",
-    // Also a refusal, but another one has any state in this place.
+    // This is also a rejection, but must precede the one that accepts any state in this position.
     "contact {contact} is over. If this repeats a request, all is done; if the customer wants something again, put that in \
      under another id",
     "queue {queue}",
@@ -27,9 +28,9 @@ const REFUSED: &[&str] = &[
     "format version {version}; this program knows version {known}",
 ];
 
-/// Results of drills, which are in their records, and the losses that a cluster survives.
+/// Drill results, as stored in their records, and descriptions of a cluster's fault tolerance.
 const DRILLS: &[&str] = &[
-    // Why a drill was not as expected.
+    // Why a drill did not go as expected.
     "aborted by {by}: {why}",
     "nobody noticed that {site} was cut off",
     "{site} came back before it counted as lost",
@@ -45,14 +46,14 @@ const DRILLS: &[&str] = &[
     "{count} contacts of {site} lost their agent or front end for good",
     "{site} did not serve its own callers meanwhile",
     "{site} has not handed back all that it did alone",
-    // Why a drill is aborted.
+    // Why a drill was aborted.
     "in {queue} somebody has been waiting for {wait} s, {most} s are allowed",
     "{answered} of {offered} were answered in target, {percent} % are demanded",
     "the quorum is at risk: voter {node} does not answer",
     "another city is not in service: {site} is {state}",
     "drill {drill} goes on: this node is lost on purpose, for another {seconds} s at most; ask one \
      of another city",
-    // Which losses a cluster survives.
+    // Fault tolerance of a cluster.
     "all voters are at {site}: when it is lost, nothing goes on until it is back. Voters at three \
      places make the loss of any one survivable; a witness will do at one of them",
     "automatic failover between {a} and {b} is impossible: whichever of them is left cannot tell a \
@@ -61,27 +62,27 @@ const DRILLS: &[&str] = &[
     "without {site} there is no majority: nothing goes on until it is back",
 ];
 
-/// Answers of nodes.
+/// Responses from nodes.
 const NODES: &[&str] = &[
-    // Why a node does not take the lead.
+    // Why a node cannot become leader.
     "node {node} has no vote",
     "node {node} does not answer",
     "the clock of node {node} is wrong, or not known",
     "node {node} is {count} entries behind",
     "node {node} is at {site}, which is {state}",
     "node {node} is at no site yet",
-    // Why a node begins no island.
+    // Why a node does not start an island.
     "{site} would serve nobody: `island` is not set for it",
     "{by} has ended the last island, and no majority was heard since",
     "node {node} has an island already",
-    // Why an upgrade is not finished.
+    // Why an upgrade cannot be finalised.
     "no program here knows version {version} of the rules",
     "version {version} of the rules waits for: {why}",
     "node {node} ({site}) was not heard of yet",
     "node {node} ({site}) was not heard of for {seconds} s",
     "node {node} ({site}) knows version {version}",
     "node {node} ({site}) runs {program}, which knows version {version}",
-    // Why a command was not carried out, or may not have been.
+    // Why a command was not, or may not have been, applied.
     "nothing was done: {why}",
     "the customer is erased only in part: {why}",
     "no answer in {within}",
@@ -90,10 +91,10 @@ const NODES: &[&str] = &[
     "the connection to {address} is lost: {error}",
     "a command has at most {max} bytes",
     "carried out, with a reply that {what}",
-    // A node that ends, is behind, or has too much to do.
+    // A node that is shutting down, lagging or overloaded.
     "this node tells {max} boards already; ask another one",
     "{max} streams wait to be opened on this node; try another, or again in some seconds",
-    // Whom a node does not let in.
+    // Authentication and authorisation failures.
     "{why}, or this node has not heard of it yet",
     "node {node} was removed from the cluster",
     "{path} takes {roles}; {principal} has {what}",
@@ -150,7 +151,7 @@ const NODES: &[&str] = &[
     "log entry {index} cannot be read: {why}. Install the program that wrote it",
 ];
 
-/// Messages of the client about nodes, and about files on this machine.
+/// Client errors about nodes and local files.
 const CLIENT: &[&str] = &[
     // Calls to a cluster.
     "{text} is no HOST:PORT",
@@ -173,9 +174,9 @@ const CLIENT: &[&str] = &[
     "line {line}",
 ];
 
-/// Errors of a node's disk. Nodes tell them to others, and write them into logs and the reports of `node check`.
+/// A node's storage errors, which appear in responses, logs and the output of `node check`.
 const DISKS: &[&str] = &[
-    // The data folder.
+    // The data directory.
     "cannot {kind} {file}: {error}",
     "versions {first} to {last}",
     "version {only}",
@@ -186,12 +187,12 @@ const DISKS: &[&str] = &[
      {covered}",
     "the index in {file} failed: {what}",
     "this node is indexing its records, {segments} files are left",
-    // What is damaged.
+    // Corruption.
     "there must be the entries {first} to {last}, there are {from} to {to}; a file of the log is \
      missing",
     "it was durable up to byte {marked}; what came after is gone",
     "it has {bytes} bytes behind its head, must have {length}",
-    // Whose a file is.
+    // Files that belong to another node or cluster.
     "it says cluster {cluster}, node.identity {other}",
     "it says node {node}, node.toml {other}",
     "it says site {site}, node.toml {other}",
@@ -199,13 +200,14 @@ const DISKS: &[&str] = &[
     "it is of another disk of node {node} than {file} names",
     "it is of node {node} of cluster {cluster}, node.identity is {principal}'s of cluster {other}",
     "authority.pem is of cluster {cluster}",
-    // What else `check` finds.
+    // Other findings of `check`.
     "at entry {index}: {why}",
     "the log is purged beyond what the snapshots have: they end at {what}",
     "entry {index}",
     "the snapshot ends at entry {end}, the records of entries {from} to {to} are not here",
     "it is good for {count} more days",
-    // Texts that begin with a name. Any words could be that name, so longer texts stand before these.
+    // Templates that start with a placeholder. It can match any text, so longer templates must come
+    // first.
     "{file} was written by a newer program, version {version}; this one knows {what}",
     "{file} was written by an older program, version {version}; this one knows {what}",
     "{file} is there already: the folder belongs to a node",
@@ -218,7 +220,8 @@ const DISKS: &[&str] = &[
     "{what} is no place to go on from",
 ];
 
-/// Messages of libraries and of the system. No source of ours has them, so those without values stand here, too.
+/// Messages from libraries and the OS. These are not in our sources, so those without values are
+/// listed too.
 const SYSTEM: &[&str] = &[
     "transport error",
     "tcp connect error",
@@ -253,7 +256,7 @@ const SYSTEM: &[&str] = &[
     "subcommand '{name}' exists; to use it, remove the '--' before it",
 ];
 
-/// Alarms in events and states of earlier releases.
+/// Alarm texts in the events and states of earlier releases.
 const EARLIER: &[&str] = &[
     "{site} is lost: no offers there, its agents are unreachable",
     "no node of {site} answers: its agents get no new offers",
