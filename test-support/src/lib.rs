@@ -1,4 +1,4 @@
-//! What tests of several crates share.
+//! Test utilities shared by several crates.
 
 mod ports;
 mod runs;
@@ -27,32 +27,36 @@ pub use watched::watch;
 /// 2026-11-23 at 08:00 UTC, in milliseconds since 1970.
 pub const MORNING: u64 = 1_795_420_800_000;
 
+/// Parses a principal id.
+///
 /// # Panics
 ///
-/// If it is no proper id.
+/// Panics if `id` is invalid.
 pub fn principal(id: &str) -> PrincipalId {
     PrincipalId::new(id).expect("a proper id")
 }
 
+/// Parses a label.
+///
 /// # Panics
 ///
-/// If it is no proper text.
+/// Panics if `text` is invalid.
 pub fn label(text: &str) -> Label {
     Label::new(text).expect("a proper text")
 }
 
-/// Exponential backoff for tests that start a program each time they look whether something has happened: waits a quarter
-/// of the time since they began to look, at least 0.1 s and at most 1 s.
+/// Sleeps with exponential backoff, for tests that start a process on each poll. The delay is a
+/// quarter of the time since `begun`, clamped to 0.1–1 s.
 pub fn back_off(begun: Instant) {
     let pause = begun.elapsed() / 4;
     thread::sleep(pause.clamp(Duration::from_millis(100), Duration::from_secs(1)));
 }
 
-/// Where things are kept that take long to get, for all copies of this workspace on a machine.
+/// Returns the cache directory for expensive artefacts, shared by all checkouts on this machine.
 ///
 /// # Panics
 ///
-/// If there is no home folder.
+/// Panics if there is no home directory.
 pub fn cache() -> PathBuf {
     let cache = env::var_os("XDG_CACHE_HOME")
         .map(PathBuf::from)
@@ -60,35 +64,38 @@ pub fn cache() -> PathBuf {
     cache.join("quorumcall")
 }
 
-/// Says that a test checks nothing on this machine, and why. In CI it fails instead.
+/// Reports that the current test is skipped, and why.
 ///
 /// # Panics
 ///
-/// If the variable `CI` is set: `.ci/run` installs every program that tests need.
+/// Panics if `CI` is set, because `.ci/run` installs every program that tests need.
 pub fn skip(why: impl Display) {
     assert!(env::var_os("CI").is_none(), "no test may be skipped in CI: {why}");
     skip_in_ci_too(why);
 }
 
-/// Says that a test checks nothing, and why, also in CI: nobody provides what it needs today.
+/// Reports that the current test is skipped, even in CI, because its prerequisite is not available
+/// anywhere.
 pub fn skip_in_ci_too(why: impl Display) {
     let thread = thread::current();
-    // The main thread runs the tests if there is only one at a time.
+    // With a single test thread, tests run on the main thread.
     let test = thread.name().filter(|name| *name != "main").unwrap_or("a test");
-    // The test harness hides what `eprintln!` prints in tests that pass, but not this. It fails only if standard error
-    // is closed.
+    // Write directly, because the harness captures `eprintln!` in passing tests. This fails only if
+    // stderr is closed.
     let _ = writeln!(io::stderr(), "skipped: {test}: {why}");
 }
 
-/// A made-up call log: three days of a small bank with eight agents.
+/// A synthetic call log: three days at a small bank with eight agents.
 pub const CALL_LOG: &str = include_str!("../calls.tsv");
 
-/// A call log for tests of what holds for every one. `QUORUMCALL_CALLS` names the one to try, in any
-/// form that `quorumcall replay` reads; without it, this is [`CALL_LOG`].
+/// Returns a call log for tests of properties that hold for any log.
+///
+/// `QUORUMCALL_CALLS` may name a file in any format that `quorumcall replay` reads. The default is
+/// [`CALL_LOG`].
 ///
 /// # Panics
 ///
-/// If the file that the variable names cannot be read.
+/// Panics if that file cannot be read.
 pub fn any_call_log() -> Vec<u8> {
     match env::var_os("QUORUMCALL_CALLS") {
         Some(path) => fs::read(path).expect("the file that QUORUMCALL_CALLS names"),
@@ -117,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_is_skipped_says_so_although_it_passes_and_fails_in_ci() {
+    fn skipped_test_prints_notice_and_fails_in_ci() {
         let skipped = run(None);
         let said = String::from_utf8_lossy(&skipped.stderr);
         let line = "skipped: tests::what_needs_a_program: there is no such program\n";

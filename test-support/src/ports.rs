@@ -1,4 +1,4 @@
-//! Ports for programs that tests start.
+//! Port allocation for processes started by tests.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -8,21 +8,21 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use socket2::{Domain, Socket, Type};
 
-/// Ports below those that Linux gives to outgoing connections.
+/// Ports below Linux's ephemeral range.
 const PORTS: Range<u16> = 20_000..32_768;
 
-/// An address of this host at which nobody listens. No connection takes it before its program
-/// starts, or while that is down.
+/// Returns a free address on `host`. The port is outside the ephemeral range, so no outgoing
+/// connection takes it while its server is not running.
 ///
 /// # Panics
 ///
-/// If all ports are taken.
+/// Panics if all ports are taken.
 pub fn address(host: Ipv4Addr) -> SocketAddr {
-    /// No test gets the port of another one.
+    /// Ensures that no two tests get the same port.
     static GIVEN: AtomicUsize = AtomicUsize::new(0);
 
     let free = (0..PORTS.len()).find_map(|_| {
-        // Programs that run at the same time begin far from each other.
+        // Concurrent test processes start at widely separated ports.
         let number = process::id() as usize * 101 + GIVEN.fetch_add(1, Ordering::Relaxed);
         let port = PORTS.start + (number % PORTS.len()) as u16;
         let address = SocketAddr::from((host, port));
@@ -31,13 +31,12 @@ pub fn address(host: Ipv4Addr) -> SocketAddr {
     free.expect("a free port")
 }
 
-/// Binds a socket to an address for a moment, without listening. Fails if anybody else has one
-/// there.
+/// Briefly binds a socket to `address` without listening. Fails if the address is in use.
 fn try_out(address: SocketAddr) -> io::Result<()> {
     let socket = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
     socket.bind(&address.into())?;
-    // A process that another thread starts just then has a copy of the socket until its program
-    // begins. Linux lets somebody listen beside a socket that does not, if both allow it.
+    // A process forked concurrently by another thread holds a copy of the socket until it execs.
+    // Linux allows listening alongside a non-listening socket if both set `SO_REUSEADDR`.
     socket.set_reuse_address(true)
 }
 
@@ -48,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_gets_a_port_that_somebody_else_has_or_will_have() {
+    fn allocated_ports_are_distinct_and_free() {
         let host = Ipv4Addr::LOCALHOST;
         let first = address(host);
         let _taken = TcpListener::bind(first).expect("it is free");

@@ -1,39 +1,41 @@
-//! Several runs of the tests on one machine at the same time: each has folders of its own, and waits for what there is
-//! only once.
+//! Support for concurrent test runs on one machine: per-run directories, and locks for machine-wide
+//! resources.
 
 use std::env;
 use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-/// The locks of this run's folders. The system releases them when the process ends.
+/// The locks on this run's directories. The OS releases them when the process exits.
 static FOLDERS: Mutex<Vec<File>> = Mutex::new(Vec::new());
 
-/// Waits until no other run uses something that a machine has only once, such as a fixed address. It is this run's until
-/// the file is dropped.
+/// Waits for exclusive use of a machine-wide resource, such as a fixed address. The lock is held
+/// until the returned file is dropped.
 ///
 /// # Panics
 ///
-/// If there can be no lock among the system's temporary files.
+/// Panics if the lock file cannot be created in the temporary directory.
 #[must_use]
 pub fn claim(what: &str) -> File {
     let path = env::temp_dir().join(format!("quorumcall-tests-{what}.lock"));
-    // Linux lets nobody create another user's file again in a folder for all.
+    // Linux forbids opening another user's file with `O_CREAT` in a world-writable directory.
     let file = File::open(&path).or_else(|_| File::create(&path)).expect("a file for the lock");
     file.lock().expect("a lock");
     file
 }
 
-/// An empty folder that no other run uses. It stays when this run is over, until the next one needs it. `within` is
-/// `env!("CARGO_TARGET_TMPDIR")`, which the runs of a checkout share.
+/// Returns an empty directory that no other run uses. It is kept after the run, until the next run
+/// reuses it.
+///
+/// `within` should be `env!("CARGO_TARGET_TMPDIR")`, which all runs of a checkout share.
 ///
 /// # Panics
 ///
-/// If the folder cannot be made.
+/// Panics if the directory cannot be created.
 pub fn folder(within: &str, name: &str) -> PathBuf {
     let mut runs = 1;
     loop {
-        // No folder's path is the beginning of another one's: tests look for processes by it.
+        // No directory's path may be a prefix of another's, because tests find processes by path.
         let within = match runs {
             1 => Path::new(within).to_owned(),
             run => Path::new(within).join(run.to_string()),
@@ -44,7 +46,7 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
             Ok(()) => {
                 FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).push(lock);
                 let folder = within.join(name);
-                // Of a run before.
+                // Remove leftovers from an earlier run.
                 let _ = fs::remove_dir_all(&folder);
                 fs::create_dir_all(&folder).expect("it is writable");
                 return folder;
@@ -55,11 +57,11 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
     }
 }
 
-/// A file with this content, in a [`folder`] of its own.
+/// Creates a file with the given content in its own [`folder`].
 ///
 /// # Panics
 ///
-/// If it cannot be written.
+/// Panics if the file cannot be written.
 pub fn file(within: &str, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
     let path = folder(within, &format!("{name}-alone")).join(name);
     fs::write(&path, content).expect("it is writable");
@@ -71,10 +73,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_run_has_another_folder_and_waits_for_what_there_is_once() {
+    fn concurrent_runs_get_own_directories_and_exclusive_claims() {
         let base = env::temp_dir().join(format!("quorumcall-runs-{}", std::process::id()));
         let base = base.to_str().expect("UTF-8");
-        // Locks of one process exclude each other as those of two do.
+        // File locks exclude each other within one process just as between two.
         let (one, other) = (folder(base, "a"), folder(base, "a"));
         fs::write(one.join("mine"), "").expect("it is writable");
         assert_eq!(fs::read_dir(&other).expect("a folder").count(), 0);

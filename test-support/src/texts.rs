@@ -1,4 +1,4 @@
-//! Texts as people write them, for tests of what comes of any.
+//! Arbitrary user-written text, for property tests.
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -27,7 +27,7 @@ const ODD: [&str; 20] = [
     "+380441234567",
 ];
 
-/// Names, markup, quotes, control characters, formulas, and anything else.
+/// Generates a mix of names, markup, quotes, control characters, formulas and arbitrary characters.
 pub fn texts() -> impl Strategy<Value = String> {
     let any = vec(any::<char>(), 0..8).prop_map(|all| all.into_iter().collect::<String>());
     let part = prop_oneof![select(ODD.to_vec()).prop_map(str::to_owned), any];

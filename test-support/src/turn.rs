@@ -1,30 +1,30 @@
-//! A limit on the clusters of processes that the tests of one program run at once.
+//! Limits how many multi-process clusters the tests of one binary run concurrently.
 
 use std::sync::{Condvar, Mutex, PoisonError};
 
-/// What a small machine bears: so many quiet clusters, or half as many loaded ones.
+/// The capacity of a small machine: this many quiet clusters, or half as many loaded ones.
 const ROOM: usize = 4;
 
 static FREE: Mutex<usize> = Mutex::new(ROOM);
 static GIVEN_BACK: Condvar = Condvar::new();
 
-/// Room for a cluster, given back when it is dropped.
+/// A permit to run a cluster, released on drop.
 #[must_use]
 pub struct Turn(usize);
 
 impl Turn {
-    /// Waits until a cluster may run that is loaded, or whose times are measured.
+    /// Waits for a permit for a cluster that is under load or whose timing is measured.
     pub fn loaded() -> Self {
         Self::take(2)
     }
 
-    /// Waits until a cluster may run that mostly waits: for people, elections and disks.
+    /// Waits for a permit for a cluster that mostly waits for users, elections and disks.
     pub fn quiet() -> Self {
         Self::take(1)
     }
 
     fn take(room: usize) -> Self {
-        // A test that failed has ended its cluster all the same.
+        // Poisoning is harmless: a failed test has still stopped its cluster.
         let free = FREE.lock().unwrap_or_else(PoisonError::into_inner);
         let free = GIVEN_BACK.wait_while(free, |free| *free < room);
         *free.unwrap_or_else(PoisonError::into_inner) -= room;

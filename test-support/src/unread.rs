@@ -1,15 +1,15 @@
-//! Output that nobody reads.
+//! An output stream with a stalled reader.
 
 use std::io::Write;
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 
-/// A connection for the output of a program, as the journal has one, which is full of spaces. The program waits for room
-/// until somebody reads from the first end.
+/// Returns a socket pair, like a journald connection, whose buffer is already filled with spaces. A
+/// process writing to the second end blocks until the first end is read.
 ///
 /// # Panics
 ///
-/// If the system refuses it.
+/// Panics if the sockets cannot be created.
 pub fn unread() -> (UnixStream, OwnedFd) {
     let (reader, mut writer) = UnixStream::pair().expect("a connection");
     writer.set_nonblocking(true).expect("a connection");

@@ -1,4 +1,4 @@
-//! Programs that answer again and again.
+//! Waits for a line in the output of a long-running process.
 
 use std::io::{self, BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -6,24 +6,26 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// Ends with the test that has started it, however that ends.
+/// A child process that is killed on drop, however the test ends.
 struct Running(Child);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may have exited already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
 }
 
-/// Starts a program that prints an answer a line, such as `quorumcall … -o json --watch`, and ends
-/// it after the first answer that `look` accepts. This costs much less than a start for each
-/// answer. `what` describes the answer, for the panic.
+/// Runs a process that prints one result per line, such as `quorumcall … -o json --watch`, until
+/// `look` accepts a line.
+///
+/// This is much cheaper than starting a process for each poll. `what` describes the expected line
+/// in the panic message.
 ///
 /// # Panics
 ///
-/// If no such answer comes in time, or the program ends before.
+/// Panics if no line is accepted within `patience`, or the process exits first.
 pub fn watch<T>(
     what: &str,
     mut program: Command,
@@ -34,12 +36,13 @@ pub fn watch<T>(
     let errors = output.try_clone().expect("a second handle");
     let started = program.stdin(Stdio::null()).stdout(output).stderr(errors).spawn();
     let _running = Running(started.expect("the program starts"));
-    // This has handles, too, with which the answers would not end when the program does.
+    // The `Command` also holds the pipe's write end, which would prevent EOF when the process
+    // exits.
     drop(program);
     let (sender, lines) = mpsc::channel();
     thread::spawn(move || {
         let mut said = BufReader::new(answers).lines().map_while(Result::ok);
-        // Nobody may want more of them.
+        // Stop once the receiver is dropped.
         while said.next().is_some_and(|line| sender.send(line).is_ok()) {}
     });
     let begun = Instant::now();
@@ -66,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_good_answer_ends_a_program_and_its_own_end_comes_at_once() {
+    fn watch_stops_at_first_match_or_process_exit() {
         let patience = Duration::from_secs(60);
         let counts = "for n in 1 2 3; do echo $n; done; exec sleep 60";
         let two = |line: &str| (line == "2").then(|| line.to_owned());
