@@ -34,7 +34,7 @@ pub(super) fn changes<'a>(shown: &Buffer, next: &'a Buffer) -> Vec<(u16, u16, &'
     for (x, y, cell) in covered.into_iter().chain(changed) {
         if let Some((last_x, last_y, last)) = all.last().copied() {
             let gap = last_x + 1..x;
-            // A wide character takes the cell after it, too.
+            // A wide character also occupies the next cell.
             let is_near = last_y == y && gap.len() <= GAP_MAX && last.cell_width() == 1;
             let is_alike = |x: u16| {
                 let between = &next[(x, y)];
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_has_one_style_is_sent_together_with_what_little_is_between() {
+    fn changes_are_grouped_by_style_and_small_gaps_filled() {
         let bold = Style::new().add_modifier(Modifier::BOLD);
         let drawn = |level: &str, busy: &str| {
             let mut buffer = Buffer::empty(Rect::new(0, 0, 40, 10));
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_wide_character_covers_is_written_before_it_or_not_at_all() {
+    fn covered_cell_is_written_before_wide_character() {
         let drawn = |text: &str| {
             let mut buffer = Buffer::empty(Rect::new(0, 0, 40, 1));
             buffer.set_string(0, 0, text, Style::new());

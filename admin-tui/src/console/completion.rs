@@ -1,4 +1,5 @@
-//! Names for the command line being typed: boards have cities, queues, nodes and alarms, and nodes are asked for agents.
+//! Completion of object names on the command line. Sites, queues, nodes and alarms come from the
+//! dashboard snapshot; agents are queried from a node.
 
 use client::{Client, ClientError};
 use language::received;
@@ -8,24 +9,24 @@ use super::model::{Entry, Model};
 use super::typed;
 use super::update::Effect;
 
-/// The value that stands for an agent in the help of the command line.
+/// The value name of agent arguments in the CLI's help.
 const AGENT: &str = "AGENT";
-/// Agents that are read: as many as are suggested.
+/// The number of agents to fetch, which is the number of suggestions shown.
 const AGENTS: u32 = 8;
 
-/// Agents whose ids follow a text.
+/// The agents suggested for the word being typed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Completion {
-    /// The text of the last question. None: there was none.
+    /// The prefix of the last query, if any.
     asked: Option<String>,
-    /// Whether the answer is on its way.
+    /// Whether a query is in flight.
     is_awaited: bool,
-    /// Ids and names.
+    /// The agents' ids and names.
     agents: Vec<(String, String)>,
 }
 
 impl Completion {
-    /// Whether nodes must be asked for the agents after this text. If so, the question is under way from now on.
+    /// Returns whether a query for `text` is needed and, if so, marks it as in flight.
     fn begin(&mut self, text: &str) -> bool {
         let is_due = !self.is_awaited && self.asked.as_deref() != Some(text);
         if is_due {
@@ -34,13 +35,13 @@ impl Completion {
         is_due
     }
 
-    /// Takes the answer, which is empty if no node gave one.
+    /// Stores the result of a query, which is empty if no node responded.
     pub(crate) fn take(&mut self, agents: Vec<(String, String)>) {
         (self.agents, self.is_awaited) = (agents, false);
     }
 }
 
-/// The objects that a value of the command line can name, each with a few words about it.
+/// Returns the candidates for an argument with this value name, each with a short description.
 pub(crate) fn objects(model: &Model, value: &str) -> Vec<(String, String)> {
     let Some(board) = model.latest() else { return Vec::new() };
     match value {
@@ -58,7 +59,7 @@ pub(crate) fn objects(model: &Model, value: &str) -> Vec<(String, String)> {
     }
 }
 
-/// Asks for the agents whom the word being typed may name.
+/// Requests the agents that may complete the word being typed.
 pub(super) fn ask(model: &mut Model, effects: &mut Vec<Effect>) {
     let Some(Entry::Line(typing, _)) = &model.entry else { return };
     let Some((value, begun)) = typed::awaited(typing.before()) else { return };
@@ -68,7 +69,7 @@ pub(super) fn ask(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Reads the agents whose ids follow a text: first those that begin with it.
+/// Reads the agents whose ids sort after `text`, so that those with this prefix come first.
 pub(super) async fn read(
     client: &Client,
     text: &str,

@@ -1,5 +1,5 @@
-//! The console of the demonstration. `K` loses a city, `C` cuts it off, and what becomes of its callers is told above the
-//! phases of the loss, which open by themselves.
+//! The demo console. `K` kills a site and `C` partitions it; the failover view then opens
+//! automatically, with a narration of what happens to the site's callers.
 
 use std::time::Duration;
 
@@ -12,54 +12,54 @@ use super::navigation::{go, open};
 use super::update::{Effect, Message};
 use super::views::View;
 
-/// Time without the loss of a city after which the console offers one.
+/// How long after the last failure the console suggests another.
 const OFFERS_AFTER: Duration = Duration::from_secs(20);
-/// A loss that began so long before the present one is another one.
+/// A loss that began this much earlier than the current one is a different loss.
 const ANOTHER_MS: u64 = 10_000;
 
-/// What can happen to a city.
+/// A fault that the demo can inject into a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mishap {
-    /// Its nodes are killed.
+    /// The site's nodes are killed.
     Killed,
-    /// It is cut off from the others, and serves its own callers.
+    /// The site is partitioned and enters island mode.
     CutOff,
 }
 
-/// What becomes of the callers when a city is lost.
+/// The narration of what happens to callers when a site is lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Story {
-    /// Each loss has the next number.
+    /// The sequence number of the loss.
     pub number: u64,
-    /// The lost city.
+    /// The lost site.
     pub site: String,
-    /// One sentence. It changes with what is known.
+    /// A single sentence, updated as the failover progresses.
     pub words: String,
-    /// Whether the city is in service again.
+    /// Whether the site is back in service.
     pub is_over: bool,
 }
 
-/// What the demonstration gives its console.
+/// The channels between the demo and its console.
 #[derive(Clone, Debug)]
 pub struct Demonstration {
-    /// Loses a city for each message, one after the other.
+    /// Injects one fault per message, sequentially.
     pub lose: mpsc::UnboundedSender<Mishap>,
     pub story: watch::Receiver<Option<Story>>,
 }
 
-/// The demonstration in a session.
+/// A session's demo state.
 #[derive(Debug, Default)]
 pub(crate) struct Spectacle {
     story: Option<Story>,
-    /// Log time at which the story began.
+    /// The log time at which the narration began.
     began_ms: u64,
-    /// Time from which on nothing is lost.
+    /// The session time of the last narration update.
     calm: Duration,
-    /// Whether a loss was offered since then.
+    /// Whether a failure has been suggested since `calm`.
     is_offered: bool,
 }
 
-/// Sends each change of the story to the session.
+/// Forwards each narration update to the session.
 pub(super) async fn follow(mut story: watch::Receiver<Option<Story>>, told: mpsc::Sender<Message>) {
     while story.changed().await.is_ok() {
         let now = story.borrow_and_update().clone();
@@ -71,7 +71,8 @@ pub(super) async fn follow(mut story: watch::Receiver<Option<Story>>, told: mpsc
     }
 }
 
-/// Takes the story as it goes on. A new one opens the phases of its loss, unless the user is typing or is asked something.
+/// Applies a narration update. A new loss opens its failover view, unless the user is typing or
+/// answering a prompt.
 pub(super) fn take(model: &mut Model, story: Story, effects: &mut Vec<Effect>) {
     let (now, now_ms) = (model.now, model.now_ms());
     let is_busy = model.entry.is_some() || !model.questions.is_empty();
@@ -81,7 +82,7 @@ pub(super) fn take(model: &mut Model, story: Story, effects: &mut Vec<Effect>) {
     (spectacle.story, spectacle.calm, spectacle.is_offered) = (Some(story), now, false);
     if is_new {
         spectacle.began_ms = now_ms;
-        // It said that this would come.
+        // Clear the notice that announced this failure.
         model.notice = None;
         if !is_busy {
             go(model, View::Wallboard, effects);
@@ -90,7 +91,7 @@ pub(super) fn take(model: &mut Model, story: Story, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Loses a city, unless one is still out.
+/// Injects a fault, unless a site is still out of service.
 pub(super) fn lose(model: &mut Model, mishap: Mishap, effects: &mut Vec<Effect>) {
     match out(model) {
         Some(site) => model.say(tr!("{site} is still out", site)),
@@ -104,7 +105,7 @@ pub(super) fn lose(model: &mut Model, mishap: Mishap, effects: &mut Vec<Effect>)
     }
 }
 
-/// A city that is not in service, for whatever reason: the cluster bears the loss of one.
+/// Returns a site that is out of service for any reason. The cluster tolerates only one.
 fn out(model: &Model) -> Option<String> {
     let story = model.demonstration.as_ref().and_then(|spectacle| spectacle.story.as_ref());
     let told = story.filter(|story| !story.is_over).map(|story| story.site.clone());
@@ -112,7 +113,7 @@ fn out(model: &Model) -> Option<String> {
     told.or_else(|| sites.find(|site| site.state != "active").map(|site| site.id.clone()))
 }
 
-/// Offers to lose a city on the first screen, once nothing has happened for a while.
+/// Suggests killing a site once the wallboard has been quiet for a while.
 pub(super) fn offer(model: &mut Model) {
     let is_free = model.notice.is_none() && model.entry.is_none() && model.questions.is_empty();
     let is_first = *model.view() == View::Wallboard && out(model).is_none();
@@ -125,15 +126,15 @@ pub(super) fn offer(model: &mut Model) {
     }
 }
 
-/// The story of the open loss.
+/// Returns the narration for the loss shown in the open view.
 pub(crate) fn told(model: &Model) -> Option<&Story> {
     let View::Failover(Loss::City(site)) = model.view() else { return None };
     let story = model.demonstration.as_ref()?.story.as_ref();
     story.filter(|story| story.site == *site)
 }
 
-/// Whether a course is that of an earlier loss than the one that is told. Nodes have the events of a loss only once there is
-/// a leader.
+/// Returns whether `course` belongs to an earlier loss than the one being narrated. Nodes have a
+/// loss's events only once there is a leader again.
 pub(super) fn is_outdated(model: &Model, course: &Course) -> bool {
     let began_ms = model.demonstration.as_ref().map_or(0, |spectacle| spectacle.began_ms);
     told(model).is_some() && course.began_ms + ANOTHER_MS < began_ms

@@ -1,12 +1,12 @@
-//! Numbers that are read from afar: many cells make a digit.
+//! Large digits made of block characters, readable from a distance.
 
 use super::theme::Look;
 
-/// Points of a digit: rows from the top, and columns.
+/// The height and width of a digit, in pixels.
 const ROWS: usize = 5;
 const COLUMNS: usize = 3;
 
-/// The points of each digit, a row a number. The bits are the columns.
+/// The bitmap of each digit: one number per row, one bit per column.
 const DIGITS: [[u8; ROWS]; 10] = [
     [0b111, 0b101, 0b101, 0b101, 0b111],
     [0b010, 0b110, 0b010, 0b010, 0b111],
@@ -19,14 +19,14 @@ const DIGITS: [[u8; ROWS]; 10] = [
     [0b111, 0b101, 0b111, 0b101, 0b111],
     [0b111, 0b101, 0b111, 0b001, 0b111],
 ];
-/// What stands where there is no number.
+/// The dash shown when there is no number.
 const NONE: [u8; ROWS] = [0, 0, 0b111, 0, 0];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Size {
-    /// A point is half a cell: digits are 3 cells wide and 3 lines high.
+    /// A pixel is half a cell: digits are 3 cells wide and 3 lines high.
     Small,
-    /// A point is two cells: digits are 6 cells wide and 5 lines high.
+    /// A pixel is two cells: digits are 6 cells wide and 5 lines high.
     Large,
 }
 
@@ -39,7 +39,7 @@ impl Size {
     }
 }
 
-/// The lines of a number, the top one first. None: a dash.
+/// Renders a number as lines, top first. `None` is rendered as a dash.
 pub(crate) fn digits(look: Look, number: Option<u64>, size: Size) -> Vec<String> {
     let digits: Vec<[u8; ROWS]> = match number {
         Some(number) => {
@@ -90,7 +90,7 @@ mod tests {
     use crate::console::theme::Theme;
 
     #[test]
-    fn a_number_has_a_form_for_each_size_and_terminal() {
+    fn digits_render_in_each_size_and_charset() {
         let look = Look { theme: Theme::Mono, unicode: true };
         assert_eq!(digits(look, Some(42), Size::Small), ["█ █ ▀▀█", "▀▀█ █▀▀", "  ▀ ▀▀▀"]);
         let plain = Look { unicode: false, ..look };

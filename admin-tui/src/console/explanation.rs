@@ -1,21 +1,22 @@
-//! What error codes mean, for lines such as `explain E-DISK`. The texts are those of `quorumcall explain`, in a crate
-//! above this one.
+//! Support for `explain E-DISK` and similar lines. The texts are those of `quorumcall explain`, in
+//! a crate that depends on this one.
 
 use std::sync::OnceLock;
 
-/// The word before the code.
+/// The command word.
 pub(super) const EXPLAIN: &str = "explain";
 
-/// The function that explains a code: the same for all sessions of this process.
+/// The process-wide function that explains a code.
 static EXPLAIN_BY: OnceLock<fn(&str) -> String> = OnceLock::new();
 
-/// Names the function that returns the text about an error code, or says that there is no such code.
+/// Registers the function that returns the explanation of an error code, or a message that the code
+/// is unknown.
 pub fn explain_by(explain: fn(&str) -> String) {
-    // Whoever names it again names the same one.
+    // Later calls register the same function, so they can be ignored.
     _ = EXPLAIN_BY.set(explain);
 }
 
-/// The text for a line. None: it explains no code.
+/// Returns the explanation if `line` is an `explain` command.
 pub(super) fn explained(line: &[String]) -> Option<String> {
     let [word, code] = line else { return None };
     let explain = EXPLAIN_BY.get().filter(|_| word == EXPLAIN)?;

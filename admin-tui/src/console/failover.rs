@@ -1,7 +1,7 @@
-//! The course of a drill or a failover: the time of each phase since the loss of a city.
+//! The phases of a drill or failover, with their times.
 //!
-//! The cluster itself records drills. For an unplanned loss and for a drain, the console derives the
-//! course from the events that nodes keep.
+//! The cluster records drills itself. For unplanned losses and drains, the console derives the
+//! phases from the nodes' event history.
 
 use client::labels::drilled_site;
 use client::{Client, ClientError};
@@ -19,55 +19,56 @@ use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::output::incomplete;
 
-/// Time before now that is searched for a loss.
+/// How far back to search for a loss.
 const LOOKED_BACK_MS: u64 = 24 * 3_600_000;
-/// A leader that began this close to the silence of a city began because of it.
+/// An election this close to a site's failure is attributed to that failure.
 const NEAR_MS: u64 = 10_000;
-/// Time after a failure that is searched for the first offer. If it came later, nobody had called.
+/// How long after a failure to search for the first offer. A later offer means only that there were
+/// no callers.
 const OFFER_WITHIN_MS: u64 = 60_000;
 /// Events per page.
 const PAGE: u32 = 1_000;
-/// Pages read for one answer.
+/// The maximum number of pages read per query.
 const PAGES_MAX: usize = 10;
 
-/// Stands for the last drill, whatever its number is.
+/// The drill id that selects the most recent drill.
 pub(crate) const LAST_DRILL: u64 = 0;
 
-/// A way in which a city goes out of service.
+/// An event that takes a site out of service.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Loss {
-    /// A drill, by its number.
+    /// The drill with this id.
     Drill(u64),
-    /// An unplanned loss, by the city.
+    /// An unplanned loss of this site.
     City(String),
-    /// A drain or a planned failover, by the city.
+    /// A drain or planned failover of this site.
     Drain(String),
 }
 
-/// The time of each phase, in ms of log time. None: not reached, or not reported by any node.
+/// The log time of each phase in milliseconds, or `None` if it was not reached or not reported.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Course {
     pub site: String,
-    /// The beginning of the failure. For an unplanned one, the last known moment before it. 0: the
-    /// beginning of a drain is unknown.
+    /// The start of the failure or, if unplanned, the last known moment before it. 0 if the start
+    /// of a drain is unknown.
     pub began_ms: u64,
-    /// The city went silent.
+    /// When the site became suspect.
     pub suspect_ms: Option<u64>,
-    /// The city counted as lost.
+    /// When the site was declared lost.
     pub lost_ms: Option<u64>,
-    /// The leader that began because of the loss. None: another city led.
+    /// The leader elected because of the loss. `None` if the leader was at another site.
     pub leader: Option<NewLeader>,
-    /// The first offer in another city.
+    /// The first offer at another site.
     pub offer_ms: Option<u64>,
-    /// The city was drained.
+    /// When the site finished draining.
     pub drained_ms: Option<u64>,
-    /// The city came back.
+    /// When the site became reachable again.
     pub returning_ms: Option<u64>,
-    /// The city was in service again.
+    /// When the site returned to service.
     pub active_ms: Option<u64>,
-    /// The cluster's record of the drill. None: the loss was unplanned.
+    /// The cluster's record of the drill. `None` if this is not a drill.
     pub drill: Option<stored::Drill>,
-    /// Findings of the drill report that were not as they should be.
+    /// The deviations listed in the drill report.
     pub deviations: Vec<String>,
 }
 
@@ -88,7 +89,7 @@ impl Course {
         }
     }
 
-    /// The last loss of a city, from events with the oldest first. None: there was no loss.
+    /// Derives a site's most recent loss from events in chronological order.
     fn of_events<'a>(site: &str, events: impl Iterator<Item = &'a api::PastEvent>) -> Option<Self> {
         let mut last: Option<Self> = None;
         let mut leader: Option<NewLeader> = None;
@@ -111,8 +112,8 @@ impl Course {
                     if matches!(state, "suspect" | "lost") && is_new {
                         let near = |leader: &NewLeader| at_ms <= leader.at_ms + NEAR_MS;
                         let leader = leader.clone().filter(near);
-                        // The new leader notes the silence. The failure began when the old leader
-                        // fell silent.
+                        // The new leader detects the failure, but it began when the old leader
+                        // stopped responding.
                         let unheard = leader
                             .as_ref()
                             .map(|leader| leader.at_ms.saturating_sub(leader.gap_ms));
@@ -122,7 +123,7 @@ impl Course {
                     }
                     let Some(loss) = &mut last else { continue };
                     if matches!(state, "suspect" | "lost") {
-                        // The city was back, and is gone again.
+                        // The site may have returned and failed again.
                         loss.returning_ms = None;
                     }
                     match state {
@@ -139,7 +140,7 @@ impl Course {
         last
     }
 
-    /// The last drain of a city, from events with the oldest first. None: there was none.
+    /// Derives a site's most recent drain from events in chronological order.
     fn of_drain<'a>(site: &str, events: impl Iterator<Item = &'a api::PastEvent>) -> Option<Self> {
         let mut last: Option<Self> = None;
         let mut leader: Option<NewLeader> = None;
@@ -154,7 +155,7 @@ impl Course {
                     let state = labels::site_state(changed.state.as_ref());
                     let is_new = last.as_ref().is_none_or(|drain| drain.active_ms.is_some());
                     if matches!(state, "draining" | "drained") && is_new {
-                        // The city gives up the lead just before.
+                        // Leadership leaves the site just before the drain.
                         let near = |leader: &NewLeader| at_ms <= leader.at_ms + NEAR_MS;
                         let leader = leader.clone().filter(near);
                         let began_ms = leader.as_ref().map_or(at_ms, |leader| leader.at_ms);
@@ -174,18 +175,18 @@ impl Course {
         last
     }
 
-    /// Whether nothing more has to be read.
+    /// Returns whether no further reads are needed.
     pub(crate) fn is_settled(&self) -> bool {
         self.is_over() || self.drained_ms.is_some()
     }
 
-    /// Whether the drill has ended. An unplanned loss never counts as over.
+    /// Returns whether the drill has ended. An unplanned loss never counts as over.
     pub(crate) fn is_over(&self) -> bool {
         self.drill.as_ref().is_some_and(|drill| drill.ended_ms.is_some())
     }
 }
 
-/// Reads the course so far from the cluster.
+/// Reads the phases so far from the cluster.
 pub(super) fn read(
     conversation: &Conversation,
     loss: &Loss,
@@ -207,7 +208,7 @@ pub(super) fn read(
         }
         Loss::Drain(site) => {
             let found = conversation.ask(|client| read_events(client, loss, site, now_ms))?;
-            // Boards know the rest.
+            // The dashboard snapshot supplies the rest.
             Ok(found.unwrap_or_else(|| Course { site: site.clone(), ..Course::default() }))
         }
         Loss::City(site) => {
@@ -232,13 +233,13 @@ async fn read_events(
 ) -> Result<Option<Course>, ClientError> {
     let mut request = api::ListEventsRequest {
         from_ms: now_ms.saturating_sub(LOOKED_BACK_MS),
-        // Includes events that happen during the reading.
+        // Include events that occur during the read.
         to_ms: now_ms + NEAR_MS,
         kinds: vec![Kind::Cluster.into()],
         size: PAGE,
         before: None,
     };
-    // Nodes send the latest event first.
+    // Nodes return the newest event first.
     let mut events: Vec<api::PastEvent> = Vec::new();
     let mut found = None;
     for _ in 0..PAGES_MAX {
@@ -249,7 +250,7 @@ async fn read_events(
             _ => Course::of_events(site, events.iter().rev()),
         };
         let oldest_ms = events.last().map_or(0, |event| event.at_ms);
-        // A leader that began because of the loss can be a little older.
+        // Read a little further back, since the election may precede the recorded loss.
         let is_whole = |loss: &Course| oldest_ms + NEAR_MS < loss.began_ms;
         request.before = page.next;
         if request.before.is_none() || found.as_ref().is_some_and(is_whole) {
@@ -263,9 +264,10 @@ async fn read_events(
     Ok(found)
 }
 
-/// The time of the first offer in another city. The search covers the first second after the
-/// failure, then the next two, and so on: contacts have many events, and the offer is nearly always
-/// in the first second.
+/// Finds the time of the first offer at another site.
+///
+/// The search window starts at one second and doubles, because contact events are numerous and the
+/// offer is almost always in the first second.
 async fn first_offer(
     client: &Client,
     site: &str,
@@ -291,12 +293,12 @@ async fn first_offer(
         };
         let mut first = None;
         for page in 0.. {
-            // The first offer is unknown then.
+            // Too many events: report the first offer as unknown.
             if page == PAGES_MAX {
                 return Ok(None);
             }
             let answer = client.events(&request).await?;
-            // Nodes send the latest event first.
+            // Nodes return the newest event first.
             first = answer.events.iter().rfind(is_offer).map(|event| event.at_ms).or(first);
             request.before = answer.next;
             if request.before.is_none() {
@@ -332,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn the_loss_of_the_leaders_city_begins_when_nobody_leads_any_more() {
+    fn leader_site_loss_begins_when_leadership_lapses() {
         let events = [
             at(1_000, leads(1, 300)),
             at(100_480, leads(3, 480)),
@@ -349,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_loss_counts_and_elections_long_before_do_not() {
+    fn latest_loss_ignores_earlier_elections() {
         let events = [
             at(1_000, site("lviv", State::Lost(Lost {}))),
             at(2_000, site("lviv", State::Active(Active {}))),
@@ -364,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drain_begins_when_the_lead_goes_and_ends_when_the_city_is_drained() {
+    fn drain_runs_from_leader_transfer_until_drained() {
         use stored::site_state::{Drained, Draining};
         let events = [
             at(1_000, site("kyiv", State::Drained(Drained {}))),

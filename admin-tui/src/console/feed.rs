@@ -1,12 +1,12 @@
-//! Follows one node for the screen, and changes to another when that node fails or hears no leader.
+//! Streams dashboard snapshots from one node, and fails over when that node fails or has no quorum.
 //!
 //! ```text
-//! wanted rows ─▶ ┌ follow node 1 ──▶ board, at most four times a second ─▶ session
-//!                │   it names other nodes? they are remembered
-//!                │   hears no leader for a while? another node is asked; if it does, it is followed
-//!                │   none of them does? the island is, if the city serves its own callers, until one does
-//!                │   silent, and another one is not? that is followed, and the screen says so
-//!                └ broken? the next node, at once; all of them? silence, with why
+//! wanted rows ─▶ ┌ follow node 1 ──▶ snapshot, at most four times a second ─▶ session
+//!                │   new nodes in the snapshot? remember them
+//!                │   no quorum for a while? probe another node, and follow it if it has one
+//!                │   no quorum anywhere? follow the site's island, if any, until quorum returns
+//!                │   unresponsive while another node responds? follow that node, with a notice
+//!                └ stream broken? try the next node at once; all failed? report the outage
 //! ```
 
 use std::time::Duration;
@@ -22,24 +22,27 @@ use tonic::transport::Channel;
 use super::nodes::Nodes;
 use super::update::Message;
 
-/// Time limit for a node's first answer and for each later one.
+/// The timeout for each snapshot, including the first.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
-/// A node sends an answer at least once a second.
+/// The maximum interval between a node's snapshots.
 const ANSWERS_EVERY: Duration = Duration::from_secs(1);
-/// Time after an answer, before the node is asked whether it is there: on a quiet day answers come once a second, and would be
-/// missed too late. The next answer is on its way by then only if it takes as long, over a slow line.
+/// How long after a snapshot to start probing the node's liveness. An idle cluster sends only one
+/// snapshot per second, which would detect a failure too late. Not used on links whose response
+/// time is this long.
 const QUIET_MAX: Duration = Duration::from_millis(500);
-/// The time by which an answer may be late, before the node is asked whether it is there. Over a slow line it takes longer.
+/// The minimum time by which a response may be late before the node is probed. Slow links get
+/// longer.
 const LATE_MAX: Duration = Duration::from_millis(200);
-/// Time without a leader after which another node is asked.
+/// How long to stay with a node that has no quorum before trying another.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// Pause when no node answers.
+/// The retry delay when no node responds.
 const PAUSE: Duration = Duration::from_millis(250);
-/// Pause when the nodes refuse this person. Somebody has to change that first.
+/// The retry delay when the nodes deny access, which takes an administrator to fix.
 const BARRED_PAUSE: Duration = Duration::from_secs(5);
 
-/// Sends boards to the session for as long as it listens. Returns the reason if no node will answer
-/// again: the log-in by SSH is over. `begun`: the beginning of the session.
+/// Sends snapshots to the session until it closes. `begun` is the start of the session.
+///
+/// Returns an error if no node will ever respond again because the SSH session has ended.
 pub(super) async fn follow(
     nodes: Nodes,
     begun: Instant,
@@ -48,15 +51,15 @@ pub(super) async fn follow(
 ) -> Option<ClientError> {
     let mut all = nodes.all();
     let mut at = 0;
-    // The other node to ask next whether it hears a leader.
+    // The next node to probe for a quorum.
     let mut further = 0;
     let mut failed = 0;
-    // The time that the last answer took which was asked for.
+    // The response time of the last request.
     let mut took = Duration::ZERO;
     loop {
         let node = &all[at % all.len()];
         let others: Vec<_> = (1..all.len()).map(|step| &all[(at + step) % all.len()]).collect();
-        // Over a line that makes all of them seem silent, the last one is waited for.
+        // On a link so slow that all nodes appear unresponsive, wait for the last one.
         let rivals: &[_] = if failed + 1 < all.len() { &others[..] } else { &[] };
         let source = Source { node, others: &others, rivals };
         let left =
@@ -126,23 +129,23 @@ pub(super) async fn follow(
     }
 }
 
-/// An endpoint, for people.
+/// Returns an endpoint's display name.
 fn named(endpoint: &str) -> &str {
     if endpoint == THIS_MACHINE { tr!("the node of this machine") } else { endpoint }
 }
 
-/// The node that is followed, and those that could be instead.
+/// The node being followed, and its alternatives.
 #[derive(Clone, Copy)]
 struct Source<'a> {
     node: &'a (String, Channel),
-    /// All others, in the order in which they are next.
+    /// All other nodes, in failover order.
     others: &'a [&'a (String, Channel)],
-    /// Those of them that are followed if the node is silent.
+    /// The nodes to switch to if `node` is unresponsive.
     rivals: &'a [&'a (String, Channel)],
 }
 
 impl Source<'_> {
-    /// Waits for an answer, which may take `patience` before the node is asked whether it is there.
+    /// Waits for `answer`, probing the node's liveness once `patience` has elapsed.
     async fn answer<T>(
         self,
         patience: Duration,
@@ -157,11 +160,11 @@ impl Source<'_> {
     }
 }
 
-/// Why there is no answer.
+/// Why no response arrived.
 enum Gone {
-    /// None: the node fell silent.
+    /// The request failed, or timed out if `None`.
     Broken(Option<ClientError>),
-    /// The node is silent, and the one this many places further is not.
+    /// The node is unresponsive, but the node at this offset responds.
     Silent(usize),
 }
 
@@ -174,21 +177,22 @@ impl Gone {
     }
 }
 
-/// The reason to stop following a node.
+/// Why the feed stopped following a node.
 enum Left {
-    /// The session no longer listens.
+    /// The session has closed.
     Closed,
-    /// This node hears no leader, but the one this many places further does. 0: this node has a newer board.
+    /// This node has no quorum, but the node at this offset does. 0 means reconnecting to this node
+    /// for a fresh snapshot.
     Better(usize),
-    /// No node hears a leader, and this island serves its own callers.
+    /// No node has a quorum, and this island is serving.
     Alone((String, Channel)),
-    /// There are other nodes than before.
+    /// The set of nodes has changed.
     Learned,
-    /// This node is silent, and the one this many places further is not.
+    /// This node is unresponsive, but the node at offset `steps` responds.
     Silent { told_anything: bool, steps: usize },
     Broken {
         told_anything: bool,
-        /// None: the node fell silent.
+        /// `None` on a timeout.
         error: Option<ClientError>,
     },
 }
@@ -203,14 +207,14 @@ async fn follow_one(
     nodes: &Nodes,
 ) -> Left {
     let first = wanted.borrow_and_update().clone();
-    // What was asked for, and is not answered yet.
+    // When the pending request was sent, if there is one.
     let mut asked_at = Some(Instant::now());
     let opened = Boards::open(source.node.1.clone(), first);
     let mut boards = match source.answer(LATE_MAX.max(2 * *took), opened).await {
         Ok(boards) => boards,
         Err(gone) => return gone.left(false),
     };
-    // Time of the last answer.
+    // When the last snapshot arrived.
     let mut heard: Option<Instant> = None;
     let mut old_since: Option<Instant> = None;
     loop {
@@ -236,15 +240,17 @@ async fn follow_one(
             Ok(answer) => answer,
             Err(gone) => return gone.left(heard.is_some()),
         };
-        // This program was stopped, or its terminal hung. More old answers may be on their way.
+        // This process was suspended or its terminal blocked, so more stale snapshots may be
+        // buffered.
         if heard.is_some_and(|at| at.elapsed() > ANSWER_WITHIN) {
             return Left::Better(0);
         }
         heard = Some(Instant::now());
-        // It has answered over this line, so its silence would be its own.
+        // The link has proved to work, so a later lack of response is the node's fault.
         source.rivals = source.others;
         if let Some(at) = asked_at.take() {
-            // An earlier answer may have come first, so a slow line is not forgotten at once.
+            // Decay the estimate gradually: this snapshot may have been sent before the request
+            // arrived.
             *took = at.elapsed().max(*took / 2);
         }
         old_since = if is_current(&answer) { None } else { old_since.or(Some(Instant::now())) };
@@ -257,7 +263,8 @@ async fn follow_one(
             return Left::Learned;
         }
         if old_since.is_some_and(|since| since.elapsed() >= PATIENCE) {
-            // Nodes of the same city may be cut off, too. Each attempt asks a different node.
+            // Other nodes at the same site may be partitioned too, so probe a different node each
+            // time.
             if !source.others.is_empty() {
                 let step = *further % source.others.len();
                 *further = step + 1;
@@ -274,7 +281,7 @@ async fn follow_one(
     }
 }
 
-/// Returns when a member hears a leader again.
+/// Waits until any member has a quorum again.
 async fn until_heard(nodes: &Nodes) {
     loop {
         sleep(PATIENCE).await;
@@ -311,7 +318,7 @@ mod tests {
     use crate::testing::{ADMIN, Fault, Node};
 
     #[test]
-    fn in_a_city_that_is_cut_off_its_island_is_shown_until_the_others_are_heard() {
+    fn partitioned_site_shows_island_until_quorum_returns() {
         let node = Node::start();
         let path = node.identity(ADMIN, &[node.address]);
         let identity = Identity::load(&path).expect("just written");
@@ -346,12 +353,12 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_node_is_left_for_another_one_and_the_screen_says_which() {
+    fn feed_leaves_unresponsive_node_and_shows_notice() {
         let first = Node::start();
         let second = first.another();
         let path = first.identity(ADMIN, &[first.address, second.address]);
         let identity = Identity::load(&path).expect("just written");
-        // The nodes have runtimes of their own, which must not end within this one.
+        // The nodes have their own runtimes, which must not be dropped inside this one.
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
             let (told, mut messages) = mpsc::channel(64);
@@ -373,7 +380,7 @@ mod tests {
             };
             let followed = told_by().await;
             let nodes = if followed == 1 { [&first, &second] } else { [&second, &first] };
-            // What else this machine does only adds to the time, so the shortest one counts for each of them.
+            // Machine load can only add time, so take the shortest measurement for each node.
             let mut shortest = [Duration::MAX; 2];
             let are_left_in_time =
                 |shortest: &[Duration]| shortest.iter().all(|time| *time < Duration::from_secs(1));
@@ -398,7 +405,7 @@ mod tests {
     }
 
     #[test]
-    fn a_console_whose_identity_names_one_node_goes_on_with_another_one() {
+    fn feed_fails_over_to_discovered_node() {
         let first = Node::start();
         let second = first.another();
         let named = |site: &str, node: &Node| api::NodeStatus {
@@ -434,11 +441,11 @@ mod tests {
     }
 
     #[test]
-    fn whoever_came_in_by_ssh_is_told_to_log_in_at_another_machine() {
+    fn ssh_user_is_advised_to_log_in_elsewhere() {
         let folder = tempfile::tempdir().expect("a folder");
         let socket = folder.path().join("ssh");
         let listener = UnixListener::bind(&socket).expect("a socket");
-        // The node lets somebody in, and is gone.
+        // The node accepts one login and then goes away.
         let node = thread::spawn(move || {
             let (stream, _) = listener.accept().expect("somebody");
             let mut stream = BufReader::new(stream);

@@ -1,4 +1,4 @@
-//! Six key figures of the contact centre, each beside its target.
+//! The contact centre's six KPIs, each with its target.
 
 use acd::alarm::JUDGED_MIN;
 use acd::metrics::{QueueCounters, Ratio};
@@ -9,26 +9,26 @@ use super::theme::Tone;
 use crate::cli::{LineRow, SiteRow};
 use crate::output::{duration, in_steps, percent};
 
-/// Highest normal abandon rate, in thousandths of callers. Contact centres usually accept as much.
+/// The highest acceptable abandon rate, in thousandths. This is a common industry target.
 const ABANDONED_PER_MILLE_MAX: u64 = 50;
-/// Highest healthy occupancy, in thousandths of an agent's time. Above it, agents wear out.
+/// The highest healthy occupancy, in thousandths. Above it, agents burn out.
 const OCCUPANCY_PER_MILLE_MAX: u64 = 850;
 
-/// Length of the intervals in which nodes keep counters.
+/// The length of the nodes' statistics intervals.
 const INTERVAL_MS: u64 = acd::limits::INTERVAL.0;
 
 pub(crate) const FIGURES: usize = 6;
-/// The figure of the cities.
+/// The index of the sites KPI.
 pub(crate) const CITIES: usize = 5;
 
 pub(crate) struct Figure {
     pub name: &'static str,
-    /// The number for trends. None: there is no data.
+    /// The numeric value, for trends. `None` if there is no data.
     pub value: Option<u64>,
     pub text: String,
     pub target: String,
     pub tone: Tone,
-    /// The meaning of the tone, in a word.
+    /// A word that conveys the same status as the tone.
     pub word: &'static str,
 }
 
@@ -51,7 +51,7 @@ impl Figure {
         Self { name, value, text, target, tone, word }
     }
 
-    /// Shows that nobody knows it at present, beside what it was.
+    /// Marks the value as unknown, showing the last known value beside it.
     pub(crate) fn forget(&mut self) {
         self.target = tr!("last known: {value}", value = self.text);
         (self.value, self.text) = (None, fixed("unknown").into());
@@ -67,7 +67,7 @@ fn above(value: Option<u64>, max: u64) -> Tone {
     }
 }
 
-/// The figures of all queues and cities together.
+/// Computes the KPIs over all queues and sites.
 pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
     let (mut now, mut before) = (QueueCounters::default(), QueueCounters::default());
     let (mut targets, mut weights) = (0, 0);
@@ -82,14 +82,15 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
         waiting += u64::from(queue.all_waiting());
         in_time += u64::from(previous.answered) * queue.target.within_ms;
     }
-    // Little's law: at this answer rate, so many contacts can wait and still be answered in time.
-    // The sum is divided, because each small queue alone would round down to none.
+    // Little's law: at this answer rate, this many contacts can wait and still meet the service
+    // level. Divide the sum, because each small queue would round down to zero.
     let can_wait = in_time / INTERVAL_MS;
     let target = u32::try_from(targets.checked_div(weights).unwrap_or(0)).unwrap_or(100);
-    // As each queue is judged.
+    // Use the same window as for individual queues.
     let lately = QueueCounters::lately(&now, &before);
     let level = lately.service_level().negative;
-    // The longest wait relative to its target, not by the clock: an e-mail may wait for hours.
+    // Pick the longest wait relative to its target, since an e-mail may legitimately wait for
+    // hours.
     let longest = board
         .queues
         .iter()
@@ -105,7 +106,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
         true => Tone::Dim,
         false => above(abandoned.per_mille(), ABANDONED_PER_MILLE_MAX),
     };
-    // Agents of the other cities cannot take anything off these.
+    // Count only sites in service: agents elsewhere cannot take any load.
     let in_service: Vec<_> = board.sites.iter().filter(|site| site.serves()).collect();
     let sum = |count: fn(&crate::output::AgentCounts) -> u32| -> u64 {
         in_service.iter().map(|site| u64::from(count(&site.agents_by_state))).sum()
@@ -177,7 +178,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
             },
             match board.sites.iter().any(is_gone) {
                 true => Tone::Critical,
-                // A city is being drained, is off as planned, or is coming back.
+                // A site is draining, shut down as planned, or returning.
                 false if serve < cities || has_broken_line => Tone::Warning,
                 false => Tone::Good,
             },
@@ -185,12 +186,13 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
     ]
 }
 
-/// Whether a city has gone that nobody has switched off.
+/// Returns whether a site is down unexpectedly.
 fn is_gone(site: &SiteRow) -> bool {
     (site.state == "lost" || site.silent) && !site.is_off_as_planned()
 }
 
-/// The tone of a service level beside its target. Dim: too few contacts to judge.
+/// Returns the tone of a service level relative to its target. Dim if there are too few contacts to
+/// judge.
 pub(crate) fn level_tone(level: Ratio, target_percent: u32) -> Tone {
     match level.per_mille() {
         None => Tone::Dim,
@@ -202,7 +204,7 @@ pub(crate) fn level_tone(level: Ratio, target_percent: u32) -> Tone {
     }
 }
 
-/// The tone of the longest wait beside the target time for answers.
+/// Returns the tone of the longest wait relative to the service level threshold.
 pub(crate) fn wait_tone(wait_ms: u64, within_ms: u64) -> Tone {
     match wait_ms {
         _ if wait_ms <= within_ms => Tone::Plain,

@@ -1,4 +1,4 @@
-//! Lists that a command finds: those of `find` and `report contacts`.
+//! Result lists of `find` and `report contacts`.
 
 use std::time::Duration;
 
@@ -7,16 +7,17 @@ use crate::cli::Found;
 use crate::failure::Failure;
 use crate::options::Options;
 
-/// What the command of a line found. Nodes look through the records of days for it, so it is not read again by itself.
+/// The results of a search command. They are not refreshed automatically, because nodes scan days
+/// of records for them.
 pub(crate) struct Finding {
     pub line: Vec<String>,
-    /// None: no node told it.
+    /// `None` if no node returned results.
     pub found: Option<Box<Found>>,
-    /// Time of the answer, since the session began.
+    /// When the results arrived, relative to the start of the session.
     pub at: Duration,
 }
 
-/// Carries out such a command. None: it is another one.
+/// Runs a search command. Returns `None` if `line` is not a search.
 pub(super) fn read(options: &Options, line: &[String]) -> Result<Option<Box<Found>>, Failure> {
     Ok(understood(options, Some(0), line)?.found()?.map(Box::new))
 }

@@ -1,4 +1,4 @@
-//! The command with which to begin on an alarm.
+//! The recommended first command for an alarm.
 
 use client::labels::drilled_now;
 use language::{Advice, tr};
@@ -16,13 +16,15 @@ fn advice(model: &Model, alarm: &str) -> Option<Advice> {
     Advice::during(drill.and_then(|drill| drilled_now(drill, model.now_ms())), alarm)
 }
 
-/// What an alarm means. Empty: this release does not know such alarms.
+/// Returns an alarm's meaning, or an empty string if this release does not know its kind.
 pub(crate) fn meaning(model: &Model, alarm: &str) -> &'static str {
     advice(model, alarm).map_or("", |advice| advice.meaning)
 }
 
-/// The command for an alarm, without `quorumcall`. The operator completes one that ends with ` _`. None: this release does
-/// not know such alarms.
+/// Returns the recommended command for an alarm, without the `quorumcall` prefix. A trailing ` _`
+/// is for the operator to fill in.
+///
+/// Returns `None` if this release does not know the alarm's kind.
 pub(crate) fn of(model: &Model, alarm: &str) -> Option<String> {
     let Advice { line, otherwise, .. } = advice(model, alarm)?;
     let (_, object) = alarm.split_once(':')?;
@@ -31,7 +33,7 @@ pub(crate) fn of(model: &Model, alarm: &str) -> Option<String> {
     Some(otherwise.filter(|_| !has_breaks).unwrap_or(line))
 }
 
-/// Prepares the command for the selected alarm: as any other line, with its plan.
+/// Starts the recommended command for the selected alarm, with the usual plan and confirmation.
 pub(super) fn prepare(model: &mut Model, effects: &mut Vec<Effect>) {
     let alarm = match model.view() {
         View::Wallboard => view::chosen_alarm(model),

@@ -1,5 +1,5 @@
-//! When the screen is drawn: at once if the operator waits for it or must know it, and otherwise so seldom that a slow line
-//! keeps up.
+//! Frame scheduling. Input and important changes are drawn immediately; other updates are throttled
+//! so that a slow link keeps up.
 
 use std::time::Duration;
 
@@ -7,11 +7,11 @@ use super::model::Model;
 use super::update::{Effect, Message, update};
 use super::views::View;
 
-/// Time between two frames that neither a key nor news caused. Lists in which times run in each line would fill slow
-/// lines.
+/// Returns the interval between routine frames. Lists with a running timer in every row would
+/// otherwise saturate a slow link.
 fn frame_every(view: &View) -> Duration {
     match view {
-        // Only when no board comes: see `board_drawn_after`.
+        // Applies only when no snapshot arrives; see `board_drawn_after`.
         View::Wallboard => Duration::from_millis(3_500),
         View::Wall => Duration::from_millis(1_250),
         View::Agents => Duration::from_secs(1),
@@ -19,7 +19,7 @@ fn frame_every(view: &View) -> Duration {
     }
 }
 
-/// The age that a board can reach on the screen before the next one is drawn.
+/// Returns how old a snapshot on screen can get before the next is drawn.
 pub(super) fn age_up_to(view: &View) -> Duration {
     match view {
         View::Wallboard => Duration::from_secs(3),
@@ -28,8 +28,11 @@ pub(super) fn age_up_to(view: &View) -> Duration {
     }
 }
 
-/// Time from the last frame on after which a new board is drawn at once. One comes each second, so that the first screen
-/// draws each third one, and the one on the wall each, while that is new. None: it is drawn in turn.
+/// Returns the time since the last frame after which a new snapshot is drawn immediately, or `None`
+/// to wait for the next routine frame.
+///
+/// Snapshots arrive every second, so the wallboard draws every third and the wall display draws
+/// each, while it is still fresh.
 fn board_drawn_after(view: &View) -> Option<Duration> {
     match view {
         View::Wallboard => Some(Duration::from_millis(2_750)),
@@ -38,10 +41,11 @@ fn board_drawn_after(view: &View) -> Option<Duration> {
     }
 }
 
-/// The frames of a session. Like the rest of the core, it knows no clock: times count from the beginning of the session.
+/// A session's frame scheduler. Like the rest of the core it has no clock: times are relative to
+/// the start of the session.
 #[derive(Default)]
 pub(super) struct Frames {
-    /// Time of the last frame.
+    /// When the last frame was drawn.
     last: Duration,
     next: Next,
 }
@@ -50,14 +54,14 @@ pub(super) struct Frames {
 enum Next {
     /// Nothing has changed since the last frame.
     AfterChange,
-    /// After the usual time.
+    /// Draw after the routine interval.
     InTurn,
     #[default]
     AtOnce,
 }
 
 impl Frames {
-    /// Time from which on a frame is due. None: nothing has changed since the last one.
+    /// Returns when the next frame is due, or `None` if nothing has changed.
     pub(super) fn next_at(&self, view: &View) -> Option<Duration> {
         match self.next {
             Next::AfterChange => None,
@@ -66,12 +70,12 @@ impl Frames {
         }
     }
 
-    /// Notes that a frame was drawn.
+    /// Records that a frame was drawn.
     pub(super) fn drawn(&mut self, now: Duration) {
         (self.last, self.next) = (now, Next::AfterChange);
     }
 
-    /// Applies a message to the model, and notes when the result is to be drawn.
+    /// Applies a message to the model and schedules the next frame.
     pub(super) fn update(
         &mut self,
         model: &mut Model,
@@ -87,7 +91,7 @@ impl Frames {
 
     fn is_awaited(&self, model: &Model, now: Duration, message: &Message) -> bool {
         match message {
-            // What the operator does, and the answers to that.
+            // Operator input and the responses to it.
             Message::Key(_)
             | Message::Pointed(_)
             | Message::Pasted(_)
@@ -111,14 +115,15 @@ impl Frames {
     }
 }
 
-/// What is drawn at once when it changes.
+/// The state whose changes are drawn immediately.
 #[derive(PartialEq)]
 struct News {
     /// Alarms, and whether each is critical.
     alarms: Vec<(String, bool)>,
-    /// The state of each city, and whether it is silent.
+    /// Each site's state, and whether it is unreachable.
     cities: Vec<(&'static str, bool)>,
-    /// Whether there is a leader, whether nodes answer and the board is still true, and what comes after the first board.
+    /// Flags for the leader, staleness, connectivity, and the data that loads after the first
+    /// snapshot.
     rest: [bool; 6],
 }
 

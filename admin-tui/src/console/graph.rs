@@ -1,25 +1,25 @@
-//! Curves and bars made of characters.
+//! Sparklines, charts and bars drawn with characters.
 
 use super::theme::Look;
 
-/// Parts of a cell, in eighths.
+/// Block characters from one to eight eighths of a cell.
 const STEPS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-/// A curve of shares in thousandths, a cell each. None: an empty cell.
+/// Renders a sparkline with one cell per value, given in thousandths. `None` leaves a gap.
 pub(crate) fn curve(look: Look, shares: impl IntoIterator<Item = Option<u64>>) -> String {
     let step = |share: u64| match (look.unicode, share.min(1_000) as usize) {
         (true, share) => STEPS[share * (STEPS.len() - 1) / 1_000],
-        // In tenths.
+        // Without Unicode, use the digits 0 to 9.
         (false, share) => char::from(b'0' + (share * 9 / 1_000) as u8),
     };
     shares.into_iter().map(|share| share.map_or(' ', step)).collect()
 }
 
-/// A curve of shares in thousandths over several lines, the top one first. A line across marks
+/// Renders values in thousandths as a multi-line chart, top line first. A horizontal rule marks
 /// `target`.
 pub(crate) fn chart(look: Look, shares: &[Option<u64>], target: u64, lines: u64) -> Vec<String> {
     let eighths = |share: u64| share.min(1_000) * lines * 8 / 1_000;
-    // From the bottom.
+    // The target's line, counted from the bottom.
     let marked = eighths(target).saturating_sub(1) / 8;
     let cell = |line: u64, share: Option<u64>| {
         let filled = share.map_or(0, |share| eighths(share).max(1).saturating_sub(line * 8));
@@ -35,7 +35,8 @@ pub(crate) fn chart(look: Look, shares: &[Option<u64>], target: u64, lines: u64)
     (0..lines).rev().map(line).collect()
 }
 
-/// A bar of at most `width` cells for a part of all. Any part above zero has at least one cell.
+/// Renders `part` of `all` as a bar of at most `width` cells. A non-zero part gets at least one
+/// cell.
 pub(crate) fn bar(look: Look, part: u64, all: u64, width: u16) -> String {
     let cells = (part * u64::from(width)).checked_div(all).unwrap_or(0);
     let cells = if part > 0 { cells.max(1) } else { 0 };
@@ -48,7 +49,7 @@ mod tests {
     use crate::console::theme::Theme;
 
     #[test]
-    fn a_curve_has_a_cell_for_each_number_and_a_gap_for_none() {
+    fn sparkline_has_cell_per_value_and_gaps() {
         let shares = [Some(0), Some(500), None, Some(1_000), Some(2_000)];
         let look = Look { theme: Theme::Mono, unicode: true };
         assert_eq!(curve(look, shares), "▁▄ ██");
@@ -56,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chart_is_as_high_as_its_shares_and_marks_the_target() {
+    fn chart_scales_values_and_marks_target() {
         let shares = [Some(1_000), Some(500), None, Some(0)];
         let look = Look { theme: Theme::Mono, unicode: true };
         assert_eq!(chart(look, &shares, 750, 2), ["█───", "██ ▁"]);
@@ -64,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bar_is_as_long_as_its_part_and_never_gone() {
+    fn bar_is_proportional_and_never_vanishes() {
         let look = Look { theme: Theme::Mono, unicode: false };
         assert_eq!([5, 1, 0].map(|part| bar(look, part, 10, 8).len()), [4, 1, 0]);
         assert_eq!(bar(look, 1, 10_000, 8), "#");

@@ -1,4 +1,4 @@
-//! Service levels of queues in the last hours, by quarter of an hour.
+//! The queues' recent service levels, in 15-minute intervals.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,27 +10,27 @@ use crate::conversation::Conversation;
 use crate::failure::Failure;
 use crate::output::QueueCounters;
 
-/// Quarters of an hour that are read: as many as the longest curve shows.
+/// The number of intervals to read, enough for the longest sparkline.
 pub(crate) const QUARTERS: u16 = 32;
-/// Time between two reports. The board itself has the last two quarters.
+/// The refresh interval. The dashboard snapshot itself covers the last two intervals.
 const READ_AGAIN: Duration = Duration::from_secs(300);
-/// Pause after a failed report.
+/// The retry delay after a failed report.
 const TRY_AGAIN: Duration = Duration::from_secs(10);
 const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
 
-/// The latest report.
+/// The most recent service level report.
 #[derive(Default)]
 pub(crate) struct Hours {
-    /// Time of the next report.
+    /// When the next report is due.
     due: Duration,
-    /// The last quarter of the requested report.
+    /// The number of the last interval requested.
     last: u64,
-    /// Service levels in thousandths, by queue and by the beginning of the quarter.
+    /// Service levels in thousandths, by queue and interval start.
     levels: BTreeMap<String, BTreeMap<u64, u64>>,
 }
 
 impl Hours {
-    /// The log time from which a report up to `until_ms` is needed, if one is due.
+    /// If a report up to `until_ms` is due, marks it as requested and returns its start time.
     pub(crate) fn ask(&mut self, now: Duration, until_ms: u64) -> Option<u64> {
         if now < self.due && self.reaches(until_ms) {
             return None;
@@ -39,17 +39,17 @@ impl Hours {
         Some(until_ms.saturating_sub(u64::from(QUARTERS) * QUARTER_MS))
     }
 
-    /// Whether the requested report ends in the quarter of this moment.
+    /// Returns whether the requested report ends in the interval that contains `until_ms`.
     pub(crate) fn reaches(&self, until_ms: u64) -> bool {
         self.last == until_ms / QUARTER_MS
     }
 
-    /// Notes a failed report. The node may have been busy with another one.
+    /// Schedules a retry after a failed report. The node may have been busy with another report.
     pub(crate) fn miss(&mut self, now: Duration) {
         self.due = now + TRY_AGAIN;
     }
 
-    /// Takes a report of queues in quarters of an hour.
+    /// Stores a report of queues by 15-minute interval.
     pub(crate) fn take(&mut self, rows: Vec<api::ReportRow>) {
         self.levels.clear();
         for api::ReportRow { from_ms, id, contacts, .. } in rows {
@@ -60,7 +60,8 @@ impl Hours {
         }
     }
 
-    /// The service levels of a queue in so many quarters, the present one last. None: no contacts.
+    /// Returns a queue's service levels for the last `quarters` intervals, oldest first. `None`
+    /// marks an interval without contacts.
     pub(crate) fn levels(&self, queue: &QueueRow, now_ms: u64, quarters: u16) -> Vec<Option<u64>> {
         let read = self.levels.get(&queue.id);
         let present = now_ms / QUARTER_MS;
@@ -73,7 +74,7 @@ impl Hours {
     }
 }
 
-/// Reads the counters of queues in quarters of an hour. `to_ms`: None for up to now.
+/// Reads the queues' statistics by 15-minute interval, up to `to_ms` or, if `None`, now.
 pub(super) fn read(
     conversation: &Conversation,
     from_ms: u64,

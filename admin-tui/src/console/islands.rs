@@ -1,5 +1,5 @@
-//! Cities that are cut off and serve their own callers. Boards do not have them, so their nodes are asked, as long as there may be
-//! such a city.
+//! Island status. Dashboard snapshots do not include islands, so the nodes are polled while an
+//! island may exist.
 
 use std::time::Duration;
 
@@ -8,35 +8,35 @@ use super::update::Effect;
 use super::views::View;
 use crate::cli::{GivenBackRow, IslandRow, Islands, is_about_island};
 
-/// Time between two questions.
+/// The polling interval.
 const READ_AGAIN: Duration = Duration::from_secs(2);
 
-/// What the nodes told last.
+/// The most recent island status.
 #[derive(Debug, Default)]
 pub(crate) struct KnownIslands {
     told: Islands,
-    /// Time of the last question. None: none was asked yet.
+    /// When the last poll was sent, if any.
     asked_at: Option<Duration>,
     is_awaited: bool,
 }
 
 impl KnownIslands {
-    /// Those that serve or hand back.
+    /// Returns the islands that are serving or being merged.
     pub(crate) fn now(&self) -> &[IslandRow] {
         &self.told.now
     }
 
-    /// Those that the cluster has whole, the latest first.
+    /// Returns the completed merges, newest first.
     pub(crate) fn past(&self) -> &[GivenBackRow] {
         &self.told.past
     }
 
-    /// The island of a city.
+    /// Returns a site's island.
     pub(crate) fn of(&self, site: &str) -> Option<&IslandRow> {
         self.told.now.iter().find(|island| island.site == site)
     }
 
-    /// The island whose board has this epoch.
+    /// Returns the island whose snapshots have this epoch.
     pub(crate) fn whose_board(&self, epoch: u64) -> Option<&IslandRow> {
         self.told.now.iter().find(|island| island.number == epoch)
     }
@@ -46,7 +46,7 @@ impl KnownIslands {
     }
 }
 
-/// Asks for islands, if there may be any and it is time.
+/// Polls for islands if one may exist and a poll is due.
 pub(super) fn ask(model: &mut Model, effects: &mut Vec<Effect>) {
     let may_be = model.board().is_some_and(|board| {
         board.alarms.iter().any(|alarm| is_about_island(&alarm.id))

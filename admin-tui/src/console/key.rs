@@ -1,8 +1,8 @@
-//! Keys, as the console knows them.
+//! Keyboard input.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
-/// A key that was pressed.
+/// A key press.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyPress {
     Char(char),
@@ -23,7 +23,8 @@ pub(crate) enum KeyPress {
 }
 
 impl KeyPress {
-    /// The key that a terminal reported, and the one after it if both came together. None: the console does not use it.
+    /// Converts a terminal event to a key, plus a second key if two arrived together. Returns
+    /// `None` for keys that the console does not use.
     pub(crate) fn of(event: &KeyEvent) -> Option<(Self, Option<Self>)> {
         if event.kind == KeyEventKind::Release {
             return None;
@@ -47,8 +48,8 @@ impl KeyPress {
             KeyCode::End => Self::End,
             _ => return None,
         };
-        // Terminals send Alt with such a key as Esc and that key. The console has no keys with Alt, so it was Esc, and a slow
-        // line or a quick hand brought the next key with it.
+        // Terminals encode Alt+key as Esc followed by the key. The console has no Alt bindings, so
+        // this was Esc and another key, merged by a slow link or fast typing.
         let is_typed = matches!(key, Self::Char(_) | Self::Ctrl(_) | Self::Enter | Self::Tab);
         Some(match event.modifiers.contains(KeyModifiers::ALT) && is_typed {
             true => (Self::Esc, Some(key)),
@@ -56,11 +57,11 @@ impl KeyPress {
         })
     }
 
-    /// The key as a shortcut. On a Cyrillic keyboard, operators press the key where the Latin
-    /// letter is. Typed text never goes through here.
+    /// Maps a key on a Cyrillic layout to the Latin key in the same position, for shortcuts. Not
+    /// used for text input.
     pub(crate) fn shortcut(self) -> Self {
         match self {
-            // Keys with punctuation on the Latin keyboard.
+            // Keys that have punctuation on the Latin layout.
             Self::Char('.') => Self::Char('/'),
             Self::Char(',') => Self::Char('?'),
             Self::Char('Б') => Self::Char('<'),
@@ -70,7 +71,7 @@ impl KeyPress {
         }
     }
 
-    /// The name of the key in hints.
+    /// Returns the key's name for hints.
     pub(crate) fn name(self) -> String {
         match self {
             Self::Char(' ') => "Space".into(),
@@ -82,25 +83,27 @@ impl KeyPress {
     }
 }
 
-/// Terminals send an arrow as Esc, `[` and a letter. If it comes together with an Esc before it, crossterm takes that Esc
-/// with the next one, and the rest for text. This puts it together again.
+/// Reassembles escape sequences that crossterm misparses.
+///
+/// Terminals send an arrow as Esc, `[` and a letter. If that directly follows a real Esc, crossterm
+/// merges the two Esc bytes and reports the rest as text.
 #[derive(Default)]
 pub(crate) struct Keyboard {
-    /// What has come since Esc. None: Esc was not the last key, and no code has begun.
+    /// The characters received since Esc. `None` outside a possible sequence.
     code: Option<String>,
 }
 
-/// Longest code of a terminal, such as the place of a click.
+/// The maximum length of an escape sequence, such as a mouse report.
 const CODE_MAX: usize = 24;
 
 impl Keyboard {
-    /// As [`KeyPress::of`]. None also while the rest of a key is still to come.
+    /// Like [`KeyPress::of`], but also returns `None` in the middle of a sequence.
     pub(crate) fn pressed(&mut self, event: &KeyEvent) -> Option<(KeyPress, Option<KeyPress>)> {
         let (key, second) = KeyPress::of(event)?;
         match (self.code.take(), key) {
             (Some(code), KeyPress::Char(c)) if c == '[' || !code.is_empty() => {
                 let code = format!("{code}{c}");
-                // Numbers, and what is between them.
+                // Parameter and intermediate bytes continue the sequence.
                 let goes_on = code == "[" || (' '..='?').contains(&c);
                 if goes_on && code.len() < CODE_MAX {
                     self.code = Some(code);
@@ -116,7 +119,8 @@ impl Keyboard {
     }
 }
 
-/// The key of a code without its Esc. None: it is another one, such as a click.
+/// Decodes an escape sequence without its Esc. Returns `None` for other sequences, such as mouse
+/// reports.
 fn coded(code: &str) -> Option<KeyPress> {
     Some(match code {
         "[A" => KeyPress::Up,
@@ -132,8 +136,7 @@ fn coded(code: &str) -> Option<KeyPress> {
     })
 }
 
-/// The characters of a Latin keyboard, and those of the Ukrainian and the Russian one on the same
-/// keys, row by row.
+/// The Latin layout row by row, and the Ukrainian and Russian characters on the same keys.
 const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,.";
 const CYRILLIC: [&str; 2] =
     ["йцукенгшщзхїфівапролджєячсмитьбю", "йцукенгшщзхъфывапролджэячсмитьбю"];
@@ -143,7 +146,7 @@ fn latin(c: char) -> char {
     let is_large = small != c;
     let at = CYRILLIC.iter().find_map(|row| row.chars().position(|other| other == small));
     match at.and_then(|at| LATIN.chars().nth(at)) {
-        // Shift gives punctuation keys other signs.
+        // Shift turns punctuation keys into different characters.
         Some(';') if is_large => ':',
         Some(letter) if is_large => letter.to_ascii_uppercase(),
         Some(letter) => letter,
@@ -156,7 +159,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_that_came_together_with_escape_is_not_lost() {
+    fn key_arriving_with_escape_is_not_lost() {
         let pressed = |code, modifiers| KeyPress::of(&KeyEvent::new(code, modifiers));
         let (alt, ctrl) = (KeyModifiers::ALT, KeyModifiers::CONTROL);
         for (code, modifiers, second) in [
@@ -167,13 +170,13 @@ mod tests {
         ] {
             assert_eq!(pressed(code, modifiers), Some((KeyPress::Esc, Some(second))), "{code:?}");
         }
-        // Terminals name these with their Alt.
+        // Terminals report Alt explicitly for these keys.
         assert_eq!(pressed(KeyCode::Left, alt), Some((KeyPress::Left, None)));
         assert_eq!(pressed(KeyCode::Char('f'), ctrl), Some((KeyPress::Ctrl('f'), None)));
     }
 
     #[test]
-    fn an_arrow_that_came_together_with_escape_is_no_text() {
+    fn arrow_arriving_with_escape_is_not_text() {
         use KeyPress::{Char, Esc, PageUp, Up};
         let pressed = |text: &str| {
             let mut keyboard = Keyboard::default();
@@ -187,13 +190,13 @@ mod tests {
         assert_eq!(pressed("\u{1b}[A"), [Esc, Up]);
         assert_eq!(pressed("\u{1b}[5~4"), [Esc, PageUp, Char('4')]);
         assert_eq!(pressed("\u{1b}[<0;10;5M4"), [Esc, Char('4')], "a click");
-        // Somebody writes this.
+        // The user really typed these characters.
         assert_eq!(pressed("\u{1b}:[A"), [Esc, Char(':'), Char('['), Char('A')]);
         assert_eq!(pressed("[A"), [Char('['), Char('A')]);
     }
 
     #[test]
-    fn shortcuts_are_where_they_are_on_a_latin_keyboard() {
+    fn cyrillic_shortcuts_map_to_latin_positions() {
         for (cyrillic, latin) in [
             ('о', 'j'),
             ('л', 'k'),

@@ -1,4 +1,4 @@
-//! Handles keys: text input, answers, and the command lines that keys begin.
+//! Key handling: text input, prompts, and shortcuts that start commands.
 
 use std::time::Duration;
 
@@ -24,9 +24,9 @@ use super::view;
 use super::views::View;
 use crate::cli::quoted;
 
-/// Time that a plan must be visible before a single key can answer it.
+/// How long a plan must be visible before a single key can confirm it.
 const READ_FIRST: Duration = Duration::from_millis(400);
-/// Time within which a command asks for the reason of a plan that was agreed to.
+/// How long keys are buffered after a confirmation, in expectation of the prompt for a reason.
 const ASKS_WHY_WITHIN: Duration = Duration::from_secs(1);
 
 pub(super) fn press(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
@@ -51,7 +51,7 @@ pub(super) fn press(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>)
     }
 }
 
-/// Whether a visible question awaits its answer.
+/// Returns whether a visible prompt is awaiting an answer.
 pub(super) fn is_asked(model: &Model) -> bool {
     let is_seen = |question: &Question| question.since.is_some();
     model.entry.is_none() && model.questions.front().is_some_and(is_seen)
@@ -81,7 +81,7 @@ pub(super) fn paste(model: &mut Model, text: &str) {
     }
 }
 
-/// Answers the question of a command. Keys do nothing else until it is answered.
+/// Handles a key for the current prompt, which captures all keys until it is answered.
 fn answer(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     let Some(mut question) = model.questions.pop_front() else { return };
     let task = question.task;
@@ -100,14 +100,15 @@ fn answer(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         (_, KeyPress::Down) => question.scrolled += 1,
         (_, KeyPress::PageUp) => question.scrolled = question.scrolled.saturating_sub(10),
         (_, KeyPress::PageDown) => question.scrolled += 10,
-        // Too early: the operator pressed the key for something else.
+        // Too early: the key was probably meant for something else.
         (Answer::YesOrNo, KeyPress::Char('y' | 'Y') | KeyPress::Enter) if !is_read => {}
         (Answer::Text(typing) | Answer::Secret(typing), KeyPress::Enter)
             if !is_read && typing.text().is_empty() => {}
         (Answer::YesOrNo, KeyPress::Char('y' | 'Y')) => return say(Some("yes".into())),
-        // Enter alone means no.
+        // Enter defaults to no.
         (Answer::YesOrNo, KeyPress::Char('n' | 'N') | KeyPress::Enter) => return say(None),
-        // On a Cyrillic layout, the key of `y` types the first letter of "no", so neither is meant for sure.
+        // On a Cyrillic layout the `y` key types the first letter of "no", so the intent is
+        // ambiguous.
         (Answer::YesOrNo, KeyPress::Char(c)) if !c.is_ascii() => question.wants_latin = true,
         (Answer::YesOrNo, _) => {}
         // The view shows that the text is too long, and by how much.
@@ -121,7 +122,7 @@ fn answer(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     model.questions.push_front(question);
 }
 
-/// Gives the keys that were pressed before a command asked for its reason to that question.
+/// Replays the keys that were typed ahead into the prompt for a reason.
 pub(super) fn catch_up(model: &mut Model, effects: &mut Vec<Effect>) {
     let is_next = is_asked(model) && model.answered.is_some();
     if !is_next && model.answered.is_some() {
@@ -147,7 +148,7 @@ fn filter(model: &mut Model, mut typing: TextInput, key: KeyPress) {
     }
 }
 
-/// Shows only rows that contain the typed text. The cursor goes to the first of them.
+/// Filters the list by the typed text and moves the cursor to the first row.
 fn narrow(model: &mut Model, typing: TextInput) {
     let mut place = model.place();
     place.filter = typing.text().to_owned();
@@ -170,7 +171,7 @@ fn type_line(
         KeyPress::Enter => {
             let text = typing.text().trim().to_owned();
             if !text.is_empty() && !carry_out(model, &text, effects) {
-                // The operator can correct the line.
+                // Keep the line so that the operator can correct it.
                 model.entry = Some(Entry::Line(typing, back));
             }
             return;
@@ -213,7 +214,8 @@ fn type_line(
     completion::ask(model, effects);
 }
 
-/// Goes on to the value that the end of the line lacks. False: it lacks none, or another one comes first.
+/// Moves the cursor to the missing value at the end of the line. Returns `false` if none is missing
+/// or an earlier value is.
 fn go_on(typing: &mut TextInput) -> bool {
     let goes_on = typing.before().len() < typing.text().len()
         && typed::lacks_value(typing.text())
@@ -225,7 +227,7 @@ fn go_on(typing: &mut TextInput) -> bool {
     goes_on
 }
 
-/// Carries out a typed line. False: it is not understood.
+/// Executes a typed line. Returns `false` if it does not parse.
 pub(super) fn carry_out(model: &mut Model, text: &str, effects: &mut Vec<Effect>) -> bool {
     let line = match prompt::parse(text) {
         Ok(line) => line,
@@ -238,7 +240,7 @@ pub(super) fn carry_out(model: &mut Model, text: &str, effects: &mut Vec<Effect>
     model.remember(text);
     match line {
         PromptLine::Go(View::Timeline) => go_back_in_time(model, effects),
-        // It begins with the view that is open.
+        // Help is opened on top of the current view, whose keys it lists first.
         PromptLine::Go(View::Help) => open(model, View::Help, effects),
         PromptLine::Go(view) => go(model, view, effects),
         PromptLine::Quit => quit(model, effects),
@@ -262,7 +264,7 @@ pub(super) fn carry_out(model: &mut Model, text: &str, effects: &mut Vec<Effect>
     true
 }
 
-/// Looks for something, also if the same words were looked for before.
+/// Starts a search, even if it repeats the previous one.
 fn find(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
     if matches!(model.view(), View::Found(_)) {
         model.back();
@@ -271,7 +273,8 @@ fn find(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
     open(model, View::Found(words), effects);
 }
 
-/// Runs a command that may change something, if the session may. If not, it shows the plan, which needs no right.
+/// Runs a mutating command if the session has write access. Otherwise shows its plan, which needs
+/// none.
 fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
     if !may_run(model, &words) && typed::has_plan(&words) {
         open(model, View::of_plan(words), effects);
@@ -287,18 +290,18 @@ fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Refuses a command that the session may not run.
+/// Reports that the session is read-only.
 fn refuse_change(model: &mut Model) {
     model.refuse(tr!("this session is read-only: E asks for the right to change something"));
 }
 
-/// Whether the session may run a command. Acknowledging an alarm hides nothing and takes no
-/// elevation.
+/// Returns whether the session may run a command. Acknowledging an alarm hides nothing, and so
+/// needs no elevation.
 fn may_run(model: &Model, words: &[String]) -> bool {
     model.elevated_for().is_some() || words.starts_with(&["alarm".into(), "acknowledge".into()])
 }
 
-/// Begins the command whose plan is open. It shows its present plan, and asks.
+/// Starts the command whose plan is open. The command shows a fresh plan and asks for confirmation.
 pub(super) fn carry_out_plan(model: &mut Model, effects: &mut Vec<Effect>) {
     if let Some(words) = model.view().plan() {
         leave(model, effects);
@@ -312,7 +315,8 @@ fn begin(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
     let line = words.join(" ");
     let asks_at_once = line.starts_with("alarm ") || line.starts_with("drill run ");
     if asks_at_once && !model.has_reason(task) {
-        // For a note, the reason or a length. Keys are for that from now on.
+        // These commands prompt at once for a note, reason or duration, so start buffering keys
+        // now.
         (model.answered, model.agreed_at) = (Some(task), Some(model.now));
     }
     let elevation = model.elevated.map_or(0, |elevated| elevated.number);
@@ -381,7 +385,7 @@ fn shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Runs the command line of a key, or lets the operator complete it.
+/// Runs a key's command line, or opens it for the operator to complete.
 fn prepare(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
     let filled = actions::fill(line, model.selected().as_deref(), &model.marked());
     let Some(Filled { words, after }) = filled else { return refuse_without_row(model) };
@@ -401,8 +405,8 @@ fn prepare(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Shows the last unclear outcome that nobody has seen, else the command that was heard of last, also if it still runs.
-/// Repeated, it shows the one before.
+/// Shows the latest unseen unknown outcome, or else the most recently active command, even if still
+/// running. Repeated presses step back through earlier commands.
 fn show_outcome(model: &mut Model, effects: &mut Vec<Effect>) {
     let unclear = model.outcomes.iter().rfind(|outcome| outcome.is_unclear && !outcome.is_seen);
     let ended = model.outcomes.iter().map(|outcome| (outcome.ended_at, outcome.number));
@@ -419,13 +423,14 @@ fn show_outcome(model: &mut Model, effects: &mut Vec<Effect>) {
     };
     if let Some(outcome) = model.outcomes.iter_mut().find(|outcome| outcome.number == number) {
         outcome.is_seen = true;
-        // No lookup will find out more.
+        // With no lookup pending, the outcome needs no further attention.
         outcome.is_unclear &= outcome.look_up_at.is_some();
     }
     open(model, View::Outcome(number), effects);
 }
 
-/// Copies the name of the selected row, or its next field if the key is pressed again, or a whole text.
+/// Copies the selected row's id, its next field on a repeated press, or the whole text of a text
+/// view.
 fn copy(model: &mut Model, effects: &mut Vec<Effect>) {
     if matches!(model.view(), View::Page(_) | View::Outcome(_)) {
         let text = view::page_text(model);
@@ -442,7 +447,7 @@ fn copy(model: &mut Model, effects: &mut Vec<Effect>) {
     effects.push(Effect::Copy(text));
 }
 
-/// Copies a text of several lines, if there is one.
+/// Copies a multi-line text, if there is one.
 fn copy_text(model: &mut Model, text: Option<String>, effects: &mut Vec<Effect>) {
     let Some(text) = text else { return model.refuse(tr!("nothing is there yet")) };
     let lines = text.lines().count();
@@ -454,7 +459,7 @@ fn copy_text(model: &mut Model, text: Option<String>, effects: &mut Vec<Effect>)
     effects.push(Effect::Copy(text));
 }
 
-/// Begins the command that undoes the selected row: as any other line, with its plan.
+/// Starts the command that undoes the selected row, with the usual plan and confirmation.
 fn undo(model: &mut Model, effects: &mut Vec<Effect>) {
     let Some(selected) = model.selected() else { return refuse_without_row(model) };
     match view::undo(model, &selected) {

@@ -1,6 +1,6 @@
-//! Lists: columns that fit, visible rows, and the row that keys act on.
+//! The list widget: column layout, scrolling and selection.
 //!
-//! Only visible rows are made into cells, so 10,000 agents cost what 50 cost.
+//! Only visible rows are rendered, so 10,000 agents cost no more than 50.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -11,13 +11,13 @@ use super::theme::Tone;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Column {
     pub name: &'static str,
-    /// Minimum width in cells.
+    /// The minimum width, in cells.
     pub width: u16,
-    /// Maximum width. Above the minimum, the column takes part of the spare width.
+    /// The maximum width. If above the minimum, the column takes a share of the spare width.
     pub most: u16,
-    /// Whether text is aligned right, as numbers are.
+    /// Whether the column is right-aligned.
     pub right: bool,
-    /// On a narrow terminal, the column with the largest rank is dropped first. 0: never.
+    /// The drop order on a narrow terminal: the highest rank goes first, and 0 is never dropped.
     pub rank: u8,
 }
 
@@ -25,7 +25,7 @@ pub(crate) const fn text(name: &'static str, width: u16, rank: u8) -> Column {
     Column { name, width, most: width, right: false, rank }
 }
 
-/// A column of text that takes spare width.
+/// Creates a text column that expands into spare width.
 pub(crate) const fn wide(name: &'static str, width: u16, rank: u8) -> Column {
     Column { name, width, most: u16::MAX, right: false, rank }
 }
@@ -35,7 +35,7 @@ pub(crate) const fn number(name: &'static str, width: u16, rank: u8) -> Column {
 }
 
 impl Column {
-    /// The column with a maximum width: a wide gap between two columns makes rows hard to follow.
+    /// Caps the column's width, since wide gaps make rows hard to follow.
     pub(crate) const fn up_to(self, most: u16) -> Self {
         Self { most, ..self }
     }
@@ -48,7 +48,7 @@ pub(crate) struct Cell<'a> {
     pub tone: Tone,
 }
 
-/// Text in the plain tone.
+/// Creates a cell in the plain tone.
 pub(crate) fn cell<'a>(text: impl Into<Cow<'a, str>>) -> Cell<'a> {
     toned(text, Tone::Plain)
 }
@@ -57,32 +57,32 @@ pub(crate) fn toned<'a>(text: impl Into<Cow<'a, str>>, tone: Tone) -> Cell<'a> {
     Cell { text: text.into(), tone }
 }
 
-/// The loaded rows of a list, in the order on the screen.
+/// The loaded rows of a list, in display order.
 pub(crate) struct Listing<'a> {
     pub columns: &'static [Column],
-    /// Ids of the rows.
+    /// The ids of the loaded rows.
     pub ids: Vec<String>,
-    /// Rows before the loaded ones.
+    /// The number of rows before the loaded ones.
     pub skipped: usize,
-    /// All rows, loaded or not.
+    /// The total number of rows, loaded or not.
     pub total: usize,
-    /// Makes the cells of a row, by its position in `ids`.
+    /// Builds the cells of the row at an index into `ids`.
     pub row: Box<dyn Fn(usize) -> Vec<Cell<'a>> + 'a>,
-    /// The text of a list without rows.
+    /// The text shown for an empty list.
     pub nothing: &'static str,
-    /// The sorted column, and whether the order is reversed.
+    /// The sort column, and whether the order is descending.
     pub order: (usize, bool),
-    /// Columns that the list can be sorted by.
+    /// The sortable columns.
     pub orders: &'static [usize],
 }
 
 impl Listing<'_> {
-    /// Whether the rows have arrived.
+    /// Returns whether the rows have loaded.
     pub(crate) fn is_at_hand(&self) -> bool {
         !self.columns.is_empty()
     }
 
-    /// A list whose rows have not arrived yet.
+    /// Creates a placeholder for a list that is still loading.
     pub(crate) fn empty(place: &Place) -> Self {
         Self {
             columns: &[],
@@ -97,40 +97,40 @@ impl Listing<'_> {
     }
 }
 
-/// The operator's position in a list, kept for each view.
+/// The cursor, marks, filter and sort order of a list, kept per view.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Place {
-    /// The row that keys act on. It follows its object. When the object is no longer in sight, keys
-    /// act on nothing until the cursor moves.
+    /// The id of the selected row. The selection follows its object; if that disappears, keys act
+    /// on nothing until the cursor moves.
     pub selected: Option<String>,
-    /// Its last position, from the first row of the list.
+    /// The last known index of the selected row in the whole list.
     pub at: usize,
-    /// The first row on the screen.
+    /// The index of the first visible row.
     pub top: usize,
-    /// Ids of marked rows.
+    /// The ids of the marked rows.
     pub marked: BTreeSet<String>,
-    /// The row that was marked last. A range begins there.
+    /// The most recently marked row, where a range starts.
     pub last_marked: Option<String>,
-    /// Whether all rows are to be marked as soon as they are here.
+    /// Whether to mark all rows once they have loaded.
     pub marks_all: bool,
-    /// Whether the command that the rows were marked for is done.
+    /// Whether the command for the marked rows has completed.
     pub is_done: bool,
     /// Text that rows must contain.
     pub filter: String,
-    /// The sorted column. 0: rows stay as they come.
+    /// The sort column, or 0 for the default order.
     pub order: usize,
     /// Whether the order is reversed.
     pub descending: bool,
-    /// Whether the operator has just opened the view. If the selected row has gone, the cursor then
-    /// takes the one in its place.
+    /// Whether the view has just been opened. If the selected row is gone, the cursor then selects
+    /// the row at the same index.
     pub is_new: bool,
 }
 
-/// Limit of marked rows: they become one command.
+/// The maximum number of marked rows, which all go into one command.
 pub(crate) const MARKED_MAX: usize = 200;
 
 impl Place {
-    /// Follows the selected row to its new position. At first, the first row is selected.
+    /// Tracks the selected row to its new position. Initially selects the first row.
     pub(crate) fn follow(&mut self, listing: &Listing<'_>, height: usize) {
         let found =
             self.selected.as_ref().and_then(|id| listing.ids.iter().position(|other| other == id));
@@ -154,7 +154,7 @@ impl Place {
         self.scroll(listing.total, height);
     }
 
-    /// Whether the selected row is among the loaded ones.
+    /// Returns whether the selected row is loaded.
     pub(crate) fn is_in_sight(&self, listing: &Listing<'_>) -> bool {
         self.selected.as_ref().is_some_and(|id| listing.ids.contains(id))
     }
@@ -170,27 +170,28 @@ impl Place {
     }
 }
 
-/// Cells left of the first column, for marks.
+/// The left margin, for marks.
 const LEFT: u16 = 2;
 
-/// The number of columns that fit into a list of this width.
+/// Returns the number of columns that fit in `width`.
 pub(crate) fn columns_in(width: u16, columns: &'static [Column]) -> usize {
     layout(columns, width.saturating_sub(LEFT), 0).len()
 }
 
-/// The column of a list of this width to which a cell of its first line belongs. None: it is left or right of all.
+/// Returns the column whose heading is at `x`, or `None` if `x` is outside all columns.
 pub(crate) fn column_at(listing: &Listing<'_>, width: u16, x: u16) -> Option<usize> {
     let x = x.checked_sub(LEFT)?;
     let columns = layout(listing.columns, width.saturating_sub(LEFT), listing.order.0);
     let mut placed = columns.into_iter();
-    // The sign of the order moves the name of a column of numbers into the gap before it.
+    // The sort indicator shifts a right-aligned heading into the gap before it.
     placed.find(|(_, start, wide)| x + 1 < start + wide + GAP).map(|(at, ..)| at)
 }
 
-/// Cells between two columns.
+/// The gap between columns, in cells.
 const GAP: u16 = 2;
 
-/// The columns that fit, each with its start and its width. The `sorted` one is always among them; 0: there is none.
+/// Returns the index, start and width of each column that fits. The `sorted` column is always kept;
+/// 0 means none.
 fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, u16, u16)> {
     let mut kept: Vec<usize> = (0..columns.len()).collect();
     let needed = |kept: &[usize]| -> u16 {
@@ -215,7 +216,7 @@ fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, 
     placed
 }
 
-/// Draws a list: the column names, and the rows that fit.
+/// Draws the headings and the visible rows.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place) {
     let symbols = canvas.look.symbols();
     let width = canvas.area.width.saturating_sub(LEFT);
@@ -226,7 +227,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place
         let sorted = if descending { symbols.falls } else { symbols.rises };
         let sorted = if order == *at && order > 0 { sorted } else { "" };
         let name = format!("{}{sorted}", language::fixed(column.name));
-        // The sign of the order may stand in the gap between two columns.
+        // The sort indicator may extend into the gap between columns.
         let sign = u16::from(!sorted.is_empty());
         match column.right {
             true => canvas.text_right(LEFT + x - sign, 0, width + sign, &name, Tone::Title),
@@ -284,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_go_by_rank_when_it_is_narrow() {
+    fn narrow_list_drops_columns_by_rank() {
         const LESS_TELLING_FIRST: &[Column] = &[text("ID", 4, 1), wide("NAME", 6, 0)];
         assert_eq!(layout(COLUMNS, 20, 0), [(0, 0, 4), (1, 6, 9), (2, 17, 3)]);
         assert_eq!(layout(COLUMNS, 12, 0), [(0, 0, 4), (2, 6, 3)]);
@@ -295,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_heading_is_found_where_it_is_drawn() {
+    fn heading_hit_test_matches_layout() {
         // The columns begin at 2, 8 and 19.
         let listing = listing(&[], 0, 0);
         let found = [0, 2, 7, 8, 18, 19, 21, 30].map(|x| column_at(&listing, 22, x));
@@ -303,14 +304,14 @@ mod tests {
     }
 
     #[test]
-    fn a_column_grows_up_to_its_maximum() {
+    fn column_grows_up_to_its_maximum() {
         const LIMITED: &[Column] = &[wide("NAME", 6, 0).up_to(9), number("N", 3, 0)];
         assert_eq!(layout(LIMITED, 13, 0), [(0, 0, 8), (1, 10, 3)]);
         assert_eq!(layout(LIMITED, 200, 0), [(0, 0, 9), (1, 11, 3)]);
     }
 
     #[test]
-    fn the_cursor_stays_with_its_object() {
+    fn cursor_follows_its_object() {
         let mut place = Place::default();
         place.follow(&listing(&["a", "b", "c"], 0, 3), 2);
         assert_eq!(place.selected.as_deref(), Some("a"));
@@ -321,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_act_on_nothing_when_the_object_has_gone() {
+    fn keys_act_on_nothing_after_object_disappears() {
         let mut place = Place::default();
         place.follow(&listing(&["a", "b", "c"], 0, 3), 2);
         let without = listing(&["b", "c"], 0, 2);
@@ -332,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_that_is_not_at_hand_yet_is_selected_when_it_comes() {
+    fn unloaded_row_is_selected_once_loaded() {
         let mut place = Place::default();
         place.follow(&listing(&["a", "b"], 0, 9), 2);
         place.move_by(5, &listing(&["a", "b"], 0, 9), 2);

@@ -1,4 +1,5 @@
-//! From when on agents take long, on the boards of nodes that do not tell it: those of earlier releases.
+//! Computes when an agent's activity becomes overlong, for nodes of earlier releases that do not
+//! report it.
 
 use acd::board::{Doing, Pace};
 use acd::time::Millis;
@@ -8,16 +9,17 @@ use crate::cli::AgentRow;
 use crate::failure::Failure;
 use crate::output::QueueMetrics;
 
-/// The rows of a board's agents.
+/// Converts a snapshot's agents to rows.
 ///
 /// # Errors
 ///
-/// One lacks what the contract promises.
+/// Fails if an agent lacks a required field.
 pub(super) fn rows(
     agents: Vec<api::AgentStatus>,
     queues: &[api::QueueStatus],
 ) -> Result<Vec<AgentRow>, Failure> {
-    // Both fields are new. With its own wrap-up time, an agent may have no limit although the queue has one.
+    // Either field identifies a current node. Check both, since an agent with their own wrap-up
+    // time may have no threshold although the queue has one.
     let is_told = agents.iter().any(|one| one.long_from_ms.is_some() || one.options.is_some());
     let row = |agent: api::AgentStatus| {
         let row = AgentRow::of(agent)?;

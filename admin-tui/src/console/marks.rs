@@ -1,7 +1,8 @@
-//! Marks: the agents whom the next command is about.
+//! Multi-selection of agents for the next command.
 //!
-//! While the operator marks, the screen stands still, so that nobody leaves the row under the cursor. It moves again with
-//! the command. The marks stay after that, for the command that takes it back, and make room for the next ones.
+//! The screen freezes while the operator marks rows, so that they do not shift under the cursor,
+//! and resumes when the command starts. Marks outlive the command so that it can be reverted, and
+//! are cleared when marking starts again.
 
 use language::tr;
 
@@ -11,7 +12,7 @@ use super::model::Model;
 use super::navigation::{refuse_without_row, walk};
 use super::view;
 
-/// Marks the selected row, or takes its mark away, and goes to the next one.
+/// Toggles the mark on the selected row and moves to the next row.
 pub(super) fn mark(model: &mut Model) {
     let Some(selected) = model.selected() else { return refuse_without_row(model) };
     let mut place = begin(model);
@@ -22,7 +23,7 @@ pub(super) fn mark(model: &mut Model) {
     walk(model, Step::Rows(1));
 }
 
-/// Marks the rows from the one that was marked last to the selected one.
+/// Marks the range from the most recently marked row to the selected row.
 pub(super) fn mark_range(model: &mut Model) {
     let Some(selected) = model.selected() else { return refuse_without_row(model) };
     let mut place = begin(model);
@@ -31,7 +32,7 @@ pub(super) fn mark_range(model: &mut Model) {
     let Some(to) = at(&selected) else { return };
     let last = place.last_marked.as_ref().filter(|id| place.marked.contains(*id));
     let from = last.and_then(at);
-    // The rows between the two are not all here.
+    // Not all rows in the range are loaded.
     if last.is_some() && from.is_none() && ids.len() < total {
         return model.refuse(tr!(
             "the row that was marked last is too far away: filter the list, and * marks all of it"
@@ -45,7 +46,7 @@ pub(super) fn mark_range(model: &mut Model) {
     }
 }
 
-/// Marks all rows that the list has with its filter. Those that are not here yet are asked for.
+/// Marks all rows that match the filter, requesting those that are not loaded yet.
 pub(super) fn mark_all(model: &mut Model) {
     if model.frozen {
         model.freeze();
@@ -54,7 +55,7 @@ pub(super) fn mark_all(model: &mut Model) {
     model.set_place(place);
 }
 
-/// Marks all rows, if that was asked for and they are here.
+/// Completes a pending "mark all" once the rows have loaded.
 pub(super) fn catch_up(model: &mut Model) {
     let mut place = model.place();
     if !place.marks_all {
@@ -78,7 +79,7 @@ pub(super) fn catch_up(model: &mut Model) {
     model.set_place(place);
 }
 
-/// Takes all marks away.
+/// Clears all marks.
 pub(super) fn clear(model: &mut Model) {
     let mut place = model.place();
     place.marked.clear();
@@ -86,14 +87,14 @@ pub(super) fn clear(model: &mut Model) {
     release(model);
 }
 
-/// Lets the screen move again, if it stands still for marks.
+/// Unfreezes the screen if it was frozen for marking.
 pub(super) fn release(model: &mut Model) {
     if model.marks {
         model.freeze();
     }
 }
 
-/// Holds the screen. Returns the place without the marks of a command that is done.
+/// Freezes the screen and returns the list state, without the marks of a completed command.
 fn begin(model: &mut Model) -> Place {
     if !model.frozen {
         model.freeze();
@@ -106,7 +107,7 @@ fn begin(model: &mut Model) -> Place {
     place
 }
 
-/// Adds marks. False: there would be too many.
+/// Adds marks. Returns `false` if that would exceed the limit.
 fn add(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
     let new = ids.iter().filter(|id| !place.marked.contains(*id)).count();
     if place.marked.len() + new > MARKED_MAX {
@@ -118,14 +119,15 @@ fn add(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
     true
 }
 
-/// The ids of the rows that are here, and the number of all. None: they have not arrived.
+/// Returns the loaded row ids and the total number of rows, or `None` while loading.
 fn rows(model: &Model, place: &Place) -> Option<(Vec<String>, usize)> {
     let listing = view::listing(model, model.view(), place).filter(|list| list.is_at_hand())?;
     Some((listing.ids, listing.total))
 }
 
 impl Model {
-    /// The marked rows, or else the selected one. Marks of a command that is done count only on one of their rows.
+    /// Returns the marked rows, or else the selected row. Marks of a completed command apply only
+    /// while the cursor is on one of them.
     pub(crate) fn marked(&self) -> Vec<String> {
         let (place, selected) = (self.place(), self.selected());
         let is_elsewhere = selected.as_ref().is_some_and(|id| !place.marked.contains(id));
@@ -137,12 +139,12 @@ impl Model {
 }
 
 impl Place {
-    /// Keeps the marks of a command that is done. The cursor goes to one of them, so that the next command is about the
-    /// same rows.
+    /// Keeps the marks of a completed command and moves the cursor to one of them, so that the next
+    /// command applies to the same rows.
     pub(super) fn keep_marks(&mut self, line: &[String]) {
         let Self { marked, selected, last_marked, is_done, .. } = self;
         if marked.is_empty() || !marked.iter().all(|id| line.contains(id)) {
-            // Those that were marked meanwhile are for another command.
+            // Rows marked in the meantime belong to another command.
             marked.retain(|id| !line.contains(id));
             return;
         }

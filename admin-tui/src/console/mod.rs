@@ -3,23 +3,27 @@
 //! ```text
 //!                           ┌────────────────────────┐
 //!  terminal ── keys ──────▶ │ update(model, message) │ ── effects ──▶ commands
-//!                           │                        │    (a thread each; they ask in dialogs)
-//!  node ── boards (feed) ─▶ │ view(model)            │ ──▶ requests for rows, reads
-//!                           └───────────┬────────────┘
-//!                                       └── cells that changed ──▶ terminal
+//!                           │                        │    (one thread each; prompts are dialogs)
+//!  node ── snapshots ─────▶ │ view(model)            │ ──▶ row requests, reads
+//!          (feed)           └───────────┬────────────┘
+//!                                       └── changed cells ──▶ terminal
 //! ```
 //!
-//! - **The core is pure**: `update` turns messages into effects, and `view` draws. Neither knows a
-//!   clock, a terminal or a network. Each session has its own look. Nothing is global, so one
-//!   process can serve several.
-//! - **One way to act**: a key prepares a command line, `:` takes a typed one, and the code of the
-//!   command line runs both, with its plan, its questions and its outcome. A second set of
-//!   operations would have its own plans, warnings and refusals, and the two would come to differ.
-//! - **One source**: the header, boards and lists come from one answer of one node, shown with its
-//!   age. The node sorts and filters. Only rows near the visible ones travel, and only visible ones
-//!   are drawn. Pages and the audit trail are read separately, and show their own age.
-//! - The screen shows keys, alarms, the states of cities and the loss of the leader at once, and new boards at most four
-//!   times a second. The first screen and lists in which times run in each line wait longer, as they would fill slow lines.
+//! **Pure core.** `update` turns messages into effects, and `view` draws. Neither uses a clock, a
+//! terminal or the network. Each session has its own look and there is no global state, so one
+//! process can serve several sessions.
+//!
+//! **One command path.** Keys build command lines, `:` accepts typed ones, and both run through the
+//! CLI code with its plans, prompts and outcomes. A separate set of console operations would drift
+//! from the CLI.
+//!
+//! **One data source.** The header, dashboards and lists come from a single snapshot of one node,
+//! shown with its age. The node sorts and filters; only rows near the viewport are transferred, and
+//! only visible rows are drawn. Pages and the audit log are read separately and show their own age.
+//!
+//! **Throttled drawing.** Input, alarms, site states and loss of the leader are drawn immediately,
+//! and new snapshots at most four times a second. The wallboard and lists with running timers are
+//! drawn less often, to avoid saturating slow links.
 
 mod actions;
 mod bindings;
@@ -108,11 +112,11 @@ pub struct ConsoleArgs {
 }
 
 impl ConsoleArgs {
-    /// The look of the session, from the arguments, then from the environment.
+    /// Returns the session's look, from the arguments or else the environment.
     fn look(&self) -> Look {
         let is_set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
         let by_environment = if is_set("NO_COLOR") { Theme::Mono } else { Theme::Default };
-        // The first variable that is set counts, as for the C library.
+        // The first variable that is set wins, as in the C library.
         let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find(|name| is_set(name));
         let locale = locale.and_then(std::env::var_os);
         let unicode = !self.ascii && is_utf8(locale.as_deref().map(OsStr::to_string_lossy));
@@ -120,14 +124,15 @@ impl ConsoleArgs {
     }
 }
 
-/// Whether a terminal with this locale takes UTF-8. None: SSH often sends no locale, and nearly all terminals do.
+/// Returns whether a terminal with this locale supports UTF-8. Defaults to `true`: SSH often sends
+/// no locale, and nearly all terminals support it.
 fn is_utf8(locale: Option<Cow<'_, str>>) -> bool {
     let names_it = |locale: String| locale.contains("utf-8") || locale.contains("utf8");
     locale.is_none_or(|locale| names_it(locale.to_lowercase()))
 }
 
-/// Opens the console in the terminal of this process, until the operator leaves it or the sender of
-/// `notes` is gone. Each note is shown at the bottom until a key is pressed.
+/// Runs the console on this process's terminal until the operator quits or the sender of `notes` is
+/// dropped. Each note is shown at the bottom until a key is pressed.
 pub fn run(
     options: &Options,
     args: &ConsoleArgs,
@@ -148,7 +153,7 @@ pub fn run(
     } else {
         let look = args.look();
         if !look.unicode {
-            // The letters of other languages cannot be drawn.
+            // The other languages need non-ASCII letters.
             Language::English.choose();
         }
         return session::run(options, look, args.clone(), notes);

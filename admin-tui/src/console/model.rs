@@ -1,5 +1,5 @@
-//! The state of a session: the latest board, the operator's position, and texts, questions and
-//! commands in progress.
+//! The state of a console session: the latest snapshot, navigation, input, prompts and running
+//! commands.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -33,80 +33,80 @@ mod tasks;
 
 pub(crate) use tasks::{Answer, Notice, Outcome, Question, Task, Weight};
 
-/// Typed lines that are remembered.
+/// The size of the command history.
 const LINES_MAX: usize = 100;
-/// Acts of the audit trail that are shown.
+/// The maximum number of audit entries shown.
 pub(crate) const ACTS_MAX: usize = 500;
-/// Time between two reads of an open page or audit trail.
+/// The refresh interval of an open page or the audit log.
 const READ_AGAIN: Duration = Duration::from_secs(2);
-/// A page is read again after so many times the time that its last answer took, so that reports of months do not keep nodes
-/// busy, and at the latest after this.
+/// A page's refresh interval is at least this multiple of its last response time, up to
+/// `READ_AGAIN_MAX`, so that expensive reports do not keep nodes busy.
 const PAUSE_FACTOR: u32 = 10;
 const READ_AGAIN_MAX: Duration = Duration::from_secs(30);
-/// Time for which a list stays true that was looked for, and is not read again.
+/// How long search results, which are never refreshed, count as current.
 const FOUND_LASTS: Duration = Duration::from_secs(60);
-/// Time between two reads of events for the first screen and for a drain, of the last drills, and of a plan.
+/// The refresh interval of wallboard and drain events, recent drills, and plans.
 const EVENTS_AGAIN: Duration = Duration::from_secs(10);
-/// Time between two samples for trends.
+/// The sampling interval for trends.
 const SAMPLE_EVERY: Duration = Duration::from_secs(10);
-/// Samples that are kept.
+/// The number of samples kept.
 const SAMPLES_MAX: usize = 30;
-/// Smallest change that counts as a trend, in percent.
+/// The smallest change that counts as a trend, in percent.
 const TREND_PERCENT_MIN: u64 = 5;
 
 /// A line that the operator is typing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Entry {
-    /// Text that rows must contain.
+    /// A row filter.
     Filter(TextInput),
-    /// A command, and the earlier one that replaces it for now.
+    /// A command line, and the history position if an earlier command was recalled.
     Line(TextInput, Option<Recalled>),
 }
 
-/// An earlier command that the operator recalled.
+/// A command recalled from the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Recalled {
-    /// Its position among the remembered ones.
+    /// The index in the history.
     pub at: usize,
-    /// The text before the recall. It comes back after the last command.
+    /// The text typed before the recall, restored on moving past the newest command.
     pub draft: TextInput,
 }
 
 /// Data that only the open view needs.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Page {
-    /// The text, or the reason why there is none.
+    /// The text, or an error message.
     pub lines: Vec<String>,
     /// The open drill or failover.
     pub course: Option<Course>,
-    /// Time of the last request. None: not requested yet.
+    /// When the last request was sent, if any.
     pub asked_at: Option<Duration>,
-    /// Number of the request, while its answer is on its way.
+    /// The id of the request in flight, if any.
     pub awaited: Option<u64>,
-    /// Time of the last answer. None: not read yet.
+    /// When the last response arrived, if any.
     pub read_at: Option<Duration>,
-    /// Time that the last answer took.
+    /// The response time of the last request.
     pub took: Duration,
     pub scrolled: usize,
 }
 
 impl Page {
-    /// Whether an answer is the awaited one. After that, none is awaited.
+    /// Returns whether `number` is the request in flight and, if so, marks it as complete.
     pub(crate) fn takes(&mut self, number: u64) -> bool {
         self.awaited.take_if(|awaited| *awaited == number).is_some()
     }
 }
 
-/// A time without boards, and the reason for it.
+/// A period in which no snapshots arrive, and its cause.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Silence {
     pub since: Duration,
     pub why: String,
-    /// Whether nodes answer, but refuse this person.
+    /// Whether the nodes respond but deny access.
     pub bars: bool,
 }
 
-/// A temporary right to change something.
+/// A temporary grant of write access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Elevated {
     pub number: u64,
@@ -115,38 +115,39 @@ pub(crate) struct Elevated {
 
 pub(crate) struct Model {
     pub look: Look,
-    /// Width and height in cells.
+    /// The width and height, in cells.
     pub size: (u16, u16),
-    /// Time since the session began.
+    /// The time since the session began.
     pub now: Duration,
-    /// Time of the last input.
+    /// When the last input arrived.
     pub touched: Duration,
-    /// Time when the operator opened the view.
+    /// When the current view was opened.
     pub arrived: Duration,
     board: Option<Board>,
-    /// The latest board, held back while the screen is frozen.
+    /// The latest snapshot, held back while the screen is frozen.
     held: Option<Board>,
     pub frozen: bool,
-    /// Whether it is frozen because the operator marks rows.
+    /// Whether the screen is frozen for marking rows.
     pub marks: bool,
-    /// The reason why no board arrives. None: boards arrive.
+    /// The current outage. `None` while snapshots arrive.
     pub silence: Option<Silence>,
-    /// The open view, after those that led to it. Never empty.
+    /// The navigation stack, with the open view last. Never empty.
     views: Vec<View>,
     places: BTreeMap<View, Place>,
-    /// The row of the first screen to which the operator went. None: none yet.
+    /// The wallboard row that the operator moved to, if any.
     pub spot: Option<Spot>,
-    /// The row of which a field was just copied, and the number of that field.
+    /// The row and field index of the last copy.
     pub copied: Option<(Spot, usize)>,
-    /// Lines above the hints of the first screen.
+    /// Lines shown above the wallboard's hints.
     pub welcome: Vec<String>,
     pub entry: Option<Entry>,
     pub questions: VecDeque<Question>,
-    /// The last answered command, while it may ask more. Questions of others wait for it.
+    /// The most recently answered command, while it may prompt again. Other commands' prompts wait
+    /// for it.
     pub answered: Option<u64>,
-    /// Time since which a command is about to ask for a text: why a plan is carried out, or a note. None: none is.
+    /// Since when a prompt for a reason or note has been expected, if one is.
     pub agreed_at: Option<Duration>,
-    /// Keys that were pressed since then, for the answer.
+    /// Keys typed ahead for that prompt.
     pub ahead: Vec<KeyPress>,
     tasks: Vec<Task>,
     last_task: u64,
@@ -154,7 +155,7 @@ pub(crate) struct Model {
     pub notice: Option<Notice>,
     pub page: Page,
     last_read: u64,
-    /// The latest act first. None: not read yet.
+    /// The audit log, newest first. `None` until it has been read.
     pub trail: Option<Vec<Act>>,
     pub operations: Vec<Operation>,
     pub islands: KnownIslands,
@@ -162,28 +163,28 @@ pub(crate) struct Model {
     pub recent_events: RecentEvents,
     pub reasons: Reasons,
     pub troubles: Troubles,
-    /// None: nothing was looked for yet.
+    /// The most recent search, if any.
     pub finding: Option<Finding>,
     pub timeline: Timeline,
     pub waits: Waits,
     pub watching: Watching,
-    /// The last drills, the oldest first.
+    /// Recent drills, oldest first.
     drills: Vec<api::DrillReport>,
     pub elevated: Option<Elevated>,
-    /// Why the operator asked for that right. Commands take it if they say nothing else.
+    /// The reason given for the elevation, which commands use by default.
     pub reason: Option<Label>,
-    /// Typed commands, the latest last.
+    /// The command history, oldest first.
     pub lines: Vec<String>,
-    /// Agents whom the word being typed may mean.
+    /// Agent suggestions for the word being typed.
     pub completion: Completion,
     samples: VecDeque<(Duration, [Option<u64>; FIGURES])>,
     /// The last request for rows.
     pub looked_at: api::FollowRequest,
-    /// Whether the operator tried to leave while commands were running.
+    /// Whether the operator tried to quit while commands were running.
     pub leaving: bool,
-    /// Whether the console has the mouse, not the terminal.
+    /// Whether the console captures the mouse.
     pub points: bool,
-    /// None: the cluster is a real one.
+    /// The demo state. `None` for a real cluster.
     pub demonstration: Option<Spectacle>,
 }
 
@@ -240,19 +241,20 @@ impl Model {
         }
     }
 
-    // -- Boards -----------------------------------------------------------------------------------
+    // -- Dashboard snapshots. ---------------------------------------------------------------------
 
-    /// The board on the screen. None: no board has arrived yet.
+    /// Returns the snapshot on screen, if one has arrived.
     pub(crate) fn board(&self) -> Option<&Board> {
         self.board.as_ref()
     }
 
-    /// Takes a new board. A frozen screen holds it back, unless the screen still lacks its rows.
+    /// Stores a new snapshot. A frozen screen holds it back, unless the screen still lacks the
+    /// requested rows.
     pub(crate) fn take_board(&mut self, board: Board) {
         self.silence = None;
         if self.latest().is_some_and(|before| before.epoch != board.epoch) {
-            // The log may be shorter than it was, so that new acts and events have places of lost ones. The right to change
-            // something was given by the one before.
+            // In a new epoch the log may be shorter, so new entries can reuse the positions of lost
+            // ones. The elevation belongs to the old epoch too.
             (self.trail, self.recent_events) = (None, RecentEvents::default());
             self.elevated = None;
         }
@@ -280,19 +282,19 @@ impl Model {
         self.list_operations();
     }
 
-    /// Takes the last drills.
+    /// Stores the recent drills.
     pub(crate) fn take_drills(&mut self, drills: Vec<api::DrillReport>) {
         self.drills = drills;
         self.list_operations();
     }
 
-    /// Takes what nodes know of islands.
+    /// Stores the island status.
     pub(crate) fn take_islands(&mut self, islands: Islands) {
         self.islands.take(islands);
         self.list_operations();
     }
 
-    /// Lists what is in progress, and the last drills and islands below it.
+    /// Rebuilds the operations list: running operations, then past drills and islands.
     fn list_operations(&mut self) {
         let Some(board) = &self.board else { return };
         let now_ms = board.now_ms(self.now);
@@ -307,33 +309,33 @@ impl Model {
         self.operations = all;
     }
 
-    /// Notes that no board arrives.
+    /// Records that snapshots have stopped arriving.
     pub(crate) fn hear_nothing(&mut self, why: String, bars: bool) {
         let since = self.silence.as_ref().map_or(self.now, |silence| silence.since);
         self.silence = Some(Silence { since, why, bars });
     }
 
-    /// The latest board, even while the screen is frozen.
+    /// Returns the latest snapshot, even while the screen is frozen.
     pub(crate) fn latest(&self) -> Option<&Board> {
         self.held.as_ref().or(self.board.as_ref())
     }
 
-    /// Whether nobody tells how things are now: no node answers, or what it says is old.
+    /// Returns whether the current state is unknown: no node responds, or `board` is stale.
     pub(crate) fn lacks_news(&self, board: &Board) -> bool {
         !board.is_past && (self.silence.is_some() || board.is_old(self.now))
     }
 
-    /// Log time now. 0: no board has arrived yet.
+    /// Returns the estimated current log time, or 0 before the first snapshot.
     pub(crate) fn now_ms(&self) -> u64 {
         self.latest().map_or(0, |board| board.now_ms(self.now))
     }
 
-    /// Whether a board has the rows of the open list, not those of the one before.
+    /// Returns whether `board` has the rows of the open list rather than a previous one.
     pub(crate) fn has_rows(&self, board: &Board) -> bool {
         board.tag == self.looked_at.tag
     }
 
-    /// Freezes the screen, or releases it with the latest board.
+    /// Toggles the freeze. Unfreezing shows the latest snapshot.
     pub(crate) fn freeze(&mut self) {
         (self.frozen, self.marks) = (!self.frozen, false);
         if let Some(board) = self.held.take() {
@@ -341,7 +343,8 @@ impl Model {
         }
     }
 
-    /// The trend of a figure in the last minutes: rises, falls, steady. Empty: unknown.
+    /// Returns a KPI's trend over the last few minutes: `rises`, `falls`, `steady`, or empty if
+    /// unknown.
     pub(crate) fn trend(&self, figure: usize, now: Option<u64>) -> &'static str {
         let before = self.samples.front().and_then(|(at, figures)| {
             let is_long_ago = self.now.saturating_sub(*at) >= SAMPLE_EVERY;
@@ -355,26 +358,26 @@ impl Model {
         }
     }
 
-    // -- Navigation -------------------------------------------------------------------------------
+    // -- Navigation. ------------------------------------------------------------------------------
 
     pub(crate) fn view(&self) -> &View {
-        // There is always one: the last is never removed.
+        // The stack is never empty.
         &self.views[self.views.len() - 1]
     }
 
-    /// The open view, after those that led to it.
+    /// Returns the navigation stack, with the open view last.
     pub(crate) fn crumbs(&self) -> &[View] {
         &self.views
     }
 
-    /// Opens a main view. The path of views starts again.
+    /// Opens a top-level view, resetting the navigation stack.
     pub(crate) fn go(&mut self, view: View) {
         self.views.clear();
         self.views.push(view);
         self.arrive();
     }
 
-    /// Opens a view from the present one.
+    /// Pushes a view onto the navigation stack.
     pub(crate) fn open(&mut self, view: View) {
         if *self.view() != view {
             self.views.push(view);
@@ -382,13 +385,13 @@ impl Model {
         }
     }
 
-    /// Gives the open view another name, and keeps what it shows.
+    /// Replaces the open view without resetting its content.
     pub(crate) fn name_view(&mut self, view: View) {
         self.views.pop();
         self.views.push(view);
     }
 
-    /// Goes one view back, if there is one.
+    /// Returns to the previous view, if there is one.
     pub(crate) fn back(&mut self) {
         if self.views.len() > 1 {
             self.views.pop();
@@ -404,25 +407,25 @@ impl Model {
         }
     }
 
-    /// Notes a request for the text of the view. Returns its number.
+    /// Records a request for the view's content and returns its id.
     pub(crate) fn ask_for_page(&mut self) -> u64 {
         self.last_read += 1;
         (self.page.asked_at, self.page.awaited) = (Some(self.now), Some(self.last_read));
         self.last_read
     }
 
-    /// The view to which Esc leads. None: the first screen is open.
+    /// Returns the view that Esc leads to, or `None` at the top-level wallboard.
     pub(crate) fn behind(&self) -> Option<&View> {
         let first = || (*self.view() != View::Wallboard).then_some(&View::Wallboard);
         self.views.iter().rev().nth(1).or_else(first)
     }
 
-    /// The operator's position in the open list.
+    /// Returns the state of the open list.
     pub(crate) fn place(&self) -> Place {
         self.place_in(self.view())
     }
 
-    /// The operator's position in the list of a view.
+    /// Returns the state of a view's list.
     pub(crate) fn place_in(&self, view: &View) -> Place {
         self.places.get(view).cloned().unwrap_or_else(|| match view {
             View::Agents => Place { order: BY_STATE, ..Place::default() },
@@ -434,7 +437,8 @@ impl Model {
         self.places.insert(self.view().clone(), place);
     }
 
-    /// Adds new acts to the trail, the latest first, and drops those that it has. The commands of an act are one row.
+    /// Merges new audit entries (newest first), skipping known ones. The commands of one action
+    /// become one row.
     pub(crate) fn take_trail(&mut self, mut acts: Vec<Act>) {
         let known = self.trail.take().unwrap_or_default();
         let place = |act: &Act| (act.index, act.ordinal);
@@ -455,18 +459,18 @@ impl Model {
         }
     }
 
-    /// Time between two reads of what the open view shows.
+    /// Returns the refresh interval of the open view.
     pub(crate) fn read_again(&self) -> Duration {
         let least = match self.view() {
             View::Wallboard | View::Operations | View::Failover(Loss::Drain(_)) => EVENTS_AGAIN,
-            // Nodes copy their state for it.
+            // A preview makes the node copy its state.
             view if view.plan().is_some() => EVENTS_AGAIN,
             _ => READ_AGAIN,
         };
         least.max((PAUSE_FACTOR * self.page.took).min(READ_AGAIN_MAX))
     }
 
-    /// The age of the open text or trail, if its next read is late.
+    /// Returns the age of the open view's content if its refresh is overdue.
     pub(crate) fn is_late_by(&self) -> Option<Duration> {
         let (read_at, lasts) = match self.view() {
             View::Page(_) | View::Audit => (self.page.read_at, 2 * self.read_again()),
@@ -477,7 +481,7 @@ impl Model {
         Some(age).filter(|age| *age >= lasts)
     }
 
-    /// Time left to change something. None: the session is read-only.
+    /// Returns the remaining write access in milliseconds, or `None` if the session is read-only.
     pub(crate) fn elevated_for(&self) -> Option<u64> {
         let now_ms = self.latest()?.now_ms(self.now);
         self.elevated?.until_ms.checked_sub(now_ms).filter(|left| *left > 0)

@@ -1,4 +1,4 @@
-//! Goes from view to view, and through the lists and the hours in them.
+//! Navigation between views, within lists, and through the timeline.
 
 use language::tr;
 
@@ -22,7 +22,7 @@ pub(super) fn open(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     read_view(model, effects);
 }
 
-/// Ends a freeze before the view changes: a frozen screen has data for the old view only.
+/// Unfreezes before a view change, since a frozen screen has data only for the old view.
 fn thaw(model: &mut Model) {
     if model.frozen {
         model.freeze();
@@ -38,7 +38,7 @@ pub(super) fn back(model: &mut Model, effects: &mut Vec<Effect>) {
     model.set_place(place);
 }
 
-/// Goes to the view before, and at last to the first screen.
+/// Returns to the previous view, or to the wallboard if there is none.
 pub(super) fn leave(model: &mut Model, effects: &mut Vec<Effect>) {
     if model.crumbs().len() > 1 {
         thaw(model);
@@ -47,7 +47,7 @@ pub(super) fn leave(model: &mut Model, effects: &mut Vec<Effect>) {
     } else if *model.view() != View::Wallboard {
         go(model, View::Wallboard, effects);
     } else {
-        // The cursor returns to the queue that needs it most.
+        // Reset the cursor to the queue that most needs attention.
         model.spot = None;
     }
 }
@@ -63,7 +63,7 @@ pub(super) fn closer(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// The row under the cursor, also on the first screen.
+/// Returns the row under the cursor, including on the wallboard.
 pub(super) fn spot(model: &Model) -> Option<Spot> {
     match model.view() {
         View::Wallboard => view::chosen(model),
@@ -94,7 +94,7 @@ pub(super) fn walk(model: &mut Model, step: Step) {
     model.set_place(place);
 }
 
-/// Moves the cursor through the lists of the first screen.
+/// Moves the cursor through the wallboard's lists.
 fn walk_board(model: &mut Model, step: Step) {
     let spots = view::spots(model);
     let Some(last) = spots.len().checked_sub(1) else { return };
@@ -105,7 +105,7 @@ fn walk_board(model: &mut Model, step: Step) {
         Step::Rows(rows) => at.saturating_add_signed(rows).min(last),
         Step::First => 0,
         Step::Last => last,
-        // The next list. After the last one, the first.
+        // Go to the next list, wrapping around.
         Step::Screens(1..) => {
             let next = spots[at..].iter().position(|(list, _)| *list != spots[at].0);
             next.map_or(0, |rows| at + rows)
@@ -118,18 +118,18 @@ fn walk_board(model: &mut Model, step: Step) {
     model.spot = spots.get(to).cloned();
 }
 
-/// Sorts by the next column, or the other way round.
+/// Sorts by the next column or, if `reverses`, reverses the order.
 pub(super) fn sort(model: &mut Model, reverses: bool) {
     let place = model.place();
     let next = orders(model, &place).iter().find(|column| **column > place.order);
     sort_by(model, if reverses { place.order } else { next.copied().unwrap_or(0) });
 }
 
-/// Sorts by a column, or the other way round if the list is sorted by it.
+/// Sorts by `column`, or reverses the order if it is already the sort column.
 pub(super) fn sort_by(model: &mut Model, column: usize) {
     let mut place = model.place();
     let orders = orders(model, &place);
-    // Rows come in the order of the first column.
+    // Column 0 is the default order, and is always available.
     if orders.is_empty() || column > 0 && !orders.contains(&column) {
         return model.refuse(tr!("the list cannot be sorted by this column"));
     }
@@ -138,13 +138,13 @@ pub(super) fn sort_by(model: &mut Model, column: usize) {
     model.set_place(place);
 }
 
-/// The columns that the open list can be sorted by.
+/// Returns the sortable columns of the open list.
 fn orders(model: &Model, place: &Place) -> &'static [usize] {
     let own = || view::listing(model, model.view(), place).map(|list| list.orders);
     columns_of_node(model.view()).or_else(own).unwrap_or_default()
 }
 
-/// Opens the timeline at the present. The operator goes back from there.
+/// Opens the timeline at the current time.
 pub(super) fn go_back_in_time(model: &mut Model, effects: &mut Vec<Effect>) {
     let (now_ms, cells) = (model.now_ms(), view::cells(model.size));
     model.timeline.open(now_ms, cells);
@@ -170,8 +170,8 @@ pub(super) fn go_through_time(model: &mut Model, travel: Travel, effects: &mut V
     read_past(model, effects);
 }
 
-/// Refuses a key that acts on a row. If the row has left the list, the cursor goes to the one in its place, on which only
-/// the next key acts.
+/// Rejects a key that needs a row. If the selected row has disappeared, the cursor moves to its
+/// replacement, but only the next key acts on it.
 pub(super) fn refuse_without_row(model: &mut Model) {
     let place = model.place();
     let has_rows = view::listing(model, model.view(), &place).is_none_or(|list| list.is_at_hand());

@@ -1,5 +1,5 @@
-//! The nodes that a console asks: those that its identity names, and the others as boards name them. In a city that is cut off
-//! that is its island, which serves there meanwhile.
+//! The nodes that the console connects to: those in its identity, plus those discovered from
+//! snapshots. At a partitioned site, the console uses the site's island instead.
 
 use std::slice;
 use std::time::Duration;
@@ -14,26 +14,26 @@ use crate::access::addresses;
 use crate::cli::ANSWER_WITHIN;
 use crate::options::{OnIsland, Options};
 
-/// Time limit for a small read from an island.
+/// The timeout of a small read from an island.
 const READ_WITHIN: Duration = Duration::from_secs(10);
 
-/// The nodes, and the clients that all of the session uses for small reads.
+/// The known nodes, and the clients shared by the session for small reads.
 pub(super) struct Nodes {
-    /// Asks the members of the cluster.
+    /// The client for the cluster's members.
     members: watch::Sender<Client>,
-    /// Asks those whose boards are on the screen.
+    /// The client for the cluster or island on screen.
     shown: watch::Sender<Client>,
-    /// The island that is on the screen. None: the cluster is.
+    /// The island on screen, or `None` for the cluster.
     island: watch::Sender<Option<OnIsland>>,
     identity: Identity,
-    /// Whether the operator came in by SSH.
+    /// Whether the operator logged in over SSH.
     pub(super) is_by_ssh: bool,
-    /// Whether boards name further nodes. Otherwise only those are asked that the operator has named.
+    /// Whether to discover nodes from snapshots. Otherwise only the operator's endpoints are used.
     learns: bool,
 }
 
 impl Nodes {
-    /// `options`: those of the session.
+    /// Creates the node set from the session's `options`.
     pub(super) fn new(client: Client, identity: Identity, options: &Options) -> Self {
         Self {
             members: watch::Sender::new(client.clone()),
@@ -45,28 +45,30 @@ impl Nodes {
         }
     }
 
-    /// The client for what is on the screen. It changes when there are other nodes.
+    /// Subscribes to the client for the cluster or island on screen, which is replaced when the
+    /// nodes change.
     pub(super) fn client(&self) -> watch::Receiver<Client> {
         self.shown.subscribe()
     }
 
-    /// The client for the members of the cluster.
+    /// Subscribes to the client for the cluster's members.
     pub(super) fn members(&self) -> watch::Receiver<Client> {
         self.members.subscribe()
     }
 
-    /// The island that is on the screen. None: the cluster is.
+    /// Subscribes to the island on screen, which is `None` for the cluster.
     pub(super) fn island(&self) -> watch::Receiver<Option<OnIsland>> {
         self.island.subscribe()
     }
 
-    /// All members by their endpoints, in the order in which they are asked.
+    /// Returns the endpoint and channel of each member, in order of preference.
     pub(super) fn all(&self) -> Vec<(String, Channel)> {
         let client = self.members.borrow();
         client.nodes().map(|(endpoint, channel)| (endpoint.to_owned(), channel.clone())).collect()
     }
 
-    /// Takes the nodes from a board. Returns whether they are others than before. An island names only itself.
+    /// Updates the nodes from a snapshot and returns whether they changed. An island's snapshots
+    /// are ignored, since they list only the island.
     pub(super) fn learn(&self, board: &api::FollowResponse) -> bool {
         let cluster = board.cluster.as_ref().filter(|_| is_current(board));
         let Some(cluster) = cluster.filter(|_| self.learns && self.island.borrow().is_none())
@@ -77,7 +79,7 @@ impl Nodes {
             return false;
         }
         let client = self.members.borrow().with_known(&self.identity);
-        // It cannot fail: the endpoints are well formed, and the identity was used before.
+        // Cannot fail: the endpoints are well formed, and the identity has already been used.
         if let Ok(client) = client {
             self.members.send_replace(client.clone());
             self.shown.send_replace(client);
@@ -85,7 +87,7 @@ impl Nodes {
         true
     }
 
-    /// Goes over to an island, if one serves. Returns its node.
+    /// Switches to an island if one is serving, and returns its node.
     pub(super) async fn find_island(&self) -> Option<(String, Channel)> {
         let members = self.members.borrow().clone();
         let answers = members.islands(ANSWER_WITHIN).await;
@@ -103,7 +105,7 @@ impl Nodes {
         Some(node)
     }
 
-    /// Goes back to the cluster.
+    /// Switches back to the cluster.
     pub(super) fn leave_island(&self) {
         let members = self.members.borrow().clone();
         self.shown.send_replace(members);

@@ -1,4 +1,5 @@
-//! Operations in progress: drains, drills, islands, closed queues, temporary moves, joining nodes, and commands of this console.
+//! Operations in progress: drains, drills, islands, closed queues, temporary moves, joining nodes,
+//! and this console's commands.
 
 use client::labels::{drilled_now, drilled_site};
 use language::{fixed, in_context, tr};
@@ -10,9 +11,9 @@ use super::theme::Tone;
 use crate::cli::{Act, AgentRow, GivenBackRow, IslandRow};
 use crate::output::duration;
 
-/// An island is listed for so long after the cluster has all of it.
+/// How long an island stays listed after its merge.
 const ISLAND_LISTED_MS: u64 = 24 * 3_600_000;
-/// A spare node that lacks fewer entries than this has joined: it is never quite even with the leader.
+/// A spare node whose lag is below this counts as joined, since its lag never quite reaches zero.
 const SPARE_LAG_MAX: u64 = 100;
 
 /// An operation in progress.
@@ -22,12 +23,12 @@ pub(crate) struct Operation {
     pub what: String,
     pub progress: String,
     pub ends: String,
-    /// The time that `ends` tells of. None: nobody knows it.
+    /// The time that `ends` describes, if known.
     pub ends_ms: Option<u64>,
     pub tone: Tone,
-    /// The command that undoes it.
+    /// The command that undoes the operation.
     pub undo: Option<Vec<String>>,
-    /// The command that shows more. None: the row says all.
+    /// The command that shows details, if there are any.
     pub shown_by: Option<Vec<String>>,
 }
 
@@ -36,21 +37,21 @@ impl Operation {
         format!("{}:{}", self.kind, self.what)
     }
 
-    /// The kind of operation, for people.
+    /// Returns the localised kind.
     pub(crate) fn kind_text(&self) -> &'static str {
         match self.kind {
-            // As the name of a key, it is what somebody does.
+            // Translate "move" as a noun here; as a key's label it is a verb.
             "move" => in_context("operation: move"),
             kind => fixed(kind),
         }
     }
 
-    /// The number of the drill. None: another kind of operation.
+    /// Returns the drill's id, or `None` for other operations.
     pub(crate) fn drill(&self) -> Option<u64> {
         self.what.parse().ok().filter(|_| self.kind == "drill")
     }
 
-    /// A drill that is over. None: it still runs.
+    /// Builds the row of a finished drill. Returns `None` if it is still running.
     pub(crate) fn of_past_drill(report: &api::DrillReport, now_ms: u64) -> Option<Self> {
         let drill = report.drill.as_ref()?;
         let ended_ms = drill.ended_ms?;
@@ -72,7 +73,7 @@ impl Operation {
         })
     }
 
-    /// An island that the cluster has whole. None: that was long ago.
+    /// Builds the row of a merged island. Returns `None` if the merge is too old to list.
     pub(crate) fn of_past_island(island: &GivenBackRow, now_ms: u64) -> Option<Self> {
         let GivenBackRow { site, at_ms, closed, live, .. } = island;
         let ago_ms = now_ms.saturating_sub(*at_ms);
@@ -91,7 +92,7 @@ impl Operation {
         })
     }
 
-    /// A running command of this console.
+    /// Builds the row of a command running in this console.
     pub(crate) fn of_command(number: u64, progress: String) -> Self {
         Self {
             kind: "here",
@@ -110,7 +111,8 @@ fn line(words: &[&str]) -> Vec<String> {
     words.iter().map(|word| (*word).to_owned()).collect()
 }
 
-/// The operations of the cluster, the most important first. `trail`: what was done lately, the latest first.
+/// Returns the cluster's operations, most important first. `trail` holds recent audit entries,
+/// newest first.
 pub(crate) fn operations(
     board: &Board,
     now_ms: u64,
@@ -152,7 +154,7 @@ pub(crate) fn operations(
                 ),
             },
             ends: match drain.deadline_passed || is_drained {
-                // The city was not well then. An operator lifts the cordon.
+                // The site was unhealthy at expiry, so an operator must lift the cordon.
                 _ if drain.expired => tr!("expired: cordon stays").into(),
                 false => tr!("deadline in {time}", time = left(drain.deadline_ms)),
                 true => tr!("cordon lifts in {time}", time = left(drain.expiry_ms)),
@@ -193,7 +195,7 @@ pub(crate) fn operations(
             all.push(Operation {
                 kind: if node.leaving { "retire" } else { "join" },
                 what: tr!("node {node}", node = number),
-                // On a usual terminal the end is cut off.
+                // Put the role last, since a standard terminal truncates the end.
                 progress: format!("{}, {lag}: {}", node.site, node.role_text()),
                 ends: String::new(),
                 ends_ms: None,
@@ -237,7 +239,7 @@ pub(crate) fn operations(
     all
 }
 
-/// The agents who are moved for a while, those together whom one act has moved.
+/// Returns the temporarily moved agents, grouped by the action that moved them.
 fn moves<'a>(board: &'a Board, trail: &'a [Act]) -> Vec<(Option<&'a str>, Vec<&'a AgentRow>)> {
     let mut moves: Vec<(Option<&str>, Vec<&AgentRow>)> = Vec::new();
     for agent in board.agents.iter().filter(|agent| agent.moved.is_some()) {
@@ -252,7 +254,7 @@ fn moves<'a>(board: &'a Board, trail: &'a [Act]) -> Vec<(Option<&'a str>, Vec<&'
     moves
 }
 
-/// A running drill, in a line that stands alone.
+/// Formats a one-line banner for a running drill.
 pub(crate) fn drill_banner(drill: &stored::Drill, now_ms: u64) -> String {
     let Operation { what, progress, ends, .. } = drill_of(drill, now_ms);
     tr!("DRILL {what}: {progress}, ends {ends}", what, progress, ends)

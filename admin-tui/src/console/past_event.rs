@@ -1,4 +1,4 @@
-//! Past events in words.
+//! Human-readable descriptions of past events.
 
 use std::collections::BTreeMap;
 
@@ -28,13 +28,13 @@ pub(crate) struct PastEvent {
     kind: Kind,
 }
 
-/// What decides whether and how an event is listed beside others.
+/// The event categories that affect filtering and wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
-    /// The new state of a city.
+    /// A site changed to this state.
     City(&'static str),
     AlarmEnds,
-    /// Somebody signed in or out.
+    /// A sign-in, a sign-out or an audited read.
     SignIn,
     Other,
 }
@@ -62,7 +62,7 @@ impl Kind {
     }
 }
 
-/// An event in words, with its tone and the object that it concerns.
+/// An event's description, tone and related object.
 struct Told {
     who: String,
     what: String,
@@ -72,9 +72,9 @@ struct Told {
 }
 
 impl PastEvent {
-    /// The events of a node, in their order, without those of no use to people.
+    /// Converts a node's events in order, dropping those of no interest to operators.
     pub(crate) fn all(events: Vec<api::PastEvent>) -> Vec<Self> {
-        // Counts the events of each log entry, so that a row keeps its id.
+        // Number the events within each log entry, so that row ids are stable.
         let (mut entry, mut ordinal) = (None, 0);
         let mut all = Vec::new();
         for event in events {
@@ -84,7 +84,8 @@ impl PastEvent {
         all
     }
 
-    /// `ordinal`: the event's position in its log entry. None: the event is of no use to people.
+    /// Converts an event, or returns `None` if it is of no interest to operators. `ordinal` is its
+    /// position in the log entry.
     fn of(ordinal: usize, past: api::PastEvent) -> Option<Self> {
         let api::PastEvent { at_ms, index, event } = past;
         let event = event?.event?;
@@ -94,20 +95,25 @@ impl PastEvent {
         Some(Self { id, at_ms, who, what, tone, object, name, kind })
     }
 
-    /// Whether the first screen leaves it out: sign-ins would push everything else out.
+    /// Returns whether the wallboard omits the event. Sign-ins would crowd out everything else.
     pub(crate) fn is_minor(&self) -> bool {
         self.kind == Kind::SignIn
     }
 
-    /// Tells alarms as people would. The latest event comes first.
+    /// Rewords and filters the alarm events in `events`, which are ordered newest first.
     ///
-    /// - The event of an alarm's end has only its id. It gets the text, if the beginning is among the events.
-    /// - That a city is lost, does not answer, or answers again, is an event of the city. The alarm about that is left out.
-    /// - Smaller alarms also end because a whole city is lost. That is no good news, and is left out.
+    /// An alarm-cleared event has only an id, so it takes the text of the matching raised event if
+    /// that is present.
+    ///
+    /// Alarms that duplicate a site's state change (lost, unreachable, reachable again) are
+    /// dropped.
+    ///
+    /// Node and connector alarms also clear when their whole site is lost. That is not a recovery,
+    /// so those events are dropped.
     pub(crate) fn tell_alarms(events: &mut Vec<Self>) {
         let mut cities: BTreeMap<String, &str> = BTreeMap::new();
         let mut begun: BTreeMap<String, String> = BTreeMap::new();
-        // From the oldest to the latest.
+        // Process in chronological order.
         events.reverse();
         events.retain_mut(|event| {
             if event.name.starts_with("site-lost:") {
@@ -146,7 +152,7 @@ impl PastEvent {
     }
 }
 
-/// Whether a text has this id as a word.
+/// Returns whether `text` contains `id` as a whole word.
 fn names(text: &str, id: &str) -> bool {
     text.split(|c: char| !c.is_alphanumeric() && c != '-').any(|word| word == id)
 }
@@ -235,7 +241,7 @@ fn told(index: u64, event: Event) -> Option<Told> {
             let entry = api::AuditEntry { index, record: Some(record), ..Default::default() };
             let act = Act::of(entry).ok()?;
             let what = format!("{} {}", act.command, act.subject);
-            // The note for the next shift.
+            // An acknowledgement's reason is the handover note.
             let note = act.reason.filter(|_| act.command == "alarm acknowledge");
             let what = match (act.refused, note) {
                 (Some(refused), _) => tr!("{what}: refused, {code}", what, code = refused.code),
@@ -248,7 +254,7 @@ fn told(index: u64, event: Event) -> Option<Told> {
             let (who, name) = (act.principal, request);
             Some(Told { who, what, tone: Tone::Plain, object, name })
         }
-        // Changes of the configuration are in the audit trail. The other events are for programs.
+        // Configuration changes appear as audit entries; the remaining events are for integrations.
         _ => None,
     }
 }
@@ -302,7 +308,7 @@ fn of_contact(event: stored::ContactEvent) -> Option<Told> {
         }
         _ => return None,
     };
-    // Shows where the contact is and was. Its id can look like an option.
+    // Use `--` because a contact id can look like an option.
     let line = ["contact", "show", "--", &contact].map(str::to_owned).to_vec();
     let object = Some(View::Page(vec![line]));
     Some(Told { who, what, tone: Tone::Plain, object, name: contact })

@@ -1,4 +1,4 @@
-//! The mouse: it selects and opens rows, and scrolls lists.
+//! Mouse handling: selecting, opening and marking rows, and scrolling.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use super::update::{Effect, read_past};
 use super::view;
 use super::views::View;
 
-/// Rows for each step of the wheel.
+/// Rows per wheel step.
 const WHEEL_ROWS: isize = 3;
 /// Two clicks within this time are a double click.
 const DOUBLE_CLICK: Duration = Duration::from_millis(400);
@@ -23,18 +23,18 @@ const DOUBLE_CLICK: Duration = Duration::from_millis(400);
 /// A mouse action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pointed {
-    /// The column and the line on the screen.
+    /// A click at this column and line.
     Click(u16, u16),
-    /// With Ctrl: marks the row of a line.
+    /// Ctrl-click: marks the row on this line.
     Mark(u16),
-    /// With Alt: marks the rows up to that of a line.
+    /// Alt-click: marks the range up to the row on this line.
     MarkRange(u16),
-    /// Rows down, or up if negative.
+    /// Scrolls down by this many rows, or up if negative.
     Wheel(isize),
 }
 
 impl Pointed {
-    /// The action that a terminal reported. None: the console does not use it.
+    /// Converts a terminal event. Returns `None` for events that the console does not use.
     pub(crate) fn of(event: &MouseEvent) -> Option<Self> {
         let has = |key| event.modifiers.contains(key);
         match event.kind {
@@ -52,19 +52,19 @@ impl Pointed {
     }
 }
 
-/// Handles a mouse action. The mouse does nothing while the operator types.
+/// Handles a mouse action. The mouse is ignored while the operator is typing.
 pub(super) fn point(model: &mut Model, pointed: Pointed, effects: &mut Vec<Effect>) {
     if view::is_too_small(model.size) || model.entry.is_some() {
         return;
     }
     match pointed {
-        // The plan can be longer than its window.
+        // Scroll the plan, which can be longer than its window.
         Pointed::Wheel(rows) if is_asked(model) => {
             let key = if rows > 0 { KeyPress::Down } else { KeyPress::Up };
             (0..rows.abs()).for_each(|_| press(model, key, effects));
         }
         Pointed::Wheel(rows) => walk(model, Step::Rows(rows)),
-        // Only a key answers.
+        // Only keys can answer a prompt.
         _ if is_asked(model) => {}
         Pointed::Mark(_) | Pointed::MarkRange(_) if *model.view() != View::Agents => {}
         Pointed::Mark(y) => {
@@ -77,11 +77,11 @@ pub(super) fn point(model: &mut Model, pointed: Pointed, effects: &mut Vec<Effec
                 marks::mark_range(model);
             }
         }
-        // The second half of a double click was meant for the view before.
+        // The second click of a double click was meant for the previous view.
         Pointed::Click(..) if model.now.saturating_sub(model.arrived) < DOUBLE_CLICK => {}
         Pointed::Click(x, y) if *model.view() == View::Wallboard => {
             match view::list_at(model, x, y) {
-                // Events have no list but the timeline. What they are about is opened.
+                // Events have no list of their own, so open the object that the event concerns.
                 Some((View::Wallboard, row)) => {
                     let object = row.and_then(|id| view::closer(model, &View::Wallboard, &id));
                     if let Some(object) = object {
@@ -109,7 +109,8 @@ pub(super) fn point(model: &mut Model, pointed: Pointed, effects: &mut Vec<Effec
     }
 }
 
-/// Selects the row of a line, or opens it if it is selected. Sorts by the column if its name is there.
+/// Selects the clicked row, or opens it if already selected. A click on a heading sorts by that
+/// column.
 fn click_row(model: &mut Model, (x, y): (u16, u16), effects: &mut Vec<Effect>) {
     let area = view::list_area(model);
     if y == area.y {
@@ -123,11 +124,12 @@ fn click_row(model: &mut Model, (x, y): (u16, u16), effects: &mut Vec<Effect>) {
     }
 }
 
-/// Selects the row of a line. Returns whether it was selected before. None: there is no row.
+/// Selects the row on line `y` and returns whether it was already selected, or `None` if there is
+/// no row.
 fn choose_row(model: &mut Model, y: u16) -> Option<bool> {
     let mut place = model.place();
     let listing = view::listing(model, model.view(), &place)?;
-    // The column names are above the first row.
+    // The headings take the first line.
     let area = view::list_area(model);
     let line = y.checked_sub(area.y + 1)?;
     let at = place.top + usize::from(line);

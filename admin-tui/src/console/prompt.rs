@@ -1,4 +1,4 @@
-//! The `:` prompt: it takes names of views, a few commands of the console, and the command line.
+//! The `:` prompt, which accepts view names, console commands and CLI commands.
 
 use acd::text::Label;
 use acd::time::Millis;
@@ -13,27 +13,27 @@ use crate::cli::{Cli, Command, NodeVerb, SnapshotVerb};
 use crate::options::Options;
 use crate::usage;
 
-/// The meaning of a typed line.
+/// A parsed prompt line.
 #[derive(Debug)]
 pub(crate) enum PromptLine {
     Go(View),
     Quit,
-    /// Changes the colours of this session.
+    /// Changes the session's theme.
     Theme(Theme),
-    /// Requests a temporary right to change something.
+    /// Requests temporary write access.
     Elevate(Millis, Label),
-    /// Gives that right up.
+    /// Drops write access.
     StepDown,
     Change(Vec<String>),
-    /// A command that changes nothing in the cluster, and runs once.
+    /// A command that does not modify the cluster, and is run once rather than refreshed.
     Once(Vec<String>),
     Read(Vec<String>),
-    /// A command that only reads, and whose answer is a list.
+    /// A search command, whose result is a list.
     Find(Vec<String>),
 }
 
-/// Commands for the shell, from crates above this one, in order. `quorumcall` compares them with its
-/// command line in a test. The console has a line of its own for `explain`.
+/// The shell-only commands defined in higher crates, sorted. A test in `quorumcall` compares them
+/// with its command line. The console handles `explain` itself.
 pub const PROGRAMS: [&str; 17] = [
     "bench",
     "completions",
@@ -54,8 +54,8 @@ pub const PROGRAMS: [&str; 17] = [
     "replay",
 ];
 
-/// The words without an option that a key has put there and another one has replaced, as in `--until --for 2h`. For
-/// `tomorrow 8:00` nobody needs quotes.
+/// Drops a pre-filled option that the operator replaced, as in `--until --for 2h`, and joins
+/// `tomorrow 8:00` so that it needs no quotes.
 fn tidied(words: Vec<String>) -> Vec<String> {
     let mut tidy: Vec<String> = Vec::with_capacity(words.len());
     for word in words {
@@ -79,7 +79,7 @@ fn tidied(words: Vec<String>) -> Vec<String> {
 ///
 /// # Errors
 ///
-/// The mistake, and what could be written instead.
+/// Returns a message that describes the mistake and how to correct it.
 pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
     let text = without_program(text);
     // A reason is plain text and may contain apostrophes.
@@ -89,7 +89,7 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         return elevate(rest);
     }
     let words = shlex::split(text).or_else(|| {
-        // So may a name that somebody looks for.
+        // A name in a search may contain apostrophes too.
         let is_name = text.trim_start().starts_with("find ");
         is_name.then(|| text.split_whitespace().map(str::to_owned).collect())
     });
@@ -138,20 +138,19 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         return Err(tr!("leave --watch out: what is looked at is read again by itself").into());
     }
     match &cli.command {
-        // This one waits, and says for what.
+        // Run these only once; `node wait`, for example, blocks and reports its progress.
         Command::Snapshot(SnapshotVerb::Inspect(_))
         | Command::Diff(_)
         | Command::Node(NodeVerb::Wait(_)) => Ok(PromptLine::Once(words)),
         command if command.changes() => Ok(PromptLine::Change(words)),
-        // What is looked at is read again and again, and each time the file would be written anew.
+        // Pages are refreshed periodically, which would rewrite the file each time.
         command if command.touches_files() && !has_plan(&words) => Ok(PromptLine::Once(words)),
         _ if cli.finds() => Ok(PromptLine::Find(words)),
         _ => Ok(PromptLine::Read(words)),
     }
 }
 
-/// The command in a line that a console has no use for. Options before it and errors in the line do
-/// not matter.
+/// Returns the command in `line` if it is shell-only. Leading options and parse errors are ignored.
 fn elsewhere<'a>(line: impl Iterator<Item = &'a str>) -> Option<&'static str> {
     let all =
         PROGRAMS.into_iter().fold(Cli::command(), |all, program| match program.split_once(' ') {
@@ -186,7 +185,7 @@ fn elevate(text: &str) -> Result<PromptLine, String> {
     Ok(PromptLine::Elevate(duration.0, reason))
 }
 
-/// The first lines of a parser error: there is only room for one line.
+/// Condenses a parser error into a single line.
 fn said(error: &clap::Error) -> String {
     let text = usage::said(error).unwrap_or_else(|| error.to_string());
     let lines = text.lines().map(str::trim).take_while(|line| !line.starts_with("Usage"));
@@ -200,7 +199,7 @@ mod tests {
     use crate::cli::AgentVerb;
 
     #[test]
-    fn a_line_is_a_view_or_a_command() {
+    fn line_parses_as_view_or_command() {
         assert!(matches!(parse("queues"), Ok(PromptLine::Go(View::Queues))));
         assert!(matches!(parse("queue list"), Ok(PromptLine::Read(_))));
         assert!(matches!(parse("site drain lviv"), Ok(PromptLine::Change(_))));
@@ -211,12 +210,12 @@ mod tests {
         {
             assert!(matches!(parse(once), Ok(PromptLine::Once(_))), "{once}");
         }
-        // A plan writes none.
+        // A dry run writes no file.
         assert!(matches!(parse("apply -f a.toml --dry-run"), Ok(PromptLine::Read(_))));
     }
 
     #[test]
-    fn a_line_for_the_shell_is_understood() {
+    fn pasted_shell_line_is_accepted() {
         for line in [
             "quorumcall site show lviv",
             " quorumcall  site show lviv ",
@@ -234,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_line_is_said() {
+    fn invalid_lines_report_their_error() {
         for (line, says) in [
             ("", "write a command"),
             ("site drain 'lviv", "a quote is not closed"),
@@ -264,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_word_about_the_end_counts() {
+    fn last_for_or_until_option_wins() {
         for (line, end) in [
             ("--until 18:00", "18:00"),
             ("--until tomorrow 8:00", "tomorrow 8:00"),
@@ -287,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn an_elevation_has_a_time_and_a_reason() {
+    fn elevation_has_duration_and_reason() {
         let Ok(PromptLine::Elevate(duration, reason)) = parse("elevate 15m  зв'язок зник ")
         else {
             panic!()

@@ -1,5 +1,5 @@
-//! The terminal while it belongs to the console: taken over, lent to the shell while the console is stopped, and
-//! given back however the session ends.
+//! Raw mode for the console's terminal. The terminal is restored while the console is suspended,
+//! and however the session ends.
 
 use std::io::{self, BufWriter, Stdout};
 
@@ -9,10 +9,10 @@ use tokio::signal::unix::{self, SignalKind, signal};
 
 use super::screen::Screen;
 
-/// Buffer for most frames, so that each is one write.
+/// The output buffer size, large enough to send most frames in one write.
 const FRAME_BYTES: usize = 64 << 10;
 
-/// The terminal of this process.
+/// This process's terminal, in raw mode.
 pub(super) struct RawTerminal {
     pub(super) screen: Screen<BufWriter<Stdout>>,
 }
@@ -26,7 +26,8 @@ impl RawTerminal {
         Ok(terminal)
     }
 
-    /// Takes the terminal again after the shell had it and may have changed its modes.
+    /// Re-enters raw mode after a suspension, since the shell may have changed the terminal's
+    /// modes.
     pub(super) fn take_again(&mut self) -> io::Result<()> {
         disable_raw_mode()?;
         enable_raw_mode()?;
@@ -40,7 +41,7 @@ impl RawTerminal {
     }
 }
 
-/// Gives the terminal back, even after a panic.
+/// Restores the terminal, even after a panic.
 impl Drop for RawTerminal {
     fn drop(&mut self) {
         // This fails only if the terminal is gone.
@@ -49,20 +50,20 @@ impl Drop for RawTerminal {
     }
 }
 
-/// Job control: the shell stops this process and continues it.
+/// Job control: suspending and resuming this process.
 pub(super) struct Job {
     stopped: unix::Signal,
     continued: unix::Signal,
 }
 
 impl Job {
-    /// Starts to listen for the signals.
+    /// Installs the signal handlers.
     pub(super) fn listen() -> io::Result<Self> {
         let listen = |kind: Signal| signal(SignalKind::from_raw(kind.as_raw()));
         Ok(Self { stopped: listen(Signal::TSTP)?, continued: listen(Signal::CONT)? })
     }
 
-    /// Returns true on a request to stop the console, and false once the shell has continued it.
+    /// Waits for a signal. Returns `true` for a request to suspend, and `false` on being resumed.
     pub(super) async fn changed(&mut self) -> bool {
         tokio::select! {
             _ = self.stopped.recv() => true,
@@ -70,22 +71,22 @@ impl Job {
         }
     }
 
-    /// Gives the terminal back and stops this process. Returns when the process continues.
+    /// Restores the terminal and suspends this process. Returns when it is resumed.
     pub(super) async fn stop(&mut self, terminal: &mut RawTerminal) -> io::Result<()> {
         if !has_shell() {
             return Ok(());
         }
         terminal.give_back()?;
         kill_process(getpid(), Signal::STOP)?;
-        // The signal may stop another thread first. This one therefore waits for the end of the
-        // stop, not for its beginning.
+        // The signal may stop another thread first, so wait for `SIGCONT` rather than assume that
+        // the stop has happened.
         self.continued.recv().await;
         terminal.take_again()
     }
 }
 
-/// Whether a shell can continue a stopped process: one that gave it a process group of its own, in
-/// its session. Otherwise the process would stand still for ever.
+/// Returns whether a job-control shell can resume this process: it must lead its own process group
+/// in its parent's session. Otherwise it would stay suspended forever.
 fn has_shell() -> bool {
     let leads = getpgid(None).is_ok_and(|group| group == getpid());
     let session = getsid(None).ok();

@@ -1,7 +1,7 @@
-//! Why the first contact of the worst queue waits, for the first screen.
+//! Why the first contact in the worst queue is waiting, for the wallboard.
 //!
-//! Boards explain contacts only with the rows of a queue. The first screen asks for other rows, so it
-//! reads this separately.
+//! Snapshots explain contacts only when they carry a queue's rows. The wallboard requests other
+//! rows, so it reads this separately.
 
 use std::time::Duration;
 
@@ -9,30 +9,30 @@ use api::explain_contact_response::Exclusion;
 use client::{Client, ClientError};
 use proto::api::v1 as api;
 
-/// Time between two reads.
+/// The refresh interval.
 const READ_AGAIN: Duration = Duration::from_secs(5);
 
-/// Reasons for which agents do not get the first contact of a queue.
+/// Why no agent is offered the first contact in a queue.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Reason {
     pub queue: String,
-    /// The stage of the contact.
+    /// The contact's stage.
     pub stage: String,
     pub excluded: Vec<Exclusion>,
 }
 
-/// The latest answer.
+/// The most recent result and the refresh schedule.
 #[derive(Default)]
 pub(crate) struct Reasons {
-    /// Time of the next read.
+    /// When the next read is due.
     due: Duration,
-    /// Whether an answer is on its way. Nodes that hang may take longer than [`READ_AGAIN`].
+    /// Whether a read is in flight. A hung node may take longer than [`READ_AGAIN`].
     is_awaited: bool,
     told: Option<Reason>,
 }
 
 impl Reasons {
-    /// Whether a read is due. If so, it begins now.
+    /// Returns whether a read is due and, if so, marks it as in flight.
     pub(crate) fn begin(&mut self, now: Duration) -> bool {
         let is_due = now >= self.due && !self.is_awaited;
         if is_due {
@@ -41,7 +41,7 @@ impl Reasons {
         is_due
     }
 
-    /// Takes an answer. None: nobody waits any more, or the read failed.
+    /// Stores a result, which is `None` if no contact is waiting or the read failed.
     pub(crate) fn take(&mut self, told: Option<Reason>) {
         (self.told, self.is_awaited) = (told, false);
     }
@@ -51,7 +51,7 @@ impl Reasons {
     }
 }
 
-/// Reads why the first contact of a queue waits. None: nobody waits there.
+/// Reads why the first contact in `queue` is waiting. Returns `None` if no contact is waiting.
 pub(super) async fn read(client: &Client, queue: &str) -> Result<Option<Reason>, ClientError> {
     for stage in ["queued", "stranded"] {
         let request = api::ListContactsRequest {
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nodes_that_hang_are_not_asked_again_before_they_answer() {
+    fn read_is_not_repeated_while_in_flight() {
         let mut reasons = Reasons::default();
         assert!(reasons.begin(Duration::ZERO) && !reasons.begin(2 * READ_AGAIN));
         reasons.take(None);

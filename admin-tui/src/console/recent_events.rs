@@ -1,4 +1,4 @@
-//! What happened lately: events that nodes keep of cities, nodes, drills, alarms and people.
+//! Recent site, node, drill, alarm and audit events.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -10,29 +10,29 @@ use proto::stored::v1::event::Event;
 
 use super::past_event::PastEvent;
 
-/// Events that are remembered: more than a screen shows.
+/// The number of events kept, more than fit on a screen.
 const EVENTS_MAX: usize = 100;
-/// Time that the first read covers.
+/// How far back the first read goes.
 const LOOKED_BACK_MS: u64 = 24 * 3_600_000;
-/// The last moments are read again, because the node that answered may have been behind.
+/// The overlap between reads, since the previous node may have been lagging.
 const AGAIN_MS: u64 = 60_000;
 /// Events per page.
 const PAGE: u32 = 1_000;
-/// Pages read for one answer.
+/// The maximum number of pages read per query.
 const PAGES_MAX: usize = 10;
 
 #[derive(Default)]
 pub(crate) struct RecentEvents {
-    /// The latest event first.
+    /// The events, newest first.
     pub events: Vec<PastEvent>,
-    /// Log time up to which events were read. None: not yet.
+    /// The log time up to which events have been read, if any have.
     read_ms: Option<u64>,
     /// Whether the last read failed.
     pub is_missed: bool,
 }
 
 impl RecentEvents {
-    /// The log time from which new events are read.
+    /// Returns the log time at which the next read starts.
     pub(crate) fn next_from(&self, now_ms: u64) -> u64 {
         match self.read_ms {
             Some(read_ms) => read_ms.saturating_sub(AGAIN_MS),
@@ -44,7 +44,8 @@ impl RecentEvents {
         self.read_ms.is_some()
     }
 
-    /// Takes the events up to `to_ms`, the latest first, or notes that there was no answer.
+    /// Merges the events up to `to_ms` (newest first), or records a failed read if `events` is
+    /// `None`.
     pub(crate) fn take(&mut self, to_ms: u64, events: Option<Vec<api::PastEvent>>) {
         self.is_missed = events.is_none();
         let Some(events) = events else { return };
@@ -60,7 +61,7 @@ impl RecentEvents {
     }
 }
 
-/// Reads events from the cluster, the latest first.
+/// Reads events from the cluster, newest first.
 pub(super) async fn read(
     client: &Client,
     from_ms: u64,
@@ -68,7 +69,7 @@ pub(super) async fn read(
 ) -> Result<Vec<api::PastEvent>, ClientError> {
     let kinds = [Kind::Cluster, Kind::Alarm, Kind::Audit].map(Into::into).to_vec();
     let mut request = api::ListEventsRequest { from_ms, to_ms, kinds, size: PAGE, before: None };
-    // There are thousands of checkpoints a day, which nobody needs to see.
+    // Skip checkpoints, of which there are thousands a day.
     let is_checkpoint = |past: &api::PastEvent| {
         let event = past.event.as_ref().and_then(|event| event.event.as_ref());
         matches!(event, Some(Event::Checkpoint(_)))
@@ -97,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_an_alarm_says_what_is_over() {
+    fn cleared_alarm_shows_its_text() {
         let alarm = || "node-silent:4".to_owned();
         let raised = stored::event::AlarmRaised {
             alarm: alarm(),
@@ -116,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn the_loss_of_a_city_is_told_as_people_would() {
+    fn site_loss_omits_redundant_alarms() {
         use stored::event::{AlarmRaised, SiteChanged};
         use stored::site_state::{Active, Lost, State, Suspect};
         let site = |state| {
@@ -175,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drained_city_that_falls_silent_has_no_event_but_its_alarm() {
+    fn unreachable_drained_site_is_reported_by_its_alarm() {
         use stored::event::{AlarmRaised, SiteChanged};
         use stored::site_state::{Drained, State};
         let state = Some(stored::SiteState { state: Some(State::Drained(Drained {})) });
@@ -199,12 +200,12 @@ mod tests {
     }
 
     #[test]
-    fn an_event_that_is_read_twice_is_listed_once() {
+    fn event_read_twice_is_listed_once() {
         let mut recent = RecentEvents::default();
         assert_eq!(recent.next_from(100_000_000), 100_000_000 - LOOKED_BACK_MS);
         recent.take(70_000, Some(vec![leads(9, 60_000), leads(7, 50_000)]));
         assert_eq!(recent.next_from(100_000_000), 10_000);
-        // The node before did not have the second one yet.
+        // The previous node did not have the second event yet.
         recent.take(80_000, Some(vec![leads(9, 60_000), leads(8, 55_000), leads(7, 50_000)]));
         let times: Vec<_> = recent.events.iter().map(|event| event.at_ms).collect();
         assert_eq!(times, [60_000, 55_000, 50_000]);
@@ -213,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn the_loss_of_a_city_is_listed_once() {
+    fn site_loss_is_listed_once() {
         use stored::event::{AlarmRaised, SiteChanged};
         use stored::site_state::{Lost, State};
         let state = Some(stored::SiteState { state: Some(State::Lost(Lost {})) });

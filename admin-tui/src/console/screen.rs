@@ -1,4 +1,4 @@
-//! The terminal of a session: taken over, drawn on, and given back however the session ends.
+//! A session's screen: terminal setup, drawing and teardown.
 
 use std::io::{self, Write};
 
@@ -18,63 +18,63 @@ use super::changes::changes;
 use super::model::Model;
 use super::view;
 
-/// Leaves the mouse to the terminal.
+/// The sequence that disables mouse reporting.
 const NO_MOUSE: &[u8] = b"\x1b[?1006l\x1b[?1000l";
 
-/// A screen on any output. The session knows its size.
+/// A screen on any writer. The session supplies its size.
 pub(crate) struct Screen<W: Write> {
     out: CrosstermBackend<W>,
-    /// The present contents of the terminal.
+    /// The terminal's current contents.
     shown: Buffer,
-    /// An old frame, in whose memory the next one is drawn.
+    /// A previous frame, reused as the buffer for the next.
     spare: Buffer,
-    /// Whether the terminal reports the mouse.
+    /// Whether mouse reporting is enabled.
     points: bool,
 }
 
 impl<W: Write> Screen<W> {
-    /// Prepares a screen of this size; nothing is written yet.
+    /// Creates a screen of the given size, without writing anything.
     pub(crate) fn new(out: W, (width, height): (u16, u16)) -> Self {
-        // The theme decides on colours. Crossterm would leave them out for the whole process.
+        // The theme controls colours; otherwise crossterm could disable them for the whole process.
         crossterm::style::force_color_output(true);
         let shown = Buffer::empty(Rect::new(0, 0, width, height));
         let spare = Buffer::default();
         Self { out: CrosstermBackend::new(out), shown, spare, points: true }
     }
 
-    /// Takes the terminal over.
+    /// Enters the alternate screen and sets the terminal's modes.
     pub(crate) fn open(&mut self) -> io::Result<()> {
         self.out.queue(EnterAlternateScreen)?.queue(EnableBracketedPaste)?.queue(cursor::Hide)?;
         self.point(self.points)
     }
 
-    /// Makes the terminal report the mouse, or keep it.
+    /// Enables or disables mouse reporting.
     ///
-    /// Only clicks and the wheel: crossterm's own command asks for each movement, which nobody
-    /// needs and every slow line would feel.
+    /// Only clicks and the wheel are requested. Crossterm's own command also reports every
+    /// movement, which would burden slow links.
     pub(crate) fn point(&mut self, takes: bool) -> io::Result<()> {
         self.points = takes;
         self.out.write_all(if takes { b"\x1b[?1000h\x1b[?1006h" } else { NO_MOUSE })?;
         self.out.flush()
     }
 
-    /// Gives the terminal a text to copy (OSC 52). Terminals that cannot or may not do this ignore
-    /// it.
+    /// Copies `text` to the clipboard with OSC 52. Terminals that do not support or permit this
+    /// ignore it.
     pub(crate) fn copy(&mut self, text: &str) -> io::Result<()> {
         write!(self.out, "\x1b]52;c;{}\x07", BASE64.encode(text.as_bytes()))?;
         self.out.flush()
     }
 
-    /// Gives the terminal back.
+    /// Restores the terminal's screen and modes.
     pub(crate) fn close(&mut self) -> io::Result<()> {
         self.out.write_all(NO_MOUSE)?;
         self.out.queue(DisableBracketedPaste)?.queue(LeaveAlternateScreen)?.queue(cursor::Show)?;
         self.out.flush()
     }
 
-    /// Empties the terminal, so that the next frame is drawn as a whole.
+    /// Clears the terminal, so that the next frame is drawn in full.
     pub(crate) fn forget(&mut self) -> io::Result<()> {
-        // Something else may have shown the cursor.
+        // Another process may have made the cursor visible.
         self.out.queue(Clear(ClearType::All))?.queue(cursor::Hide)?;
         self.shown.reset();
         Ok(())
@@ -92,8 +92,8 @@ impl<W: Write> Screen<W> {
         next.reset();
         view::draw(&mut Canvas::new(&mut next, model.look), model);
         self.send(&next)?;
-        // When a wide character goes, terminals differ in what they leave of its second cell. It is written anew then,
-        // because it equals no other.
+        // Terminals differ in what remains of a wide character's second cell once it is
+        // overwritten. Give that cell a unique value to force a redraw.
         let mut is_covered = false;
         for cell in &mut next.content {
             let is_wide = cell.cell_width() > 1;
@@ -111,7 +111,8 @@ impl<W: Write> Screen<W> {
         if changes.is_empty() {
             return Ok(());
         }
-        // Terminals that support this show the frame at once. Others ignore it.
+        // Terminals that support synchronised updates show the frame atomically; others ignore
+        // this.
         self.out.queue(BeginSynchronizedUpdate)?;
         backend::Backend::draw(&mut self.out, changes.into_iter())?;
         self.out.queue(EndSynchronizedUpdate)?;

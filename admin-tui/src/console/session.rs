@@ -1,4 +1,5 @@
-//! A session in the terminal of this process: keys and answers go in, frames and effects come out.
+//! The event loop of a session on this process's terminal: it turns input and responses into frames
+//! and effects.
 
 use std::collections::VecDeque;
 use std::future::{pending, ready};
@@ -47,31 +48,29 @@ use crate::options::{OnIsland, Options};
 use crate::output::plain;
 use crate::stop::Stop;
 
-/// Time between two ticks of the session.
+/// The tick interval.
 const TICK_EVERY: Duration = Duration::from_secs(1);
-/// Messages that can wait for the session.
+/// The capacity of the session's message channel.
 const MESSAGES_MAX: usize = 64;
-/// Time limit for giving the right to change something back to a far cluster when the operator
-/// leaves.
+/// The timeout for dropping write access on exit, long enough for a distant cluster.
 const LEAVE_WITHIN: Duration = Duration::from_secs(5);
 
-/// Runs a session until the operator leaves it or it is ended from outside: by a signal, because the
-/// sender of `notes` is gone, or with the log-in by SSH.
+/// Runs a session until the operator quits, a signal arrives, the sender of `notes` is dropped, or
+/// the SSH login ends.
 pub(super) fn run(
     options: &Options,
     look: Look,
     args: ConsoleArgs,
     notes: mpsc::UnboundedReceiver<String>,
 ) -> Result<(), Failure> {
-    // Before the screen is taken, so that errors appear on the terminal as it was.
+    // Do this before entering raw mode, so that errors appear on the normal screen.
     let (identity, Access { identity: path, endpoints }) = options.who()?;
-    // A session keeps one cluster and one identity, even if another context is chosen on this
-    // machine.
+    // Pin the cluster and identity, even if the current context changes during the session.
     let options = &Options {
         identity: Some(path),
         context: None,
         endpoints: endpoints.clone(),
-        // The boards name all nodes.
+        // Snapshots list all nodes.
         knows_nodes: true,
         ..options.clone()
     };
@@ -88,7 +87,7 @@ pub(super) fn run(
     model.welcome = args.welcome;
     if args.demonstration.is_some() {
         model.demonstration = Some(Spectacle::default());
-        // Its addresses are to be clicked and copied.
+        // Leave the mouse to the terminal, so that the demo's URLs can be clicked and copied.
         model.points = false;
         terminal.screen.point(false).map_err(broken)?;
     }
@@ -122,10 +121,10 @@ pub(super) fn run(
         .map_err(broken)?;
     drop(terminal);
     if let Some(given_back) = given_back {
-        // Otherwise the elevation ends by its time.
+        // On failure, the elevation expires by itself.
         _ = runtime.block_on(async { timeout(LEAVE_WITHIN, given_back).await });
     }
-    // Nobody needs the pending reads any more.
+    // Do not wait for pending reads.
     runtime.shutdown_background();
     done.map_err(broken)?;
     over.map_or(Ok(()), |error| Err(error.into()))
@@ -140,8 +139,8 @@ fn broken(error: io::Error) -> Failure {
     )
 }
 
-/// Runs the session. Returns how it ended, the reason if the log-in is over, and the task that gives
-/// its elevation back.
+/// Runs the session. Returns its result, the error if the login ended, and the task that drops its
+/// elevation.
 async fn serve(
     options: &Options,
     nodes: Nodes,
@@ -167,7 +166,7 @@ async fn serve(
         }
     };
     let lose = demonstration.map(|Demonstration { lose, story }| {
-        // Ends with the session or with the demonstration.
+        // The task ends with the session or the demo.
         tokio::spawn(demonstration::follow(story, told.clone()));
         lose
     });
@@ -178,25 +177,24 @@ async fn serve(
     (done, over, hands.leave(&model))
 }
 
-/// Completes when no node will answer again.
+/// Completes when the login has ended and no node will respond again.
 async fn log_in_over(following: &mut JoinHandle<Option<ClientError>>) -> ClientError {
     match following.await {
         Ok(Some(error)) => error,
-        // The session ends anyway.
+        // The session is ending anyway.
         Ok(None) | Err(_) => pending().await,
     }
 }
 
-/// Shows the notes of the caller that opened the console, until it drops their sender.
+/// Forwards the caller's notes to the session until their sender is dropped.
 async fn pass_on(mut notes: mpsc::UnboundedReceiver<String>, told: mpsc::Sender<Message>) {
     while let Some(text) = notes.recv().await {
-        // This fails only when the session is over.
+        // This fails only once the session has ended.
         _ = told.send(Message::Noted(text)).await;
     }
 }
 
-/// Handles keys and answers, and draws the result, until the operator leaves or the terminal is
-/// gone.
+/// Handles input and responses and draws frames, until the operator quits or the terminal is gone.
 async fn converse(
     hands: &Hands,
     messages: &mut mpsc::Receiver<Message>,
@@ -205,11 +203,11 @@ async fn converse(
     begun: Instant,
     ended: impl Future<Output = ()>,
 ) -> io::Result<()> {
-    // Never polled after its end, because the session leaves then.
+    // Never polled after completion, because the session then exits.
     let mut ended = pin!(ended);
     let (mut keys, mut keyboard) = (EventStream::new(), Keyboard::default());
     let (mut frames, mut tick) = (Frames::default(), begun);
-    // The key that came together with the last one.
+    // A second key that arrived together with the previous one.
     let mut second = None;
     loop {
         if frames.next_at(model.view()).is_some_and(|at| at <= begun.elapsed()) {
@@ -236,7 +234,8 @@ async fn converse(
                     },
                     Event::Paste(text) => Message::Pasted(text),
                     Event::Resize(width, height) => {
-                        // On the way to this size it may have lost what was shown, also if the size is the old one.
+                        // Resizing may have discarded screen content, even if the final size is
+                        // unchanged.
                         terminal.screen.forget()?;
                         Message::Resized(width, height)
                     }
@@ -251,7 +250,7 @@ async fn converse(
             stops = job.changed() => {
                 match stops {
                     true => job.stop(terminal).await?,
-                    // The console had no chance to give the terminal back before.
+                    // The console was stopped without a chance to restore the terminal.
                     false => terminal.take_again()?,
                 }
                 resized()?
@@ -260,7 +259,8 @@ async fn converse(
                 if Instant::now() < tick {
                     continue;
                 }
-                // There is no event if the size changed before crossterm listened, or if the signal is blocked.
+                // Poll the size: there is no event if it changed before crossterm was listening, or
+                // if the signal is blocked.
                 match size().ok().filter(|size| *size != model.size) {
                     Some((width, height)) => Message::Resized(width, height),
                     None => {
@@ -287,31 +287,31 @@ async fn converse(
     }
 }
 
-/// The terminal's size after another program had it.
+/// Reads the terminal's size after a suspension.
 fn resized() -> io::Result<Message> {
     size().map(|(width, height)| Message::Resized(width, height))
 }
 
-/// Carries out the effects of a session.
+/// Executes a session's effects.
 struct Hands {
     options: Options,
-    /// The connections of the boards.
+    /// The client that shares the feed's connections.
     client: watch::Receiver<Client>,
-    /// Those to the members of the cluster.
+    /// The client for the cluster's members.
     members: watch::Receiver<Client>,
-    /// The island that is on the screen. None: the cluster is.
+    /// The island on screen, or `None` for the cluster.
     island: watch::Receiver<Option<OnIsland>>,
     told: mpsc::Sender<Message>,
     waiting: Waiting,
     look_at: watch::Sender<api::FollowRequest>,
-    /// Loses a city, in the demonstration.
+    /// Injects faults, in the demo only.
     lose: Option<mpsc::UnboundedSender<Mishap>>,
 }
 
 impl Hands {
     fn carry_out(&self, effect: Effect) {
         match effect {
-            // This fails only when the session ends.
+            // This fails only once the session is ending.
             Effect::LookAt(rows) => _ = self.look_at.send(rows),
             Effect::Run { task, line, elevation, reason } => {
                 let (options, told, waiting) = (self.options(), &self.told, &self.waiting);
@@ -343,7 +343,7 @@ impl Hands {
             Effect::ReadIslands => {
                 let (client, told) = (self.members.borrow().clone(), self.told.clone());
                 tokio::spawn(async move {
-                    // This fails only when the console is closed.
+                    // This fails only once the console has closed.
                     _ = told.send(Message::Islands(Islands::read(&client).await)).await;
                 });
             }
@@ -403,13 +403,13 @@ impl Hands {
                 Some(Message::Elevated(elevated))
             }),
             Effect::StepDown(number) => drop(self.step_down(number)),
-            // This fails only when the demonstration ends.
+            // This fails only once the demo has ended.
             Effect::Lose(mishap) => _ = self.lose.as_ref().map(|lose| lose.send(mishap)),
             Effect::Quit | Effect::Redraw | Effect::Stop | Effect::Copy(_) | Effect::Point(_) => {}
         }
     }
 
-    /// The options for what is on the screen.
+    /// Returns the options that address the cluster or island on screen.
     fn options(&self) -> Options {
         Options { island: self.island.borrow().clone(), ..self.options.clone() }
     }
@@ -417,38 +417,38 @@ impl Hands {
     fn step_down(&self, number: u64) -> JoinHandle<()> {
         let options = self.options();
         tokio::task::spawn_blocking(move || {
-            // Otherwise the elevation ends by its time.
+            // On failure, the elevation expires by itself.
             _ = Conversation::open(&options).and_then(|conversation| {
                 conversation.ask(|client| async move { client.step_down(number).await })
             });
         })
     }
 
-    /// Starts to give the elevation back, however the session ended.
+    /// Starts dropping the elevation, however the session ended.
     fn leave(&self, model: &Model) -> Option<JoinHandle<()>> {
         self.waiting.leave();
         model.elevated.map(|elevated| self.step_down(elevated.number))
     }
 
-    /// Reads a little over the connections of the boards. The first screen does that every few seconds, and to open others
-    /// would cost more than the answers.
+    /// Runs a small read over the feed's connections. The wallboard reads every few seconds, and
+    /// new connections would cost more than the responses.
     fn read<F>(&self, read: impl FnOnce(Client) -> F)
     where
         F: Future<Output = Message> + Send + 'static,
     {
         let (message, told) = (read(self.client.borrow().clone()), self.told.clone());
         tokio::spawn(async move {
-            // This fails only when the console is closed.
+            // This fails only once the console has closed.
             _ = told.send(message.await).await;
         });
     }
 
-    /// Asks the cluster on a thread that may take its time.
+    /// Runs a request on a blocking thread.
     fn ask(&self, ask: impl FnOnce(&Options) -> Option<Message> + Send + 'static) {
         let (options, told) = (self.options(), self.told.clone());
         tokio::task::spawn_blocking(move || {
             if let Some(message) = ask(&options) {
-                // This fails only when the console is closed.
+                // This fails only once the console has closed.
                 _ = told.blocking_send(message);
             }
         });

@@ -16,12 +16,12 @@ use crate::cli::{SiteRow, states};
 use crate::labels;
 
 impl Model {
-    /// The request for the open view. It covers more rows than fit on the screen, so that moving
-    /// shows something at once.
+    /// Returns the request for the open view. It covers more rows than fit on screen, so that
+    /// scrolling is immediate.
     pub(crate) fn subscription(&self) -> api::FollowRequest {
         let place = self.place();
         let height = usize::from(view::body_height(self.size)).max(1);
-        // In whole screens, so that not every step changes the request.
+        // Align to whole screens, so that the request does not change on every step.
         let skip = ((place.top / height).saturating_sub(1) * height) as u64;
         let size = (height * 4).min(1_000) as u32;
         let (skip, size) = if place.marks_all { (0, MARKED_MAX as u32) } else { (skip, size) };
@@ -40,25 +40,26 @@ impl Model {
                 let sites = self.board().map_or(&[][..], |board| &board.sites);
                 Some(Rows::Contacts(contacts(queue, &place, sites, skip, size)))
             }
-            // The list behind a text is to be there at once: keys act on it as soon as the text is left.
+            // Keep the rows of the list behind a text view, so that keys work as soon as it is
+            // closed.
             text if text.is_text() => self.looked_at.rows.clone(),
             _ => None,
         };
-        // They are drawn once a second at most, and what is urgent comes at once all the same.
+        // These views are drawn at most once a second, and urgent changes still arrive immediately.
         let patient = matches!(self.view(), View::Wallboard | View::Wall);
         let mut wanted = api::FollowRequest { rows, tag: self.looked_at.tag, patient };
-        // Until new rows arrive, the console can show other rows of the same list, but not those of
-        // another one.
+        // Until new rows arrive, the console may show other rows of the same list, but not rows of
+        // a different list.
         if list_of(&wanted) != list_of(&self.looked_at) {
             wanted.tag += 1;
         } else if self.frozen && self.fills_screen(&place, height) {
-            // Other rows of the list are sorted anew.
+            // Keep the request unchanged, since a new window would be sorted afresh.
             return self.looked_at.clone();
         }
         wanted
     }
 
-    /// Whether the screen has all agents that fit on it.
+    /// Returns whether all agents in the viewport are loaded.
     fn fills_screen(&self, place: &Place, height: usize) -> bool {
         let Some(board) = self.board().filter(|board| self.has_rows(board)) else { return false };
         let needed = place.top..(place.top + height).min(board.total);
@@ -67,7 +68,7 @@ impl Model {
     }
 }
 
-/// Columns by which the node can sort agents, and the order for each.
+/// The agent columns that the node can sort by, matching `AGENT_ORDERS` by position.
 pub(super) const AGENT_COLUMNS: &[usize] = &[1, 2, BY_STATE, 4, 6, 7, 8, 9];
 const AGENT_ORDERS: [api::AgentOrder; 8] = [
     api::AgentOrder::Name,
@@ -79,7 +80,7 @@ const AGENT_ORDERS: [api::AgentOrder; 8] = [
     api::AgentOrder::Queues,
     api::AgentOrder::Moved,
 ];
-/// The same for waiting contacts.
+/// The contact columns that the node can sort by, matching `CONTACT_ORDERS` by position.
 pub(super) const CONTACT_COLUMNS: &[usize] = &[1, 2, 3, 4, 5, 6];
 const CONTACT_ORDERS: [api::ContactOrder; 6] = [
     api::ContactOrder::Id,
@@ -90,7 +91,7 @@ const CONTACT_ORDERS: [api::ContactOrder; 6] = [
     api::ContactOrder::Site,
 ];
 
-/// Columns by which the node sorts the rows of a view. None: the console sorts them.
+/// Returns the columns that the node sorts by for a view, or `None` if the console sorts locally.
 pub(crate) fn columns_of_node(view: &View) -> Option<&'static [usize]> {
     match view {
         View::Agents => Some(AGENT_COLUMNS),
@@ -99,26 +100,27 @@ pub(crate) fn columns_of_node(view: &View) -> Option<&'static [usize]> {
     }
 }
 
-/// The order for a column. None: rows stay as they come.
+/// Returns the sort order for a column, or `None` for the default order.
 fn order_of<O: Copy>(column: usize, columns: &[usize], orders: &[O]) -> Option<O> {
     let mut all = columns.iter().zip(orders);
     all.find(|(other, _)| **other == column).map(|(_, order)| *order)
 }
 
-/// Values of the filter `is:` that also say whether agents can be offered contacts.
+/// The values of the `is:` filter that are also presences.
 const PRESENCES: [&str; 4] = ["offline", "ready", "not-ready", "unreachable"];
 
-/// The most words that a node takes.
+/// The maximum number of filter words that a node accepts.
 const WORDS_MAX: usize = 32;
 
-/// A word of a filter, with those of these states and kinds that the operator's language calls so.
+/// Builds a filter word, together with the states or kinds in `called` whose localised names match
+/// it.
 fn word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String)>) -> Word {
     let sought = Sought::new(text);
     let meant = called.into_iter().filter(|(_, name)| sought.is_in(&language::fold(name)));
     Word { text: short(text), means: meant.map(|(state, _)| state.to_owned()).collect() }
 }
 
-/// Translates a filter such as `anna site:lviv queue:billing is:ready` for the node.
+/// Builds the agent request for a filter such as `anna site:lviv queue:billing is:ready`.
 fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
     const NOT_READY: &str = "not-ready";
     let order = order_of(place.order, AGENT_COLUMNS, &AGENT_ORDERS).unwrap_or_default();
@@ -137,7 +139,7 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
     }
     let states = states();
     let not_ready = states.iter().find(|(state, _)| *state == NOT_READY);
-    // Of its two words, one means something else.
+    // Replace "not ready" as a phrase, since "ready" alone is another state.
     let filter = not_ready.map_or_else(
         || place.filter.clone(),
         |(state, name)| place.filter.replace(name.as_str(), &format!("is:{state}")),
@@ -145,7 +147,7 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
     let mut text = Vec::new();
     for word in filter.split_whitespace() {
         match word.split_once(':') {
-            // An invalid value, such as `is:busy`, counts as text, which no agent contains.
+            // An invalid value such as `is:busy` is treated as text, and so matches no agent.
             Some(("site" | "city", site)) if SiteId::new(site).is_ok() => {
                 window.site = Some(site.into());
             }
@@ -154,7 +156,8 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
             }
             Some(("is", word)) if Doing::ALL.iter().any(|doing| doing.word() == word) => {
                 window.doing = Some(word.into());
-                // Nodes of earlier releases take only this, and count agents who have contacts as ready.
+                // Nodes of earlier releases support only this field, and count busy agents as
+                // ready.
                 window.presence = PRESENCES.contains(&word).then(|| word.into());
             }
             _ => text.push(word),
@@ -169,7 +172,7 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
     window
 }
 
-/// The same for contacts that wait in a queue.
+/// Builds the request for the contacts waiting in a queue.
 fn contacts(queue: &str, place: &Place, sites: &[SiteRow], skip: u64, size: u32) -> ContactWindow {
     let order = order_of(place.order, CONTACT_COLUMNS, &CONTACT_ORDERS).unwrap_or_default();
     let kinds = || {
@@ -188,7 +191,7 @@ fn contacts(queue: &str, place: &Place, sites: &[SiteRow], skip: u64, size: u32)
     }
 }
 
-/// The text, cut to the length that a node searches for.
+/// Truncates `text` to the maximum length that a node searches for.
 fn short(text: &str) -> String {
     let mut end = text.len().min(LABEL_BYTES_MAX);
     while !text.is_char_boundary(end) {
@@ -197,7 +200,7 @@ fn short(text: &str) -> String {
     text[..end].to_owned()
 }
 
-/// The list that a request is about, without the range of rows.
+/// Returns the list that a request refers to, without its row range.
 fn list_of(request: &api::FollowRequest) -> Option<Rows> {
     Some(match request.rows.clone()? {
         Rows::Agents(window) => Rows::Agents(AgentWindow { skip: 0, size: 0, ..window }),

@@ -40,7 +40,8 @@ pub(crate) struct Hit {
     pub queue: Option<String>,
     /// The last agent to handle the contact, if any.
     pub agent: Option<String>,
-    /// The time waited in the last queue, for a contact that has one to report.
+    /// The time waited in the last queue, for a contact. `None` for a live contact that is not
+    /// waiting.
     pub waited_ms: Option<u64>,
     /// The talk time excluding hold, for a closed contact.
     pub talk_ms: Option<u64>,

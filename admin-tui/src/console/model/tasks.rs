@@ -1,4 +1,4 @@
-//! Running commands, their questions and their outcomes.
+//! Running commands, with their prompts and outcomes.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -11,9 +11,9 @@ use crate::cli::typed;
 use crate::console::text_input::TextInput;
 use crate::failure::{ErrorCode, Failure};
 
-/// Outcomes that are remembered.
+/// The number of outcomes kept.
 const OUTCOMES_MAX: usize = 20;
-/// Messages of a running command that are remembered.
+/// The number of messages kept per running command.
 const SAID_MAX: usize = 100;
 
 /// A running command.
@@ -21,9 +21,9 @@ const SAID_MAX: usize = 100;
 pub(crate) struct Task {
     pub number: u64,
     pub line: Vec<String>,
-    /// Its messages, the last one last.
+    /// The command's messages, oldest first.
     pub said: VecDeque<String>,
-    /// Time of the last message, or of the beginning.
+    /// When the last message arrived, or when the command started.
     pub heard_at: Duration,
 }
 
@@ -36,20 +36,20 @@ impl Task {
     }
 }
 
-/// A question of a command that has changed nothing yet.
+/// A prompt from a command that has not changed anything yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Question {
-    /// The number of the command.
+    /// The id of the command.
     pub task: u64,
-    /// The plan. Empty: an earlier question showed it.
+    /// The plan. Empty if an earlier prompt showed it.
     pub text: String,
     pub question: String,
     pub answer: Answer,
-    /// Lines of the plan above the window.
+    /// The plan's scroll offset, in lines.
     pub scrolled: usize,
-    /// Time when the question became visible. None: not yet.
+    /// When the prompt became visible, if it has.
     pub since: Option<Duration>,
-    /// Whether a letter of another alphabet was pressed where only `y` and `n` count.
+    /// Whether a non-Latin letter was pressed at a yes/no prompt.
     pub wants_latin: bool,
 }
 
@@ -59,26 +59,26 @@ pub(crate) enum Answer {
     /// Yes or no. The default is no.
     YesOrNo,
     Text(TextInput),
-    /// A text that the screen must not show.
+    /// Text that must not be shown.
     Secret(TextInput),
 }
 
-/// The end of a command.
+/// The result of a finished command.
 #[derive(Clone, Debug)]
 pub(crate) struct Outcome {
     pub number: u64,
     pub line: Vec<String>,
     pub text: String,
     pub failure: Option<Failure>,
-    /// Time when the command ended.
+    /// When the command finished.
     pub ended_at: Duration,
-    /// Whether it is unknown if the command was carried out.
+    /// Whether the outcome is unknown.
     pub is_unclear: bool,
-    /// Whether the operator has looked at it here.
+    /// Whether the operator has viewed the outcome.
     pub is_seen: bool,
-    /// The id by which the cluster knows the command, if the outcome has one.
+    /// The command's request id, if the failure has one.
     pub request: Option<RequestId>,
-    /// Time of the next lookup of an unclear outcome. None: it is known, or cannot be found out.
+    /// When to next look up an unknown outcome. `None` if it is known or cannot be determined.
     pub look_up_at: Option<Duration>,
 }
 
@@ -87,41 +87,41 @@ pub(crate) struct Outcome {
 pub(crate) enum Weight {
     Said,
     Refused,
-    /// Nobody knows whether the command was carried out.
+    /// The command's outcome is unknown.
     Unknown,
 }
 
-/// A message at the bottom until the next key.
+/// A message shown at the bottom until the next key press.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Notice {
     pub text: String,
     pub weight: Weight,
     /// Whether the last outcome has more details.
     pub is_outcome: bool,
-    /// Time when it was said.
+    /// When the notice was posted.
     pub at: Duration,
 }
 
 impl Model {
-    /// Running commands.
+    /// Returns the running commands.
     pub(crate) fn tasks(&self) -> &[Task] {
         &self.tasks
     }
 
-    /// Whether a command is running that waits for no answer.
+    /// Returns whether any command is running and not waiting at a prompt.
     pub(crate) fn works(&self) -> bool {
         let is_asked = |task: &Task| self.questions.iter().any(|asked| asked.task == task.number);
         self.tasks.iter().any(|task| !is_asked(task))
     }
 
-    /// Whether the line of a command has its reason, or a note.
+    /// Returns whether a command's line already has a reason or note.
     pub(crate) fn has_reason(&self, task: u64) -> bool {
         let mut line =
             self.tasks.iter().filter(|other| other.number == task).flat_map(|task| &task.line);
         line.any(|word| word.starts_with("--reason") || word.starts_with("--note"))
     }
 
-    /// Notes a new command. Returns its number.
+    /// Registers a new command and returns its id.
     pub(crate) fn begin(&mut self, line: Vec<String>) -> u64 {
         self.last_task += 1;
         let (number, said) = (self.last_task, VecDeque::new());
@@ -140,7 +140,7 @@ impl Model {
         }
     }
 
-    /// Notes the end of a command.
+    /// Records that a command has finished.
     pub(crate) fn end(&mut self, task: u64, text: String, failure: Option<Failure>) {
         self.questions.retain(|question| question.task != task);
         self.answered = self.answered.filter(|answered| *answered != task);
@@ -171,7 +171,7 @@ impl Model {
             request,
         });
         if self.outcomes.len() > OUTCOMES_MAX {
-            // Unclear outcomes stay as long as there are others to drop.
+            // Evict known outcomes before unknown ones.
             let known = self.outcomes.iter().position(|outcome| !outcome.is_unclear);
             self.outcomes.remove(known.unwrap_or(0));
         }
@@ -190,9 +190,9 @@ impl Model {
     }
 }
 
-/// An outcome in one line: the command's own text, if it has only one.
+/// Summarises an outcome in one line, using the command's output if that is a single line.
 fn in_short(text: &str, line: &[String]) -> String {
-    // The age of an answer does not describe what was done. Its line begins with these words.
+    // Skip the freshness line, which is recognised by these prefixes.
     let ages = [
         tr!("as of {duration} ago", duration = '\n'),
         tr!("as of {seconds} s ago", seconds = '\n'),

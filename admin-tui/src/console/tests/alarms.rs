@@ -1,4 +1,5 @@
-//! Alarms are a place to work, and figures are true: also while a city is out, a queue is closed, or no node answers.
+//! Tests that alarms are actionable and KPIs stay accurate during site outages, queue closures and
+//! loss of contact with the nodes.
 
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -8,7 +9,7 @@ use super::screens::LOOK;
 use super::{Session, sample};
 use crate::console::update::{Effect, Message};
 
-/// An answer while all cities serve, without alarms.
+/// Returns a snapshot with all sites in service and no alarms.
 fn calm() -> api::FollowResponse {
     let mut answer = sample::draining();
     let cluster = answer.cluster.as_mut().expect("a cluster");
@@ -18,7 +19,7 @@ fn calm() -> api::FollowResponse {
 }
 
 #[test]
-fn each_alarm_says_what_it_means_what_to_do_and_who_has_it() {
+fn alarm_shows_meaning_action_and_owner() {
     let mut session = Session::begun();
     session.press("7");
     for words in [
@@ -32,7 +33,7 @@ fn each_alarm_says_what_it_means_what_to_do_and_who_has_it() {
     for words in ["Too few customers are answered in time", "\na  nobody has it yet\n"] {
         assert!(session.shows(words), "{words}: {}", session.text());
     }
-    // Nobody of the queue is on a break: others have to help, and the operator says who.
+    // No agent of the queue is on a break, so the operator must choose others to move in.
     let mut answer = sample::answer();
     answer.queues[0].agents.as_mut().expect("counts").not_ready = 0;
     session.tell(answer);
@@ -41,7 +42,7 @@ fn each_alarm_says_what_it_means_what_to_do_and_who_has_it() {
 }
 
 #[test]
-fn the_alarm_under_the_cursor_of_the_first_screen_says_what_to_do_and_what_it_means() {
+fn selected_wallboard_alarm_shows_action_and_meaning() {
     let mut session = Session::begun();
     for (keys, advice) in [
         ("g", "d site show lviv  No node there answers. Callers keep their places"),
@@ -61,7 +62,7 @@ fn the_alarm_under_the_cursor_of_the_first_screen_says_what_to_do_and_what_it_me
 }
 
 #[test]
-fn nobody_is_sent_to_start_the_nodes_of_a_drilled_city() {
+fn drilled_site_alarm_points_to_drill() {
     let mut session = Session::begun();
     session.press("7");
     session.tell(sample::drilled());
@@ -76,7 +77,7 @@ fn nobody_is_sent_to_start_the_nodes_of_a_drilled_city() {
 }
 
 #[test]
-fn an_alarm_is_read_and_answered_on_the_smallest_screen_too() {
+fn alarms_are_usable_on_smallest_screen() {
     let mut session = Session::new(LOOK, (40, 10));
     session.tell(sample::answer());
     session.press("7");
@@ -92,7 +93,7 @@ fn an_alarm_is_read_and_answered_on_the_smallest_screen_too() {
 }
 
 #[test]
-fn a_long_meaning_leaves_room_for_what_to_do_and_who_has_it() {
+fn long_meaning_leaves_room_for_action_and_owner() {
     let mut answer = sample::answer();
     let alarms = &mut answer.cluster.as_mut().expect("a cluster").alarms;
     let lost = alarms.iter_mut().find(|alarm| alarm.id == "site-lost:lviv").expect("an alarm");
@@ -106,7 +107,7 @@ fn a_long_meaning_leaves_room_for_what_to_do_and_who_has_it() {
 }
 
 #[test]
-fn agents_of_a_lost_city_who_work_elsewhere_are_not_unreachable() {
+fn relocated_agents_of_lost_site_are_not_unreachable() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
     session.tell(answer.clone());
@@ -119,7 +120,7 @@ fn agents_of_a_lost_city_who_work_elsewhere_are_not_unreachable() {
 }
 
 #[test]
-fn a_city_that_is_switched_off_as_planned_is_no_emergency() {
+fn planned_shutdown_is_not_critical() {
     let mut answer = sample::draining();
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     lviv.state = Some(stored::SiteState { state: Some(State::Lost(Lost {})) });
@@ -135,7 +136,7 @@ fn a_city_that_is_switched_off_as_planned_is_no_emergency() {
 }
 
 #[test]
-fn agents_who_can_be_offered_nothing_are_neither_free_nor_in_the_share_that_is_busy() {
+fn out_of_service_agents_are_excluded_from_occupancy() {
     let mut answer = calm();
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(answer.clone());
@@ -146,7 +147,7 @@ fn agents_who_can_be_offered_nothing_are_neither_free_nor_in_the_share_that_is_b
     (counts.free, counts.out_of_service) = (0, 19);
     session.tell(answer.clone());
     assert!(session.shows("35 of 37") && session.shows("19 out of service"), "{}", session.text());
-    // A node of an earlier release counts them as free.
+    // A node of an earlier release counts them as available.
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     let counts = lviv.agents.as_mut().expect("counts");
     (counts.free, counts.out_of_service) = (19, 0);
@@ -155,7 +156,7 @@ fn agents_who_can_be_offered_nothing_are_neither_free_nor_in_the_share_that_is_b
 }
 
 #[test]
-fn a_closed_queue_says_until_when_and_that_new_contacts_are_turned_away() {
+fn closed_queue_shows_reopening_time_and_treatment() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = calm();
     session.tell(answer.clone());
@@ -166,7 +167,7 @@ fn a_closed_queue_says_until_when_and_that_new_contacts_are_turned_away() {
         text.lines().find(|line| line.contains("  vip ")).expect("a row").to_owned()
     };
     assert!(row(&session).contains("  in 80m  "), "{}", session.text());
-    // Its hours keep it closed for longer, and another one as well, which nobody has closed.
+    // Opening hours keep this queue closed for longer, and also close a second queue.
     for queue in &mut answer.queues[1..] {
         (queue.open, queue.opens_ms) = (false, Some(sample::NOW_MS + 15 * 3_600_000));
     }
@@ -185,7 +186,7 @@ fn a_closed_queue_says_until_when_and_that_new_contacts_are_turned_away() {
 }
 
 #[test]
-fn while_no_node_answers_nothing_is_said_to_be_well() {
+fn nothing_is_shown_as_healthy_while_disconnected() {
     for size in [(40, 10), (80, 24), (200, 50)] {
         let mut session = Session::new(LOOK, size);
         session.tell(calm());

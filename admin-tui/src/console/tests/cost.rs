@@ -1,4 +1,4 @@
-//! Output and cost of a console:
+//! The console's output volume and CPU cost. To print the numbers, run
 //! `cargo test -p admin-tui --lib -- --ignored --nocapture what_a_console_costs`.
 
 use std::cell::RefCell;
@@ -15,12 +15,12 @@ use crate::console::screen::Screen;
 use crate::console::theme::{Look, Theme};
 use crate::console::update::Message;
 
-/// Agents on the roster. Only a window of them travels.
+/// The size of the roster. Only a window of it is transferred.
 const AGENTS: u64 = 10_000;
-/// How long a view is watched. No real time passes, so the bytes are always the same.
+/// How long each view is watched, in simulated time, so that byte counts are deterministic.
 const SECONDS: u32 = 30;
 
-/// Counts the bytes for a terminal.
+/// A writer that counts bytes.
 struct Line<'a>(&'a AtomicUsize);
 
 impl Write for Line<'_> {
@@ -34,12 +34,12 @@ impl Write for Line<'_> {
     }
 }
 
-/// A terminal that obeys what is written.
+/// A terminal emulator.
 struct Terminal<'a>(&'a RefCell<vt100::Parser>);
 
 impl Write for Terminal<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        // It leaves these out.
+        // The emulator would drop replacement characters.
         let text = String::from_utf8_lossy(bytes).replace('\u{fffd}', "?");
         self.0.borrow_mut().process(text.as_bytes());
         Ok(bytes.len())
@@ -51,7 +51,7 @@ impl Write for Terminal<'_> {
 }
 
 impl Terminal<'_> {
-    /// Compares each cell with what a session draws.
+    /// Asserts that each cell matches what the session draws.
     fn check(&self, session: &Session) {
         let (parser, buffer) = (self.0.borrow(), session.buffer());
         for (y, row) in (0..).zip(buffer.content().chunks(buffer.area.width.into())) {
@@ -61,7 +61,7 @@ impl Terminal<'_> {
                     continue;
                 }
                 let text = if seen.has_contents() { seen.contents() } else { " " };
-                // Of bold and dim, it knows the one that came last.
+                // The emulator keeps only the last of bold and dim.
                 let has_weight = cell.modifier.intersects(Modifier::BOLD | Modifier::DIM);
                 let has_ground = seen.bgcolor() != vt100::Color::Default;
                 assert_eq!(
@@ -79,7 +79,7 @@ impl Terminal<'_> {
     }
 }
 
-/// A window of agents at a half second. Four of ten rows have changed since the last one.
+/// Returns the agent window after `half` half-seconds. Four in ten rows change each time.
 fn agents(half: u64) -> api::FollowResponse {
     let mut answer = sample::answer();
     let now_ms = sample::NOW_MS + half * 500;
@@ -91,7 +91,7 @@ fn agents(half: u64) -> api::FollowResponse {
         let config = agent.config.as_mut().expect("a roster entry");
         config.id = format!("agent-{row:05}");
         config.name = format!("Agent {row}");
-        // Each row changes at its turn: four of ten in each half second.
+        // Rows change in rotation, four in ten per half-second.
         let turn = (half * 4 + 10 - row % 10) / 10;
         agent.activity_since_ms = sample::NOW_MS + turn * 500;
         agent.doing_since_ms = agent.activity_since_ms;
@@ -110,13 +110,13 @@ fn agents(half: u64) -> api::FollowResponse {
 struct Cost {
     /// Bytes of the first frame.
     whole: usize,
-    /// Bytes a second after that.
+    /// Bytes per second after the first frame.
     later: usize,
-    /// Share of a core, in percent.
+    /// CPU usage, in percent of one core.
     busy: f64,
 }
 
-/// Watches the view behind a key.
+/// Measures the view that `key` opens.
 fn cost(key: &str) -> Cost {
     let size = (200, 50);
     let mut session = Session::new(Look { theme: Theme::Default, unicode: true }, size);
@@ -141,7 +141,7 @@ fn cost(key: &str) -> Cost {
 }
 
 #[test]
-fn a_terminal_shows_each_frame_whole_although_it_gets_only_what_changed() {
+fn incremental_updates_reproduce_each_frame() {
     let size = (200, 50);
     let parser = RefCell::new(vt100::Parser::new(size.1, size.0, 0));
     let mut screen = Screen::new(Terminal(&parser), size);
@@ -166,8 +166,9 @@ fn a_terminal_shows_each_frame_whole_although_it_gets_only_what_changed() {
 }
 
 #[test]
-fn a_console_is_of_use_on_a_slow_line() {
-    // A third more than release 32a586f sent for agents (`docs/benchmarks.md`): 7.2 KB, then 0.9 KB a second.
+fn console_is_usable_on_slow_link() {
+    // A third above the baseline for the agents view at 32a586f (`docs/benchmarks.md`): 7.2 KB,
+    // then 0.9 KB per second.
     const WHOLE_MAX: usize = 7_200 * 4 / 3;
     const LATER_MAX: usize = 900 * 4 / 3;
     for (view, key) in [("wallboard", "1"), ("agents", "4")] {
@@ -177,7 +178,7 @@ fn a_console_is_of_use_on_a_slow_line() {
     }
 }
 
-/// A second of a quiet day: few wait, and not for long.
+/// Returns a snapshot of a quiet day, with few contacts and short waits.
 fn quiet(second: u64) -> api::FollowResponse {
     let agents = sample::answer().agents;
     let mut answer = api::FollowResponse { agents, ..sample::draining() };
@@ -192,13 +193,14 @@ fn quiet(second: u64) -> api::FollowResponse {
     answer
 }
 
-/// Bytes a second for the view behind a key on such a day, with as many frames as a session draws.
+/// Returns the bytes per second of the view that `key` opens on a quiet day, at the real frame
+/// rate.
 fn quiet_cost(key: &str) -> usize {
     let size = (200, 50);
     let mut session = Session::new(Look { theme: Theme::Default, unicode: true }, size);
     session.tell(quiet(0));
     session.press(key);
-    // These are the agents that the first board lacked.
+    // Deliver the agents that the first snapshot lacked.
     session.tell(quiet(0));
     session.happens(Message::Hours { to_ms: None, rows: Some(sample::hours()) });
     let written = AtomicUsize::new(0);
@@ -219,7 +221,7 @@ fn quiet_cost(key: &str) -> usize {
 }
 
 #[test]
-fn screens_that_stay_open_take_less_than_a_kilobyte_a_second_on_a_quiet_day() {
+fn quiet_wallboards_send_under_one_kilobyte_per_second() {
     for (view, key) in [("wallboard", "1"), ("wall", "W")] {
         let later = quiet_cost(key);
         assert!(later > 0 && later <= 1_000, "{view}: {later} bytes a second");

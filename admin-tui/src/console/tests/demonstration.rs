@@ -1,4 +1,4 @@
-//! The console of the demonstration: one key loses a city, and the rest tells itself.
+//! Tests of the demo console, in which one key fails a site and the rest is narrated.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::failure::{ErrorCode, Failure};
 
 const WORDS: &str = "12 waited: all kept their places. 6 conversations go on. 0 lost.";
 
-/// A demonstration whose cities are all in service.
+/// Returns a demo session with all sites in service.
 fn demonstration() -> Session {
     let mut session = Session::new(LOOK, (80, 24));
     session.model.demonstration = Some(Spectacle::default());
@@ -36,7 +36,7 @@ impl Session {
         self.effects.iter().filter(|effect| matches!(effect, Effect::Lose(Mishap::Killed))).count()
     }
 
-    /// Answers the last request for the course of a loss.
+    /// Responds to the last request for a failover's phases.
     fn answer_loss(&mut self, course: Result<Course, Failure>) {
         let number = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::ReadCourse { number, .. } => Some(*number),
@@ -48,7 +48,7 @@ impl Session {
 }
 
 #[test]
-fn k_loses_a_city_in_the_demonstration_only() {
+fn k_kills_site_in_demo_only() {
     let mut real = Session::new(LOOK, (80, 24));
     real.tell(sample::answer());
     real.press("K");
@@ -72,7 +72,7 @@ fn k_loses_a_city_in_the_demonstration_only() {
     session.press("?");
     assert!(session.shows("Kills the nodes"), "{}", session.text());
 
-    // Somebody else has lost one.
+    // A site is already lost for another reason.
     session.tell(sample::answer());
     session.press("K");
     assert_eq!(session.loses(), 2);
@@ -80,7 +80,7 @@ fn k_loses_a_city_in_the_demonstration_only() {
 }
 
 #[test]
-fn c_cuts_a_city_off_while_none_is_out() {
+fn c_partitions_site_unless_one_is_out() {
     let mut session = demonstration();
     assert!(session.shows("C cut a city off"), "{}", session.text());
     let cut_off = |session: &Session| {
@@ -95,13 +95,13 @@ fn c_cuts_a_city_off_while_none_is_out() {
 }
 
 #[test]
-fn the_phases_of_a_loss_open_by_themselves_below_what_becomes_of_the_callers() {
+fn failover_view_opens_automatically_below_narration() {
     let mut session = demonstration();
     session.press("3");
     session.happens(story(1, "12 wait, 6 talk: lviv is lost", false));
     assert_eq!(*session.model.view(), View::Failover(Loss::City("lviv".into())));
     assert!(session.shows("12 wait, 6 talk"), "{}", session.text());
-    // Nodes have no events of it yet, or those of the loss before.
+    // The nodes have no events for this loss yet, or only those of the previous loss.
     let why = || "no node has kept it".to_owned();
     let unknown = Failure {
         code: ErrorCode::NotFound,
@@ -127,7 +127,7 @@ fn the_phases_of_a_loss_open_by_themselves_below_what_becomes_of_the_callers() {
     let line = |words: &str| text.lines().position(|line| line.contains(words));
     assert!(line(WORDS).is_some() && line(WORDS) < line("lviv is not heard of"), "{text}");
 
-    // It opens once, and never while somebody types.
+    // The view opens only once, and never while the user is typing.
     session.press("1");
     session.happens(story(1, WORDS, true));
     session.press(":quit");
@@ -136,7 +136,7 @@ fn the_phases_of_a_loss_open_by_themselves_below_what_becomes_of_the_callers() {
 }
 
 #[test]
-fn a_loss_is_offered_once_when_nothing_happens() {
+fn failure_is_suggested_once_when_idle() {
     const OFFER: &str = "Press K to lose a city";
     let mut session = demonstration();
     session.wait(Duration::from_secs(19));

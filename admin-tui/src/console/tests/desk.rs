@@ -1,4 +1,5 @@
-//! What operators do from the first screen by keys alone, with the number of keys. A node carries out the commands.
+//! End-to-end operator tasks from the wallboard, with their keystroke counts. An in-process node
+//! executes the commands.
 
 use std::time::{Duration, Instant};
 
@@ -26,11 +27,11 @@ use crate::conversation::Conversation;
 use crate::options::Options;
 use crate::testing::{ADMIN, Node, principal};
 
-/// The longest time for a command.
+/// The timeout of a command.
 const PATIENCE: Duration = Duration::from_secs(60);
 const ZONE: &str = "Europe/Kyiv";
 
-/// An operator at a console of a node.
+/// A console session connected to a node.
 struct Desk {
     session: Session,
     node: Node,
@@ -41,7 +42,7 @@ struct Desk {
 }
 
 impl Desk {
-    /// A console of a centre in Kyiv with six agents.
+    /// Opens a console on a centre in Kyiv with six agents.
     fn open() -> Self {
         let node = Node::at_work();
         for name in ["chen", "dana", "ihor"] {
@@ -59,14 +60,14 @@ impl Desk {
         desk
     }
 
-    /// Shows what the node has now.
+    /// Delivers a snapshot of the node's current state.
     fn look(&mut self) {
         self.node.show_acts();
         let mut answer = sample::answer();
         let inside = self.node.inside();
         (answer.agents, answer.queues) =
             (inside.boards.agents.clone(), inside.boards.queues.clone());
-        // What to do about a queue depends on whether somebody is on a break.
+        // The recommended action for a queue depends on whether any agent is on a break.
         let board = inside.centre.board();
         for (queue, row) in answer.queues.iter_mut().zip(board.queue_rows(None)) {
             let not_ready = row.agents.not_ready;
@@ -80,7 +81,7 @@ impl Desk {
         self.session.tell(answer);
     }
 
-    /// Presses keys, a second after the last ones.
+    /// Presses keys, one second after the previous ones.
     fn press(&mut self, keys: &str) {
         self.session.now += Duration::from_secs(1);
         self.session.press(keys);
@@ -102,7 +103,7 @@ impl Desk {
                         })
                     });
                     self.session.happens(Message::Elevated(elevated));
-                    // It may go on with the plan that was open.
+                    // The session may now continue with the open plan.
                     self.carry_out();
                 }
                 Effect::ReadTrail { number, from_ms } => {
@@ -110,13 +111,13 @@ impl Desk {
                         .and_then(|conversation| trail(&conversation, from_ms, ACTS_MAX));
                     self.session.happens(Message::Trail { number, acts });
                 }
-                // No task needs the rest.
+                // These tests need no other effects.
                 _ => {}
             }
         }
     }
 
-    /// Waits until commands have led to a text on the screen.
+    /// Processes messages until `what` appears on screen.
     fn until(&mut self, what: &str) {
         let begun = Instant::now();
         while !self.session.shows(what) {
@@ -131,7 +132,7 @@ impl Desk {
         }
     }
 
-    /// The leader raises an alarm.
+    /// Raises an alarm as the leader.
     fn raise(&self, id: &str, text: &str) {
         let alarm = AlarmId::new(id).expect("an alarm");
         let text = Label::new(text).expect("a label");
@@ -139,7 +140,7 @@ impl Desk {
         self.node.inside().must("node-1", raise);
     }
 
-    /// The number of agents who are moved for a while.
+    /// Returns the number of temporarily moved agents.
     fn moved(&self) -> usize {
         let inside = self.node.inside();
         inside.centre.tables().agents().filter(|agent| agent.moved.is_some()).count()
@@ -161,7 +162,7 @@ impl Desk {
         self.look();
     }
 
-    /// The reasons of what was done since the last look.
+    /// Returns the reasons of the commands that the node has recorded.
     fn reasons(&self) -> Vec<String> {
         let inside = self.node.inside();
         let reasons = inside.commands.iter().flat_map(|(_, reason)| reason);
@@ -170,10 +171,10 @@ impl Desk {
 }
 
 #[test]
-fn six_people_are_moved_for_two_hours_and_one_key_begins_to_take_it_back() {
+fn temporary_move_of_six_agents_reverts_with_one_key() {
     let mut desk = Desk::open();
     desk.move_six();
-    // With the right to change something it takes 15.
+    // With write access already granted, it takes 15 keys.
     assert_eq!(desk.session.keys, 26);
     desk.press("b");
     desk.until("Move 6 agents back?");
@@ -185,7 +186,7 @@ fn six_people_are_moved_for_two_hours_and_one_key_begins_to_take_it_back() {
 }
 
 #[test]
-fn six_commands_of_one_act_are_one_row_and_are_undone_as_one() {
+fn multi_command_action_is_one_row_and_one_undo() {
     let mut desk = Desk::open();
     desk.move_six();
     desk.press("6");
@@ -209,7 +210,7 @@ fn six_commands_of_one_act_are_one_row_and_are_undone_as_one() {
 }
 
 #[test]
-fn a_queue_is_closed_until_six_in_the_evening_on_the_clock_of_the_centre() {
+fn queue_closes_until_time_in_centre_zone() {
     let mut desk = Desk::open();
     let kyiv: Zone = ZONE.parse().expect("it is built in");
     let evening = Time::new(18, 0, 0, 0).expect("a time");
@@ -228,12 +229,12 @@ fn a_queue_is_closed_until_six_in_the_evening_on_the_clock_of_the_centre() {
     let billing = QueueId::new("billing").expect("a slug");
     let closure = desk.node.inside().centre.queue(&billing).expect("there").closure;
     let until: LogTime = closure.expect("it is closed").until;
-    // The test may run at six.
+    // The test may be running at 18:00.
     assert!([before, next(&desk)].contains(&until), "{until:?}");
 }
 
 #[test]
-fn a_queue_whose_agents_are_on_a_break_is_mended() {
+fn unserved_queue_is_fixed_by_readying_agents() {
     let mut desk = Desk::open();
     {
         let mut inside = desk.node.inside();
@@ -244,7 +245,7 @@ fn a_queue_whose_agents_are_on_a_break_is_mended() {
             let reason = Label::new("lunch").expect("a label");
             inside.must(ADMIN, AgentCommand::SetNotReady { agent, reason });
         }
-        // Two of the callers were ringing them.
+        // Two of the callers were being offered to these agents.
         for contact in ["c-1", "c-2"] {
             let contact = ContactId::new(contact).expect("an id");
             inside.must("edge", ContactCommand::HangUp { contact });
@@ -263,11 +264,11 @@ fn a_queue_whose_agents_are_on_a_break_is_mended() {
     desk.press("Enobody is there<enter>");
     desk.until("Make 3 agents ready?");
     desk.press("y");
-    // Why? The elevation says it already.
+    // The reason defaults to that of the elevation.
     desk.until("Enter: nobody is there");
     desk.press("<enter>");
     desk.until("in full");
-    // With the right to change something it takes four: 7, d, y and Enter.
+    // With write access already granted, it takes four keys: 7, d, y and Enter.
     assert_eq!(desk.session.keys, 21);
 
     let board = desk.node.inside().centre.board();
@@ -276,7 +277,7 @@ fn a_queue_whose_agents_are_on_a_break_is_mended() {
 }
 
 #[test]
-fn an_alarm_is_taken_over_from_a_colleague_with_their_note() {
+fn alarm_is_taken_over_with_colleagues_note() {
     let mut desk = Desk::open();
     desk.raise("site-lost:lviv", &alarm::site_lost("lviv"));
     {

@@ -1,4 +1,4 @@
-//! A drill and a failover, as the operator watches them.
+//! Tests of the failover view, for drills and real failovers.
 
 use language::Language;
 use proto::api::v1 as api;
@@ -11,7 +11,7 @@ use crate::console::theme::{Look, Theme};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 
-/// A drill of the loss of lviv, the leader's city, that began a minute ago.
+/// Returns a drill that started a minute ago, of losing Lviv, the leader's site.
 pub(super) fn drill() -> stored::Drill {
     use stored::drill_plan::Scenario;
     let plan = stored::DrillPlan {
@@ -57,7 +57,7 @@ fn with_drill(drill: stored::Drill) -> api::FollowResponse {
     answer
 }
 
-/// A board so many ms after the drill began. `wait_ms`: the longest wait then.
+/// Returns a snapshot from `after_ms` into the drill, in which the longest wait is `wait_ms`.
 fn board(after_ms: u64, wait_ms: u64) -> api::FollowResponse {
     let mut answer = with_drill(drill());
     answer.freshness.as_mut().expect("freshness").now_ms = drill().started_ms + after_ms;
@@ -69,7 +69,7 @@ fn board(after_ms: u64, wait_ms: u64) -> api::FollowResponse {
 }
 
 impl Session {
-    /// The last request for a loss.
+    /// Returns the last request for a failover's phases.
     fn asked_for(&self) -> (u64, Loss) {
         let asked = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::ReadCourse { number, loss, .. } => Some((*number, loss.clone())),
@@ -83,7 +83,7 @@ impl Session {
         self.happens(Message::Course { number, course: Ok(Box::new(course)) });
     }
 
-    /// The line with a text.
+    /// Returns the screen line that contains `what`.
     fn line(&self, what: &str) -> String {
         let text = self.text();
         text.lines()
@@ -98,7 +98,7 @@ fn a_drill_at_every_size() {
     for (terminal, language, look, size) in terminals() {
         let text = language.within(|| {
             let mut session = Session::new(look, size);
-            // Who waited at the beginning is served after 23 seconds.
+            // The initial backlog is cleared after 23 seconds.
             for (after_ms, wait_ms) in [(2_000, 90_000), (23_000, 12_000), (64_000, 40_000)] {
                 session.tell(board(after_ms, wait_ms));
             }
@@ -111,7 +111,7 @@ fn a_drill_at_every_size() {
 }
 
 #[test]
-fn phases_and_their_times_are_whole_on_the_smallest_screen() {
+fn phases_fit_on_smallest_screen() {
     let look = Look { theme: Theme::Mono, unicode: true };
     for language in Language::ALL {
         language.within(|| {
@@ -120,7 +120,7 @@ fn phases_and_their_times_are_whole_on_the_smallest_screen() {
                 session.tell(answer);
                 session.press("f");
                 let text = session.text();
-                // Below the header, a warning or the path of views, and the state.
+                // Skip the header, the warning or breadcrumbs, and the state.
                 let list: Vec<_> = text.lines().skip(3).take(6).collect();
                 assert!(list.len() == 6 && !list.concat().contains('…'), "{text}");
             }
@@ -129,7 +129,7 @@ fn phases_and_their_times_are_whole_on_the_smallest_screen() {
 }
 
 #[test]
-fn phases_of_a_drill_show_their_times_as_they_happen() {
+fn drill_phases_update_live() {
     let mut session = Session::begun();
     let begun = stored::Drill {
         suspect_ms: None,
@@ -140,7 +140,7 @@ fn phases_of_a_drill_show_their_times_as_they_happen() {
         ..drill()
     };
     session.tell(with_drill(begun.clone()));
-    // Operations and the key lead to the same view.
+    // The operations list and the `f` key open the same view.
     session.press("6");
     session.tell(with_drill(begun.clone()));
     session.press("<enter>");
@@ -160,7 +160,7 @@ fn phases_of_a_drill_show_their_times_as_they_happen() {
 }
 
 #[test]
-fn a_drill_shows_when_all_who_waited_were_served_also_before_the_console_was_opened() {
+fn backlog_clearance_is_shown_even_if_console_opened_later() {
     let look = Look { theme: Theme::Mono, unicode: true };
     let mut session = Session::new(look, (120, 30));
     session.tell(board(10_000, 15_000));
@@ -187,11 +187,11 @@ fn a_drill_shows_when_all_who_waited_were_served_also_before_the_console_was_ope
 }
 
 #[test]
-fn when_a_drill_is_over_its_report_is_there_to_be_copied() {
+fn finished_drill_report_can_be_copied() {
     let mut session = Session::begun();
     session.tell(with_drill(drill()));
     session.press("f");
-    // No board has the drill any more.
+    // The drill has disappeared from the snapshots.
     session.tell(sample::answer());
     session.wait(std::time::Duration::from_secs(2));
     assert_eq!(session.asked_for().1, Loss::Drill(3));
@@ -217,12 +217,12 @@ fn when_a_drill_is_over_its_report_is_there_to_be_copied() {
 }
 
 #[test]
-fn a_drill_is_found_again_when_it_is_over() {
+fn finished_drill_can_be_reopened() {
     let ended = stored::Drill { ended_ms: Some(sample::NOW_MS - 720_000), ..drill() };
     let mut session = Session::begun();
     session.tell(sample::draining());
     let mut calm = sample::draining();
-    // All cities serve.
+    // All sites are in service.
     let sites = &mut calm.cluster.as_mut().expect("a cluster").sites;
     (sites[2].state, sites[2].drain) = (sites[0].state, None);
     session.tell(calm.clone());
@@ -242,13 +242,13 @@ fn a_drill_is_found_again_when_it_is_over() {
     session.happens(Message::Drills { number: number.expect("a question"), drills });
     session.tell(calm);
     assert!(session.line("lviv: went as it should").contains("12m ago"), "{}", session.text());
-    // What still goes on is above it.
+    // Running operations are listed above it.
     session.press("G<enter>");
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
 }
 
 #[test]
-fn the_report_of_a_drill_knows_what_this_console_saw_of_it() {
+fn drill_report_includes_console_observations() {
     let mut session = Session::begun();
     for (after_ms, seconds) in [(300, 1), (5_000, 4), (6_000, 1)] {
         session.now += std::time::Duration::from_secs(seconds);
@@ -266,7 +266,7 @@ fn the_report_of_a_drill_knows_what_this_console_saw_of_it() {
 }
 
 #[test]
-fn the_alarm_of_a_lost_city_leads_to_its_phases() {
+fn site_lost_alarm_opens_failover_view() {
     let mut session = Session::begun();
     session.press("7/lost<enter><enter>");
     let loss = Loss::City("lviv".into());
@@ -279,7 +279,7 @@ fn the_alarm_of_a_lost_city_leads_to_its_phases() {
     assert!(session.line("lviv counts as lost").contains("2.6s"));
     assert!(session.line("first offer elsewhere").contains("another city led"));
     assert!(session.line("lviv is back").contains("not yet"));
-    // Contacts in billing came after the loss, or no board has shown it yet.
+    // Billing's contacts arrived after the loss, or no snapshot has shown the backlog cleared yet.
     assert!(session.line("all who waited").contains("not yet"));
     assert!(!session.shows("r report") && !session.shows("end the drill"), "{}", session.text());
     session.press("Y");
@@ -289,7 +289,7 @@ fn the_alarm_of_a_lost_city_leads_to_its_phases() {
 }
 
 #[test]
-fn a_copy_of_the_phases_has_no_hints_about_keys() {
+fn copied_phases_omit_key_hints() {
     for (answer, remark, hint) in [
         (with_drill(drill()), "on purpose, by petro: twice a year", "c ends it before"),
         (sample::draining(), "by hand", "r in cities (2)"),
@@ -307,7 +307,7 @@ fn a_copy_of_the_phases_has_no_hints_about_keys() {
 }
 
 #[test]
-fn a_copy_of_the_phases_has_the_times_of_the_centre() {
+fn copied_phases_use_centre_time_zone() {
     let mut answer = with_drill(drill());
     answer.freshness.as_mut().expect("freshness").time_zone = "Europe/Kyiv".into();
     let mut session = Session::begun();
@@ -320,7 +320,7 @@ fn a_copy_of_the_phases_has_the_times_of_the_centre() {
 }
 
 #[test]
-fn a_planned_failover_can_be_watched_too() {
+fn planned_failover_has_failover_view() {
     let mut session = Session::begun();
     session.tell(sample::draining());
     session.press("f");
@@ -329,7 +329,7 @@ fn a_planned_failover_can_be_watched_too() {
         (session.model.view(), session.asked_for().1),
         (&View::Failover(loss.clone()), loss)
     );
-    // What the board knows is there at once.
+    // Data from the snapshot appears immediately.
     assert!(session.shows("lviv is draining; 18 contacts and offers left there, 1 waits"));
     assert!(session.line("no calls ring there").contains("in 9m"));
     assert!(session.line("lviv is drained").contains("not yet"));

@@ -1,5 +1,5 @@
-//! Finding people by what they remember, from the first screen by keys alone. The node in this process answers what the
-//! session asks for, through the code of the command line.
+//! Keyboard-only searches from the wallboard. An in-process node serves the session's requests
+//! through the CLI code.
 
 use std::ffi::OsString;
 use std::mem;
@@ -21,9 +21,9 @@ use crate::console::views::View;
 use crate::console::worker::{Nobody, carry_out};
 use crate::testing::{ADMIN, Node, wall_time};
 
-/// 14:00 of 2026-12-21 in Kyiv.
+/// 14:00 on 2026-12-21 in Kyiv.
 const NOW_MS: u64 = 1_797_854_400_000;
-/// 10:42 of that day.
+/// 10:42 on the same day.
 const CALLED_MS: u64 = 1_797_842_520_000;
 
 fn call(id: &str, from: &str, name: &str, arrived_ms: u64) -> api::RecordedContact {
@@ -47,7 +47,8 @@ fn call(id: &str, from: &str, name: &str, arrived_ms: u64) -> api::RecordedConta
     api::RecordedContact { record: Some(record), amendments: Vec::new() }
 }
 
-/// A node of a centre in Kyiv that somebody called at 10:42. A later caller has the same digits within the number.
+/// Starts a node in Kyiv with a call at 10:42, and a later call with the same digits in the middle
+/// of its number.
 fn node() -> Node {
     let node = Node::start_ahead(NOW_MS as i64 - wall_time().0 as i64);
     {
@@ -67,7 +68,7 @@ fn node() -> Node {
 }
 
 impl Session {
-    /// Has a node answer what the session asked for.
+    /// Serves the session's pending requests from `node`.
     fn ask(&mut self, node: &Node) {
         let identity = node.identity(ADMIN, &[node.address]).into_os_string();
         let words: [OsString; 5] =
@@ -90,7 +91,7 @@ impl Session {
 }
 
 #[test]
-fn the_caller_of_10_42_is_found_by_four_digits_with_seven_keys() {
+fn caller_is_found_by_four_digits_in_seven_keys() {
     let node = node();
     let mut session = Session::begun();
     assert!(session.shows("/ find"), "{}", session.text());
@@ -102,7 +103,7 @@ fn the_caller_of_10_42_is_found_by_four_digits_with_seven_keys() {
     session.ask(&node);
     let text = session.text();
     let rows: Vec<_> = text.lines().filter(|line| line.contains("+380")).collect();
-    // Whose number ends so is the first.
+    // The number that ends with the digits comes first.
     assert!(rows.len() == 2 && rows[0].contains("+380441230138"), "{text}");
     assert!(rows[0].contains("2026-12-21 10:42") && rows[0].contains("Шевченко"), "{text}");
     session.press("<enter>");
@@ -114,11 +115,11 @@ fn the_caller_of_10_42_is_found_by_four_digits_with_seven_keys() {
         "{story}"
     );
     assert_eq!(session.keys - before, 7);
-    // What was found is still there, and is not looked for again.
+    // The results are kept, without a new search.
     session.press("<esc>");
     assert!(session.shows("+380501380000"), "{}", session.text());
     assert!(!session.effects.iter().any(|effect| matches!(effect, Effect::Find { .. })));
-    // After a minute it says how old it is.
+    // After a minute, the results show their age.
     session.wait(Duration::from_secs(59));
     assert!(!session.shows("read 59s ago"), "{}", session.text());
     session.wait(Duration::from_secs(1));
@@ -126,18 +127,18 @@ fn the_caller_of_10_42_is_found_by_four_digits_with_seven_keys() {
 }
 
 #[test]
-fn a_time_is_enough_to_look_for_somebody() {
+fn time_alone_finds_contact() {
     let node = node();
     let mut session = Session::begun();
     session.press(":find 10:42<enter>");
     session.ask(&node);
     let text = session.text();
-    // The other one came after that.
+    // The other call arrived later.
     assert!(text.contains("+380441230138") && !text.contains("+380501380000"), "{text}");
 }
 
 #[test]
-fn a_city_is_found_by_its_name_and_opened() {
+fn site_is_found_by_name_and_opened() {
     let node = node();
     let (id, name) = ("lviv".into(), "Львів".into());
     let city = api::SiteStatus { id, name, ..api::SiteStatus::default() };

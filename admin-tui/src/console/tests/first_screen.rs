@@ -1,4 +1,4 @@
-//! The first screen: what is in trouble comes first, and everything has its room.
+//! Tests of the wallboard's ordering and layout.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 
 #[test]
-fn what_the_caller_says_to_newcomers_stays_on_the_first_screen() {
+fn welcome_text_stays_on_wallboard() {
     let mut session = Session::new(LOOK, (80, 24));
     session.model.welcome = vec!["Wallboard: http://127.0.0.1:40123/wall".into()];
     session.tell(sample::answer());
@@ -25,7 +25,7 @@ fn what_the_caller_says_to_newcomers_stays_on_the_first_screen() {
 }
 
 #[test]
-fn a_screen_on_the_wall_asks_for_as_many_agents_as_it_has_room_for() {
+fn large_wallboard_requests_enough_agents() {
     let mut session = Session::new(LOOK, (200, 50));
     session.tell(sample::answer());
     let rows = session.model.looked_at.rows.clone();
@@ -33,7 +33,7 @@ fn a_screen_on_the_wall_asks_for_as_many_agents_as_it_has_room_for() {
 }
 
 #[test]
-fn the_first_screen_says_who_carries_the_load_of_a_city_that_is_out_of_service() {
+fn wallboard_shows_who_carries_out_of_service_site() {
     let mut session = Session::begun();
     let words = "contacts via lviv: 14 with agents in lviv, 3 in kyiv, 2 in dnipro, 1 waits";
     assert!(session.shows(words), "{}", session.text());
@@ -42,14 +42,14 @@ fn the_first_screen_says_who_carries_the_load_of_a_city_that_is_out_of_service()
     sites[2].carried_by = Some(api::Carriers::default());
     session.tell(answer.clone());
     assert!(session.shows("contacts via lviv: 1 waits"), "{}", session.text());
-    // A node of an earlier release does not tell who has the others.
+    // A node of an earlier release does not report where the contacts are handled.
     answer.cluster.as_mut().expect("a cluster").sites[2].carried_by = None;
     session.tell(answer);
     assert!(!session.shows("contacts via lviv"), "{}", session.text());
 }
 
 #[test]
-fn a_lost_city_says_since_when_and_how_many_contacts_its_agents_had() {
+fn lost_site_shows_duration_and_former_contacts() {
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(sample::answer());
     let alarm = "✖ lviv was lost 57s ago: 20 agents there are unreachable · petro, for 50s\n";
@@ -57,13 +57,13 @@ fn a_lost_city_says_since_when_and_how_many_contacts_its_agents_had() {
     let text = session.text();
     let row = text.lines().find(|line| line.contains("✖ lost")).expect("a row");
     assert!(row.contains("  was 18  "), "{text}");
-    // On the smallest screen there is no room for the time.
+    // The smallest screen has no room for the time.
     session.happens(Message::Resized(40, 10));
     assert!(session.shows("✖ lviv is lost: nobody"), "{}", session.text());
 }
 
 #[test]
-fn a_queue_in_which_nobody_is_answered_comes_first() {
+fn queue_without_answers_sorts_first() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     let support = &mut answer.queues[1];
@@ -76,13 +76,13 @@ fn a_queue_in_which_nobody_is_answered_comes_first() {
 }
 
 #[test]
-fn as_many_may_wait_in_small_queues_as_in_a_large_one() {
+fn waiting_threshold_is_independent_of_queue_size() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     let small = |number: u64| {
         let mut queue = sample::answer().queues.remove(1);
         queue.config.as_mut().expect("a configuration").id = format!("small-{number}");
-        // In a quarter of an hour. At this rate, less than one caller can wait in each.
+        // Per 15 minutes. At this rate, each queue's own threshold is below one caller.
         let previous = &mut queue.metrics.as_mut().expect("metrics").previous;
         previous.as_mut().expect("counters").answered = 40;
         queue.waiting = u32::from(number < 3);
@@ -94,12 +94,12 @@ fn as_many_may_wait_in_small_queues_as_in_a_large_one() {
 }
 
 #[test]
-fn cities_queues_and_the_figure_above_count_the_same_who_wait() {
+fn waiting_counts_agree_across_sites_queues_and_kpi() {
     let mut session = Session::new(LOOK, (80, 24));
     let answer = sample::answer();
     let sites = &answer.cluster.as_ref().expect("a cluster").sites;
     assert_eq!(sites.iter().map(|site| site.waiting).sum::<u32>(), 12);
-    // One of them has lost its front end, and keeps its place.
+    // One contact is stranded, and keeps its queue position.
     assert_eq!((answer.queues[0].waiting, answer.queues[0].stranded), (9, 1));
     session.tell(answer);
     let text = session.text();
@@ -109,9 +109,9 @@ fn cities_queues_and_the_figure_above_count_the_same_who_wait() {
 }
 
 #[test]
-fn the_centre_is_judged_by_the_rule_for_each_of_its_queues() {
+fn centre_service_level_uses_same_rule_as_queues() {
     let mut session = Session::new(LOOK, (80, 24));
-    // More were answered in time in the quarter of an hour before.
+    // The previous interval had a higher service level.
     let mut answer = sample::answer();
     answer.queues.truncate(1);
     session.tell(answer);
@@ -122,7 +122,7 @@ fn the_centre_is_judged_by_the_rule_for_each_of_its_queues() {
 }
 
 #[test]
-fn the_lost_city_comes_first_and_those_without_room_are_counted() {
+fn lost_site_sorts_first_and_overflow_is_counted() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
     let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
@@ -140,11 +140,11 @@ fn the_lost_city_comes_first_and_those_without_room_are_counted() {
 }
 
 #[test]
-fn a_city_that_has_lost_one_of_its_nodes_comes_before_those_that_are_well() {
+fn degraded_site_sorts_before_healthy_sites() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
     let nodes = &mut answer.cluster.as_mut().expect("a cluster").nodes;
-    // The other node in kyiv answers.
+    // The other node in Kyiv responds.
     (nodes[0].leads, nodes[0].heard_ms) = (false, Some(60_000));
     session.tell(answer);
     let text = session.text();
@@ -155,7 +155,7 @@ fn a_city_that_has_lost_one_of_its_nodes_comes_before_those_that_are_well() {
 }
 
 #[test]
-fn a_usual_terminal_shows_the_latest_events_and_what_is_in_trouble_also_in_a_large_centre() {
+fn standard_terminal_shows_events_and_problems_of_large_centre() {
     let mut answer = sample::answer();
     let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
     let well = sites[0].clone();
@@ -194,7 +194,7 @@ fn a_usual_terminal_shows_the_latest_events_and_what_is_in_trouble_also_in_a_lar
 }
 
 #[test]
-fn the_first_screen_shows_the_lines_between_all_cities() {
+fn wallboard_shows_links_between_all_sites() {
     let mut session = Session::begun();
     let lines = "network, 1s ago: dnipro × lviv, kyiv × lviv, dnipro – 2ms – kyiv";
     assert!(session.shows(lines), "{}", session.text());
@@ -211,7 +211,7 @@ fn the_first_screen_shows_the_lines_between_all_cities() {
 }
 
 #[test]
-fn a_broken_line_is_noticed_on_every_screen_although_all_cities_are_in_service() {
+fn broken_link_is_visible_at_every_screen_size() {
     let mut answer = sample::draining();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     (cluster.sites[2].state, cluster.sites[2].drain) = (cluster.sites[1].state, None);
@@ -229,7 +229,7 @@ fn a_broken_line_is_noticed_on_every_screen_although_all_cities_are_in_service()
 }
 
 #[test]
-fn the_lines_between_many_cities_take_a_few_rows_and_the_rest_is_counted() {
+fn many_links_are_summarised_in_few_rows() {
     let mut answer = sample::answer();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     let (site, node) = (cluster.sites[0].clone(), cluster.nodes[0].clone());
@@ -252,7 +252,7 @@ fn the_lines_between_many_cities_take_a_few_rows_and_the_rest_is_counted() {
 }
 
 #[test]
-fn lines_that_work_take_no_row_from_the_cities() {
+fn healthy_links_take_no_rows_from_sites() {
     let mut answer = sample::draining();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     let (site, node) = (cluster.sites[0].clone(), cluster.nodes[0].clone());
@@ -280,7 +280,7 @@ fn lines_that_work_take_no_row_from_the_cities() {
         rows.take_while(|line| line.contains(" active ")).count()
     };
     assert_eq!(cities(&session), 5, "{}", session.text());
-    // What is broken is seen all the same, and the rest is counted.
+    // A broken link is still shown, and the rest are counted.
     answer.cluster.as_mut().expect("a cluster").lines[0].round_trip_us = None;
     session.tell(answer);
     let text = session.text();
@@ -290,7 +290,7 @@ fn lines_that_work_take_no_row_from_the_cities() {
 }
 
 #[test]
-fn bars_show_all_agents_by_what_they_do_also_in_a_large_centre() {
+fn bars_count_all_agents_of_large_centre() {
     let bars = |session: &Session| {
         let text = session.text();
         let line = text.lines().find(|line| line.starts_with('4')).expect("bars").to_owned();
@@ -299,7 +299,7 @@ fn bars_show_all_agents_by_what_they_do_also_in_a_large_centre() {
     };
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
-    // None of them is among the rows.
+    // No agent rows are loaded.
     answer.agents.clear();
     session.tell(answer.clone());
     let all = "4 AGENTS 28 talking, 3 ringing, 4 wrap-up, 2 ready, 3 not ready, 20 unreachable";
@@ -312,7 +312,7 @@ fn bars_show_all_agents_by_what_they_do_also_in_a_large_centre() {
         "{}",
         session.text()
     );
-    // A node of an earlier release does not tell them apart.
+    // A node of an earlier release does not break down busy agents.
     answer.cluster.as_mut().expect("a cluster").sites[0].busy = None;
     answer.queues[0].offered = 3;
     session.tell(answer);
@@ -321,10 +321,10 @@ fn bars_show_all_agents_by_what_they_do_also_in_a_large_centre() {
 }
 
 #[test]
-fn each_bar_has_a_line_on_a_screen_on_the_wall() {
+fn large_wallboard_gives_each_bar_a_line() {
     let mut session = Session::new(LOOK, (200, 50));
     session.tell(sample::answer());
-    // These are the agents that the first board lacked.
+    // Deliver the agents that the first snapshot lacked.
     let mut answer = sample::answer();
     session.tell(answer.clone());
     let states =
@@ -335,7 +335,7 @@ fn each_bar_has_a_line_on_a_screen_on_the_wall() {
         line.chars().filter(|c| *c == '█').count()
     });
     assert_eq!(cells, [34, 3, 4, 2, 3, 24], "{text}");
-    // When nobody does something, the list below stays where it is.
+    // The list below does not move when a state has no agents.
     let agents = |text: &str| text.lines().position(|line| line.contains("  AGENT  "));
     for site in &mut answer.cluster.as_mut().expect("a cluster").sites {
         site.busy.as_mut().expect("counts").ringing = 0;
@@ -347,7 +347,7 @@ fn each_bar_has_a_line_on_a_screen_on_the_wall() {
 }
 
 #[test]
-fn the_first_screen_asks_only_for_agents_whom_it_has_room_to_list() {
+fn wallboard_requests_agents_only_if_they_fit() {
     for (size, has_room) in [((80, 24), false), ((130, 40), true)] {
         let mut session = Session::new(LOOK, size);
         session.tell(sample::answer());
@@ -356,7 +356,7 @@ fn the_first_screen_asks_only_for_agents_whom_it_has_room_to_list() {
 }
 
 #[test]
-fn only_the_first_screen_gets_its_numbers_once_a_second() {
+fn only_wallboard_is_throttled_to_one_update_per_second() {
     let mut session = Session::begun();
     for (keys, is_patient) in [("", true), ("4", false), ("1", true)] {
         session.press(keys);
@@ -365,7 +365,7 @@ fn only_the_first_screen_gets_its_numbers_once_a_second() {
 }
 
 #[test]
-fn the_first_screen_says_why_somebody_waits_and_enter_shows_who() {
+fn wallboard_explains_wait_and_enter_lists_contacts() {
     let mut session = Session::begun();
     session.wait(Duration::from_secs(1));
     let read = |effect: &Effect| matches!(effect, Effect::ReadReason(queue) if queue == "billing");
@@ -376,19 +376,19 @@ fn the_first_screen_says_why_somebody_waits_and_enter_shows_who() {
     assert!(session.shows("Enter who waits in billing"), "{}", session.text());
     session.press("<enter>");
     assert_eq!(session.model.view(), &View::Contacts("billing".into()));
-    // Nobody waits there any more.
+    // The queue is now empty.
     session.press("<esc>");
     let mut answer = sample::answer();
     (answer.queues[0].waiting, answer.queues[0].stranded) = (0, 0);
     session.tell(answer);
     assert!(!session.shows("why billing") && session.shows("who waits in vip"));
-    // There is no room for lists, but for this.
+    // There is no room for lists, but the hint still fits.
     session.happens(Message::Resized(40, 10));
     assert!(session.shows("Enter who waits in vip"), "{}", session.text());
 }
 
 #[test]
-fn the_cursor_of_the_first_screen_goes_through_all_lists() {
+fn wallboard_cursor_traverses_all_lists() {
     let mut session = Session::begun();
     let opens = |session: &mut Session, keys: &str| {
         session.press(keys);
@@ -405,7 +405,7 @@ fn the_cursor_of_the_first_screen_goes_through_all_lists() {
 }
 
 #[test]
-fn what_has_no_room_for_its_rows_is_reached_by_arrows_and_tab_too() {
+fn collapsed_lists_are_reachable_by_arrows_and_tab() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
     let cluster = answer.cluster.as_mut().expect("a cluster");
@@ -416,7 +416,8 @@ fn what_has_no_room_for_its_rows_is_reached_by_arrows_and_tab_too() {
     }
     session.tell(answer);
     assert!(session.shows("3 more alarms: 7"), "{}", session.text());
-    // The second line stands for all other alarms, and the next one for the agents, who have no list here.
+    // The second line represents the remaining alarms, and the next the agents, which have no list
+    // at this size.
     for (keys, hint, view) in
         [("gj", "Enter open alarms", View::Alarms), ("<tab>", "Enter open agents", View::Agents)]
     {
@@ -430,7 +431,7 @@ fn what_has_no_room_for_its_rows_is_reached_by_arrows_and_tab_too() {
 }
 
 #[test]
-fn nothing_moves_when_alarms_come_and_go_and_numbers_change() {
+fn layout_is_stable_as_alarms_and_numbers_change() {
     for size in [(80, 24), (130, 40), (200, 50)] {
         let mut session = Session::new(LOOK, size);
         let places = |session: &Session| {
@@ -442,7 +443,7 @@ fn nothing_moves_when_alarms_come_and_go_and_numbers_change() {
         answer.cluster.as_mut().expect("a cluster").alarms.clear();
         session.tell(answer.clone());
         let before = places(&session);
-        // More wait in another queue with each board, as they do under load.
+        // A different queue is longest in each snapshot, as happens under load.
         for (at, waiting) in [(0, 7), (2, 9), (1, 30), (2, 31)] {
             answer.queues[at].waiting = waiting;
             answer.queues[at].oldest_wait_ms = Some(u64::from(waiting) * 1_000);
@@ -457,7 +458,7 @@ fn nothing_moves_when_alarms_come_and_go_and_numbers_change() {
 }
 
 #[test]
-fn a_queue_that_recovers_keeps_its_place_for_a_minute() {
+fn recovered_queue_keeps_its_row_for_a_minute() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     answer.queues[1].unserved = 2;
@@ -476,13 +477,13 @@ fn a_queue_that_recovers_keeps_its_place_for_a_minute() {
 }
 
 #[test]
-fn a_row_of_the_first_screen_is_copied_by_its_name() {
+fn wallboard_row_is_copied_by_name() {
     let mut session = Session::new(LOOK, (130, 40));
     session.tell(sample::answer());
     session.happens(happened());
-    // These are the agents that the first board lacked.
+    // Deliver the agents that the first snapshot lacked.
     session.tell(sample::answer());
-    // The queue that is the worst, the first alarm, the first city, the third event, and the first agent.
+    // The worst queue, the first alarm, the first site, the third event and the first agent.
     for (keys, name) in [
         ("", "billing"),
         ("g", "site-lost:lviv"),
@@ -501,7 +502,7 @@ fn a_row_of_the_first_screen_is_copied_by_its_name() {
 }
 
 #[test]
-fn a_city_that_was_lost_and_came_back_is_among_what_happened() {
+fn site_loss_and_return_appear_in_recent_events() {
     let mut session = Session::new(LOOK, (130, 40));
     session.tell(sample::answer());
     session.wait(Duration::from_secs(1));
@@ -513,21 +514,21 @@ fn a_city_that_was_lost_and_came_back_is_among_what_happened() {
     session.happens(happened());
     let text = session.text();
     assert!(text.contains("dnipro is lost") && text.contains("dnipro is in service"), "{text}");
-    // The last row of that list says who led then.
+    // The last event names the leader at the time.
     session.press("<tab>jjjj<enter>");
     assert_eq!(session.model.view().title(), "node show 1");
 }
 
 #[test]
-fn room_that_lists_leave_has_large_curves() {
+fn spare_room_shows_large_charts() {
     let mut session = Session::new(LOOK, (200, 50));
     let few = || api::FollowResponse { agents: sample::few(), ..sample::answer() };
     session.tell(few());
-    // These are the rows that the first board lacked.
+    // Deliver the rows that the first snapshot lacked.
     session.tell(few());
     let text = session.text();
     assert!(text.contains("with the target as a line"), "{text}");
-    // The names of 130 cells are on 200, too.
+    // The columns shown at 130 cells are also shown at 200.
     for column in ["NAME", "ASA", "ABANDONED", "LAST 8 HOURS"] {
         assert!(text.contains(column), "{column}: {text}");
     }
@@ -535,7 +536,7 @@ fn room_that_lists_leave_has_large_curves() {
 }
 
 #[test]
-fn a_queue_that_nobody_serves_comes_first_with_an_alarm_that_says_how_many_wait() {
+fn unserved_queue_sorts_first_and_alarm_counts_contacts() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     let support = &mut answer.queues[1];
@@ -548,7 +549,7 @@ fn a_queue_that_nobody_serves_comes_first_with_an_alarm_that_says_how_many_wait(
     let line = |queue: &str| text.lines().position(|line| line.trim_start().starts_with(queue));
     assert!(line("support") < line("billing"), "{text}");
     assert!(session.shows("✖ 3 ") && !session.shows("NOBODY SERVES"), "{text}");
-    // Whoever looks at something else sees it, too.
+    // The warning is visible in other views too.
     session.press("4");
     assert!(session.shows("NOBODY SERVES support"), "{}", session.text());
 }

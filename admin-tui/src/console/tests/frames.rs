@@ -1,4 +1,4 @@
-//! The times at which a session draws. It is told the time, so no test waits.
+//! Tests of frame scheduling, in simulated time.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::console::frames::Frames;
 use crate::console::key::KeyPress;
 use crate::console::update::Message;
 
-/// A session that notes its frames instead of drawing them. All times are in ms.
+/// A session that records frame times instead of drawing. All times are in milliseconds.
 struct Watched {
     session: Session,
     frames: Frames,
@@ -26,11 +26,11 @@ impl Watched {
         Self { session, frames: Frames::default(), drawn: Vec::new() }
     }
 
-    /// Draws all frames that are due up to a time.
+    /// Draws all frames that are due up to `ms`.
     fn until(&mut self, ms: u64) {
         let (now, view) = (Duration::from_millis(ms), self.session.model.view());
         while let Some(at) = self.frames.next_at(view).filter(|at| *at <= now) {
-            // What is due at once is due since the frame before.
+            // An immediate frame is scheduled at the previous frame's time, so clamp it to now.
             let at = at.max(self.session.now);
             self.frames.drawn(at);
             self.drawn.push(at.as_millis());
@@ -44,7 +44,7 @@ impl Watched {
         self.until(ms);
     }
 
-    /// A board arrives.
+    /// Delivers a snapshot.
     fn told(&mut self, ms: u64, answer: api::FollowResponse) {
         self.until(ms);
         self.happens(ms, self.session.told(answer));
@@ -52,16 +52,17 @@ impl Watched {
 }
 
 #[test]
-fn the_first_screen_draws_each_third_board_while_it_is_new() {
+fn wallboard_draws_every_third_snapshot_on_arrival() {
     let mut watched = Watched::begun();
     for second in 0..10 {
         watched.told(1_000 * second + 100, sample::answer());
         watched.happens(1_000 * second + 400, Message::Tick);
     }
-    // There is a frame before the first board.
+    // One frame is drawn before the first snapshot.
     assert_eq!(watched.drawn, [0, 100, 3_100, 6_100, 9_100]);
 
-    // The node is lost: the screen says that its board is old, and has that of another node at once.
+    // The node is lost: the screen marks its snapshot as stale, and draws another node's
+    // immediately.
     watched.drawn.clear();
     for second in 10..13 {
         watched.happens(1_000 * second + 400, Message::Tick);
@@ -71,7 +72,7 @@ fn the_first_screen_draws_each_third_board_while_it_is_new() {
 }
 
 #[test]
-fn the_screen_on_the_wall_draws_each_board() {
+fn wall_display_draws_every_snapshot() {
     let mut watched = Watched::begun();
     watched.told(100, sample::answer());
     watched.happens(200, Message::Key(KeyPress::Char('W')));
@@ -84,7 +85,7 @@ fn the_screen_on_the_wall_draws_each_board() {
 }
 
 #[test]
-fn alarms_cities_and_keys_do_not_wait_for_the_next_frame_and_numbers_do() {
+fn alarms_sites_and_keys_draw_immediately_but_numbers_wait() {
     let mut watched = Watched::begun();
     let mut answer = sample::answer();
     watched.told(100, answer.clone());
@@ -96,7 +97,7 @@ fn alarms_cities_and_keys_do_not_wait_for_the_next_frame_and_numbers_do() {
     cluster.sites[0].state = Some(stored::SiteState { state: Some(State::Suspect(Suspect {})) });
     watched.told(600, answer.clone());
     watched.told(850, answer.clone());
-    // As many alarms as before.
+    // The number of alarms is unchanged.
     answer.cluster.as_mut().expect("a cluster").alarms[0].id = "queue-behind:vip".into();
     watched.told(1_100, answer);
     watched.happens(1_200, Message::Key(KeyPress::Char('j')));
@@ -104,13 +105,14 @@ fn alarms_cities_and_keys_do_not_wait_for_the_next_frame_and_numbers_do() {
 }
 
 #[test]
-fn four_boards_a_second_do_not_fill_a_slow_line() {
-    // The first screen and the one on the wall, which get as many from nodes of earlier releases, agents, and cities.
+fn frequent_snapshots_are_throttled_per_view() {
+    // The wallboard and wall display (which get four snapshots a second from older nodes), agents,
+    // and sites.
     for (key, every) in [('1', 2_750), ('W', 1_000), ('4', 1_000), ('2', 250)] {
         let mut watched = Watched::begun();
         watched.told(100, sample::answer());
         watched.happens(200, Message::Key(KeyPress::Char(key)));
-        // The rows of this view come with the next board.
+        // The view's rows arrive with the next snapshot.
         watched.told(450, sample::answer());
         watched.drawn.clear();
         (2..40).for_each(|quarter| watched.told(250 * quarter + 200, sample::answer()));

@@ -1,4 +1,4 @@
-//! A city that is cut off serves its own callers: the console shows both sides.
+//! Tests of how the console shows island mode, from both sides of a partition.
 
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ fn island() -> IslandRow {
     }
 }
 
-/// An answer of the others, for whom lviv is lost.
+/// Returns a snapshot from the quorum side, where Lviv is lost.
 fn answer() -> api::FollowResponse {
     let mut answer = sample::answer();
     let alarm = stored::Alarm {
@@ -44,7 +44,7 @@ fn questions(session: &Session) -> usize {
 }
 
 #[test]
-fn an_island_is_asked_for_while_there_may_be_one_and_shown_in_every_view() {
+fn possible_island_is_polled_and_shown_in_every_view() {
     let mut session = Session::begun();
     session.wait(Duration::from_secs(2));
     assert_eq!(questions(&session), 0, "no city may be one");
@@ -84,7 +84,7 @@ fn an_island_is_asked_for_while_there_may_be_one_and_shown_in_every_view() {
 }
 
 #[test]
-fn whoever_looks_at_an_island_is_told_that_it_is_only_one_city() {
+fn island_view_warns_that_it_covers_one_site() {
     let mut session = Session::begun();
     let mut answer = answer();
     let freshness = answer.freshness.as_mut().expect("it says how fresh it is");

@@ -1,4 +1,5 @@
-//! Keys run commands only in an elevated session, only on visible rows, and only after a plan.
+//! Tests of key handling. Keys run commands only with write access, only on visible rows, and only
+//! after a plan.
 
 use std::time::Duration;
 
@@ -18,7 +19,7 @@ use crate::console::update::{Effect, Message, Trace};
 use crate::console::views::View;
 use crate::failure::{ErrorCode, Failure};
 
-/// The page about the console, which has its keys in backticks.
+/// The console manual, which lists keys in backticks.
 const MANUAL: &str = include_str!("../../../../docs/console.md");
 
 impl Session {
@@ -29,7 +30,7 @@ impl Session {
         self.effects.clear();
     }
 
-    /// The commands that keys ran.
+    /// Returns the commands that keys have started.
     fn ran(&self) -> Vec<String> {
         let ran = self.effects.iter().filter_map(|effect| match effect {
             Effect::Run { line, elevation, .. } => Some(format!("{elevation}: {}", line.join(" "))),
@@ -40,27 +41,27 @@ impl Session {
 }
 
 #[test]
-fn the_manual_has_the_keys_of_the_console_and_no_others() {
+fn manual_lists_exactly_the_console_keys() {
     let rows = MANUAL.lines().filter_map(|line| line.strip_prefix("| ")?.split_once(" | "));
     let named = rows.flat_map(|(keys, _)| keys.split('`').skip(1).step_by(2));
     for name in named.filter(|name| name.trim_start_matches('^').chars().count() == 1) {
         let is_key = ACTIONS.iter().flat_map(|action| action.keys).any(|key| key.name() == name);
         assert!(is_key, "{name}");
     }
-    // Those of single views are in the help.
+    // View-specific keys are documented in the help.
     let general = ACTIONS.iter().filter(|action| {
         let is_general = matches!(action.on, On::Anywhere | On::Lists | On::Sorted);
         is_general && !matches!(action.does, Does::Go(_))
     });
     for name in general.map(|action| action.keys[0].name()) {
-        // Keys without a sign, such as Enter, stand there without backticks.
+        // Named keys such as Enter appear without backticks.
         let wanted = if name.len() > 2 { name } else { format!("`{name}`") };
         assert!(MANUAL.contains(&wanted), "{wanted}");
     }
 }
 
 #[test]
-fn a_session_is_read_only_until_the_cluster_lets_it_change_something() {
+fn session_is_read_only_until_elevated() {
     let mut session = Session::begun();
     session.press("7s");
     assert!(session.shows("this session is read-only"), "{}", session.text());
@@ -76,7 +77,7 @@ fn a_session_is_read_only_until_the_cluster_lets_it_change_something() {
 }
 
 #[test]
-fn a_plan_is_read_without_the_right_to_carry_it_out_and_e_asks_for_that() {
+fn read_only_session_shows_plan_and_e_elevates() {
     for keys in ["2d", ":site drain dnipro<enter>"] {
         let mut session = Session::begun();
         session.press(keys);
@@ -93,7 +94,7 @@ fn a_plan_is_read_without_the_right_to_carry_it_out_and_e_asks_for_that() {
         assert!(session.shows("E carry out"), "{}", session.text());
         session.press("Estorm<enter>");
         assert!(session.ran().is_empty(), "{:?}", session.effects);
-        // The plan comes once more, as it is then, with its question.
+        // After elevation, the command runs with a fresh plan and its prompt.
         let until_ms = sample::NOW_MS + 900_000;
         let elevation = stored::Elevation { number: 77, principal: "olena".into(), until_ms };
         session.happens(Message::Elevated(Ok(elevation)));
@@ -103,7 +104,7 @@ fn a_plan_is_read_without_the_right_to_carry_it_out_and_e_asks_for_that() {
 }
 
 #[test]
-fn every_view_names_the_way_back_and_escape_ends_at_the_first_screen() {
+fn every_view_shows_escape_target_down_to_wallboard() {
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(sample::answer());
     for (keys, back) in [
@@ -126,7 +127,7 @@ fn every_view_names_the_way_back_and_escape_ends_at_the_first_screen() {
 }
 
 #[test]
-fn a_command_that_takes_minutes_leaves_the_keys_their_room() {
+fn long_running_command_leaves_room_for_hints() {
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(sample::answer());
     session.elevate();
@@ -139,7 +140,7 @@ fn a_command_that_takes_minutes_leaves_the_keys_their_room() {
 }
 
 #[test]
-fn the_outcome_of_a_running_command_is_how_far_it_is_and_not_that_of_an_earlier_one() {
+fn outcome_view_shows_progress_of_running_command() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2D");
@@ -157,7 +158,7 @@ fn the_outcome_of_a_running_command_is_how_far_it_is_and_not_that_of_an_earlier_
     session.press("v");
     assert!(session.shows("drill 3: dnipro is cut off"), "{}", session.text());
     assert!(!session.shows("E-NOT-CONFIRMED"), "{}", session.text());
-    // The same page has the report when it is there.
+    // The same page shows the report once it arrives.
     session.happens(Message::Ended { task: 2, text: "# Drill 3\n\n- done".into(), failure: None });
     assert!(session.shows("# Drill 3"), "{}", session.text());
     session.press("v");
@@ -165,17 +166,17 @@ fn the_outcome_of_a_running_command_is_how_far_it_is_and_not_that_of_an_earlier_
 }
 
 #[test]
-fn help_begins_with_the_view_and_the_row_under_the_cursor() {
+fn help_starts_with_current_view_and_row() {
     let mut session = Session::begun();
     session.press("2j?");
     let text = session.text();
     let line = |at: usize| text.lines().nth(at).expect("a line");
-    // Below the header, a line for warnings, and the path of views.
+    // Skip the header, the warning line and the breadcrumbs.
     assert_eq!(line(3), "cities › kyiv", "{text}");
     assert!(line(4).contains("drain") && line(4).contains("`site drain kyiv`"), "{text}");
     session.press("<esc>1?");
     assert_eq!(session.text().lines().nth(3), Some("wallboard › billing"), "{}", session.text());
-    // Whoever types it comes back, too.
+    // Help opened with `:help` also returns to the previous view.
     session.press("4:help<enter>");
     assert_eq!(session.text().lines().nth(3), Some("agents"), "{}", session.text());
     session.press("<esc>");
@@ -183,7 +184,7 @@ fn help_begins_with_the_view_and_the_row_under_the_cursor() {
 }
 
 #[test]
-fn tab_completes_queues_cities_nodes_alarms_and_agents() {
+fn tab_completes_queues_sites_nodes_alarms_and_agents() {
     let mut session = Session::begun();
     for (typed, line) in [
         (":queue close s", ":queue close support"),
@@ -196,7 +197,7 @@ fn tab_completes_queues_cities_nodes_alarms_and_agents() {
         assert!(session.shows(line), "{typed}: {}", session.text());
         session.press("<esc>");
     }
-    // The node has all agents, and the console those on the screen only.
+    // Agents are queried from the node, since the console has only those on screen.
     session.press(":agent move an");
     let asked = |session: &Session| {
         let texts = session.effects.iter().filter_map(|effect| match effect {
@@ -205,7 +206,7 @@ fn tab_completes_queues_cities_nodes_alarms_and_agents() {
         });
         texts.collect::<Vec<_>>()
     };
-    // One question at a time: for the space behind the verb, then for what was typed meanwhile.
+    // One query at a time: first for the empty prefix, then for what was typed in the meantime.
     assert_eq!(asked(&session), [""]);
     session.happens(Message::Agents(Vec::new()));
     assert_eq!(asked(&session), ["", "an"]);
@@ -218,7 +219,7 @@ fn tab_completes_queues_cities_nodes_alarms_and_agents() {
 }
 
 #[test]
-fn no_key_of_a_read_only_session_changes_anything() {
+fn read_only_session_keys_change_nothing() {
     for view in View::MAIN {
         for action in keys_of(&view).filter(|action| matches!(action.does, Does::Line(_))) {
             let mut session = Session::begun();
@@ -230,7 +231,7 @@ fn no_key_of_a_read_only_session_changes_anything() {
             if action.name() == "acknowledge" {
                 continue;
             }
-            // Enter goes on to the next value that is missing.
+            // Enter advances to the next missing value.
             while let Some(Entry::Line(typing, _)) = &session.model.entry {
                 let ends = |option| typing.before().trim_end().ends_with(option);
                 let rest = if ends("--for") || ends("--until") { "1h" } else { "vip" };
@@ -249,7 +250,7 @@ fn no_key_of_a_read_only_session_changes_anything() {
 }
 
 #[test]
-fn a_command_that_goes_on_is_not_cut_off_by_the_end_of_the_elevation_before() {
+fn running_command_keeps_previous_elevation_alive() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2d");
@@ -258,14 +259,14 @@ fn a_command_that_goes_on_is_not_cut_off_by_the_end_of_the_elevation_before() {
     session.happens(Message::Elevated(Ok(elevation)));
     let steps_down = |effect: &Effect| matches!(effect, Effect::StepDown(_));
     assert!(!session.effects.iter().any(steps_down), "{:?}", session.effects);
-    // A question to an absent operator does not keep the elevation.
+    // An unanswered prompt does not keep the elevation alive.
     session.happens(Message::Asked(sample::question(1, Answer::YesOrNo)));
     session.wait(Duration::from_secs(301));
     assert!(session.effects.iter().any(steps_down), "{:?}", session.effects);
 }
 
 #[test]
-fn whoever_is_not_there_may_change_nothing() {
+fn idle_session_drops_write_access() {
     let mut session = Session::begun();
     session.elevate();
     session.wait(Duration::from_secs(299));
@@ -286,13 +287,13 @@ fn marked_agents_are_moved_together() {
     session.press("4");
     session.tell(sample::answer());
     session.press("  m");
-    // The line is prepared. The operator adds the target.
+    // The line is pre-filled; the operator adds the target.
     assert!(session.shows(":agent move anna ben --to"), "{}", session.text());
     session.press("<enter>");
     assert!(session.shows("a value is required for '--to <QUEUE>'"), "{}", session.text());
     session.press("support<enter>1h<enter>");
     assert_eq!(session.ran(), ["77: agent move anna ben --to support --for 1h"]);
-    // After a refusal, the rows are still marked.
+    // After a failure, the rows are still marked.
     let refused = Failure {
         code: ErrorCode::NotConfirmed,
         what: "nothing was changed".into(),
@@ -304,7 +305,7 @@ fn marked_agents_are_moved_together() {
     assert!(session.shows("2 marked"), "{}", session.text());
     session.press("ms<tab>1h<enter>");
     session.happens(Message::Ended { task: 2, text: "done".into(), failure: None });
-    // They stay for the next command, but nobody else is meant then.
+    // The marks stay for the next command, but do not apply once the cursor leaves them.
     assert!(session.shows("2 marked before"), "{}", session.text());
     session.press("bjn");
     assert_eq!(session.ran()[2..], ["77: agent end-move anna ben", "77: agent not-ready oksana-b"]);
@@ -313,7 +314,7 @@ fn marked_agents_are_moved_together() {
 }
 
 #[test]
-fn keys_act_on_nothing_that_has_gone() {
+fn keys_do_not_act_on_removed_rows() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2");
@@ -328,7 +329,7 @@ fn keys_act_on_nothing_that_has_gone() {
 }
 
 #[test]
-fn shortcuts_work_on_a_cyrillic_layout_and_typed_text_is_left_alone() {
+fn cyrillic_layout_maps_shortcuts_but_not_text() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2");
@@ -339,7 +340,7 @@ fn shortcuts_work_on_a_cyrillic_layout_and_typed_text_is_left_alone() {
 }
 
 #[test]
-fn a_filter_is_kept_for_each_view() {
+fn filter_is_kept_per_view() {
     let mut session = Session::begun();
     session.press("2/lviv<enter>3");
     assert!(session.shows("billing"));
@@ -363,7 +364,7 @@ fn a_filter_is_kept_for_each_view() {
 }
 
 #[test]
-fn agents_are_filtered_by_what_their_columns_show() {
+fn agent_filter_matches_displayed_columns() {
     let words = |filter: &str| {
         let mut session = Session::begun();
         session.press(&format!("4/{filter}"));
@@ -382,7 +383,7 @@ fn agents_are_filtered_by_what_their_columns_show() {
 }
 
 #[test]
-fn contacts_are_filtered_by_why_they_wait() {
+fn contact_filter_matches_wait_reason() {
     let means = |filter: &str| {
         let mut session = Session::begun();
         session.press(&format!("3<enter>/{filter}"));
@@ -397,7 +398,7 @@ fn contacts_are_filtered_by_why_they_wait() {
 }
 
 #[test]
-fn a_question_is_answered_before_anything_else_is_heard() {
+fn prompt_captures_all_keys() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2d");
@@ -412,7 +413,7 @@ fn a_question_is_answered_before_anything_else_is_heard() {
 }
 
 #[test]
-fn commands_ask_one_after_the_other() {
+fn commands_prompt_one_at_a_time() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2djd");
@@ -420,7 +421,8 @@ fn commands_ask_one_after_the_other() {
     session.happens(ask(1));
     session.happens(ask(2));
     session.press("dnipro<enter>");
-    // The first command may ask more, such as the reason. Text typed now is not for the second.
+    // The first command may prompt again, for example for a reason, so text typed now must not go
+    // to the second.
     assert!(!session.shows("plan: drain"), "{}", session.text());
     session.happens(ask(1));
     session.effects.clear();
@@ -432,13 +434,13 @@ fn commands_ask_one_after_the_other() {
 }
 
 #[test]
-fn a_reason_that_is_typed_too_early_is_no_key_of_the_list() {
+fn typed_ahead_reason_does_not_trigger_shortcuts() {
     let mut session = Session::begun();
     session.elevate();
     session.press("3o");
     session.happens(Message::Asked(sample::question(1, Answer::YesOrNo)));
     session.now += Duration::from_secs(1);
-    // `c` would close the queue, and `q` leave the console.
+    // `c` would close the queue, and `q` would quit.
     session.press("ycalls are quick");
     assert_eq!(session.ran(), ["77: queue reopen billing"]);
     let answer = Answer::Text(TextInput::default());
@@ -447,7 +449,7 @@ fn a_reason_that_is_typed_too_early_is_no_key_of_the_list() {
     session.press("<enter>");
     let Some(Effect::Answer { text, .. }) = session.effects.last() else { panic!() };
     assert_eq!(text.as_deref(), Some("calls are quick"));
-    // After that, keys are keys again.
+    // Afterwards, keys act as shortcuts again.
     session.press("2");
     assert_eq!(session.model.view(), &View::Sites);
 
@@ -460,7 +462,7 @@ fn a_reason_that_is_typed_too_early_is_no_key_of_the_list() {
 }
 
 #[test]
-fn a_command_that_is_under_way_is_not_begun_again() {
+fn running_command_is_not_started_twice() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2d");
@@ -471,7 +473,7 @@ fn a_command_that_is_under_way_is_not_begun_again() {
 }
 
 #[test]
-fn a_filter_can_be_pasted() {
+fn filter_can_be_pasted() {
     let mut session = Session::begun();
     session.press("2/");
     session.happens(Message::Pasted("lviv".into()));
@@ -480,7 +482,7 @@ fn a_filter_can_be_pasted() {
 }
 
 #[test]
-fn yes_is_said_by_who_has_read_the_plan() {
+fn confirmation_requires_time_to_read_plan() {
     let mut session = Session::begun();
     let mut asked = |keys: &str, after: u64| {
         session.effects.clear();
@@ -494,7 +496,7 @@ fn yes_is_said_by_who_has_read_the_plan() {
         session.press("n");
         answer
     };
-    // Enter alone means no.
+    // Enter defaults to no.
     for no in ["<enter>", "n", "<esc>"] {
         assert_eq!(asked(no, 1_000), Some(false), "{no}");
     }
@@ -503,12 +505,12 @@ fn yes_is_said_by_who_has_read_the_plan() {
 }
 
 #[test]
-fn a_cyrillic_letter_answers_no_question() {
+fn cyrillic_letter_does_not_answer_prompt() {
     let mut session = Session::begun();
     session.happens(Message::Asked(sample::question(1, Answer::YesOrNo)));
     session.now += Duration::from_secs(1);
     session.effects.clear();
-    // On the keys of `y` and `n`.
+    // These letters are on the `y` and `n` keys.
     session.press("нт");
     assert!(session.effects.is_empty(), "{:?}", session.effects);
     assert!(session.shows("switch to Latin letters: y or n"), "{}", session.text());
@@ -517,7 +519,7 @@ fn a_cyrillic_letter_answers_no_question() {
 }
 
 #[test]
-fn a_question_waits_until_a_line_is_written() {
+fn prompt_waits_until_typing_ends() {
     let mut session = Session::begun();
     session.press(":site show ky");
     session.happens(Message::Asked(sample::question(1, Answer::YesOrNo)));
@@ -529,7 +531,7 @@ fn a_question_waits_until_a_line_is_written() {
 }
 
 #[test]
-fn rows_of_another_list_are_not_taken_for_these() {
+fn rows_of_previous_list_are_ignored() {
     let mut session = Session::begun();
     session.elevate();
     session.press("4");
@@ -541,13 +543,13 @@ fn rows_of_another_list_are_not_taken_for_these() {
     assert!(session.shows("the list is not there yet"), "{}", session.text());
     session.tell(sample::answer());
     assert!(session.shows("anna"), "{}", session.text());
-    // It stays behind a text, so that keys act on it at once.
+    // The list is kept behind a text view, so that keys work immediately on return.
     session.press("?<esc>r");
     assert_eq!(session.ran(), ["77: agent ready anna"]);
 }
 
 #[test]
-fn whoever_leaves_while_a_command_is_under_way_says_so_twice() {
+fn quitting_during_command_needs_second_press() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2dq");
@@ -558,7 +560,7 @@ fn whoever_leaves_while_a_command_is_under_way_says_so_twice() {
 }
 
 #[test]
-fn an_unknown_outcome_is_told_as_unknown_and_not_tried_again() {
+fn unknown_outcome_is_reported_and_not_retried() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2d");
@@ -584,7 +586,7 @@ fn an_unknown_outcome_is_told_as_unknown_and_not_tried_again() {
 }
 
 #[test]
-fn what_nobody_knew_is_looked_up_until_it_is_known() {
+fn unknown_outcome_is_looked_up_until_resolved() {
     let begun = || {
         let mut session = Session::begun();
         session.elevate();
@@ -616,7 +618,7 @@ fn what_nobody_knew_is_looked_up_until_it_is_known() {
         !session.shows("NOBODY KNOWS") && session.shows("site drain dnipro: it was carried out")
     );
 
-    // The cluster refuses a request that comes this late.
+    // The cluster rejects a request that arrives this late.
     let mut session = begun();
     session.wait(Duration::from_secs(601));
     session.happens(Message::LookedUp { task: 1, trace: Trace::Unheard });
@@ -626,7 +628,7 @@ fn what_nobody_knew_is_looked_up_until_it_is_known() {
 }
 
 #[test]
-fn one_answer_is_awaited_at_a_time_and_none_of_another_page_is_taken() {
+fn page_awaits_one_response_and_ignores_stale_ones() {
     let mut session = Session::begun();
     session.press("2<enter>");
     let read = |effect: &Effect| match effect {
@@ -645,8 +647,8 @@ fn one_answer_is_awaited_at_a_time_and_none_of_another_page_is_taken() {
 }
 
 #[test]
-fn a_page_that_takes_a_node_long_is_read_again_later() {
-    // The ms that an answer takes, and the seconds from its question to the next one.
+fn slow_page_is_refreshed_less_often() {
+    // The response time in milliseconds, and the seconds between requests.
     for (took, again) in [(100, 2), (600, 6), (9_000, 30)] {
         let mut session = Session::begun();
         session.press(":report queues --from 30d<enter>");
@@ -665,7 +667,7 @@ fn a_page_that_takes_a_node_long_is_read_again_later() {
 }
 
 #[test]
-fn a_frozen_screen_stands_still_and_says_so() {
+fn frozen_screen_holds_data_and_shows_indicator() {
     let mut session = Session::begun();
     session.press("3z");
     let mut answer = sample::answer();
@@ -684,7 +686,7 @@ fn a_frozen_screen_stands_still_and_says_so() {
 }
 
 #[test]
-fn a_frozen_screen_shows_the_rows_that_are_asked_for() {
+fn frozen_screen_loads_requested_rows() {
     let mut session = Session::begun();
     session.press("4");
     session.tell(sample::answer());
@@ -697,7 +699,7 @@ fn a_frozen_screen_shows_the_rows_that_are_asked_for() {
 }
 
 #[test]
-fn an_operation_is_taken_back_by_the_key_that_takes_an_act_back() {
+fn undo_key_cancels_operation() {
     let mut session = Session::begun();
     session.elevate();
     session.press("6");
@@ -708,7 +710,7 @@ fn an_operation_is_taken_back_by_the_key_that_takes_an_act_back() {
 }
 
 #[test]
-fn agents_are_sorted_by_what_they_do_and_the_longest_comes_first() {
+fn agents_sort_by_state_by_default() {
     let mut session = Session::begun();
     session.press("4");
     let Some(Rows::Agents(agents)) = &session.model.looked_at.rows else { panic!() };
@@ -716,14 +718,14 @@ fn agents_are_sorted_by_what_they_do_and_the_longest_comes_first() {
     session.press(">>>");
     let Some(Rows::Agents(agents)) = &session.model.looked_at.rows else { panic!() };
     assert_eq!(agents.newer_order(), AgentOrder::LetRing);
-    // After the last column, they are sorted by id.
+    // After the last column, the order returns to id.
     session.press(">>>");
     let Some(Rows::Agents(agents)) = &session.model.looked_at.rows else { panic!() };
     assert_eq!(agents.order(), AgentOrder::Unspecified);
 }
 
 #[test]
-fn only_rows_near_the_screen_are_asked_for() {
+fn only_rows_near_viewport_are_requested() {
     let mut session = Session::begun();
     session.press("4");
     let Some(Effect::LookAt(request)) = session.effects.last() else { panic!() };
@@ -739,12 +741,12 @@ fn only_rows_near_the_screen_are_asked_for() {
 }
 
 #[test]
-fn whoever_filters_or_comes_back_has_a_row_under_the_cursor() {
+fn row_is_selected_after_filtering_or_returning() {
     let mut session = Session::begun();
     session.press("4");
     session.tell(sample::answer());
     session.press("/ben<enter>");
-    // The rows of the old list are still there, and the cursor is on none of them.
+    // The old list's rows are still loaded, but none is selected.
     assert_eq!(session.model.selected(), None);
     let mut found = sample::answer();
     found.agents.retain(|agent| agent.config.as_ref().is_some_and(|config| config.id == "ben"));
@@ -752,14 +754,14 @@ fn whoever_filters_or_comes_back_has_a_row_under_the_cursor() {
     session.tell(found.clone());
     session.press("<enter>");
     assert!(session.shows("agents › agent show ben"), "{}", session.text());
-    // Meanwhile ben has gone. The cursor takes the row in that place.
+    // Ben has disappeared in the meantime, so the cursor takes the row in his place.
     session.press("<esc>");
     session.tell(sample::answer());
     assert!(session.model.selected().is_some());
 }
 
 #[test]
-fn what_was_being_typed_is_there_again_after_the_lines_of_before() {
+fn draft_is_restored_after_browsing_history() {
     let mut session = Session::begun();
     session.press(":queues<enter>:agent move anna<up>");
     assert!(session.shows(":queues"), "{}", session.text());
@@ -770,7 +772,7 @@ fn what_was_being_typed_is_there_again_after_the_lines_of_before() {
 }
 
 #[test]
-fn a_reason_that_is_too_long_is_made_shorter_and_not_lost() {
+fn overlong_reason_is_kept_for_editing() {
     let mut session = Session::begun();
     session.happens(Message::Asked(sample::question(1, Answer::Text(TextInput::default()))));
     session.press(&"ї".repeat(101));
@@ -784,7 +786,7 @@ fn a_reason_that_is_too_long_is_made_shorter_and_not_lost() {
 }
 
 #[test]
-fn a_command_that_is_under_way_is_not_begun_again_by_looking_at_it() {
+fn opening_running_command_does_not_restart_it() {
     let mut session = Session::begun();
     session.elevate();
     session.press(":snapshot save /tmp/a<enter>6");
@@ -797,7 +799,7 @@ fn a_command_that_is_under_way_is_not_begun_again_by_looking_at_it() {
 }
 
 #[test]
-fn the_alarm_of_a_webhook_leads_to_the_list_of_webhooks() {
+fn webhook_alarm_opens_webhook_list() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     answer.cluster.as_mut().expect("a cluster").alarms[0].id = "webhook-missed:crm".into();
@@ -807,7 +809,7 @@ fn the_alarm_of_a_webhook_leads_to_the_list_of_webhooks() {
 }
 
 #[test]
-fn an_act_is_looked_up_by_its_request() {
+fn audit_entry_is_found_by_request_id() {
     let mut session = Session::begun();
     session.press("8");
     session.happens(Message::Trail { number: 0, acts: Ok(vec![sample::act()]) });
@@ -818,7 +820,7 @@ fn an_act_is_looked_up_by_its_request() {
 }
 
 #[test]
-fn times_are_those_of_the_clock_of_the_centre() {
+fn times_use_centre_time_zone() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
     answer.freshness.as_mut().expect("it says how fresh it is").time_zone = "Europe/Kyiv".into();
@@ -829,7 +831,7 @@ fn times_are_those_of_the_clock_of_the_centre() {
 }
 
 #[test]
-fn acts_are_shown_after_a_restore_although_their_places_in_the_log_are_lower() {
+fn audit_entries_appear_after_restore_despite_lower_indices() {
     let mut session = Session::begun();
     let board_of = |epoch| {
         let mut answer = sample::answer();
