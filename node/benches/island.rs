@@ -1,10 +1,11 @@
-//! A city is cut off, serves its own callers, and gives everything back.
+//! Benchmarks island mode: a site is partitioned, serves its own callers, and merges back.
 //!
-//! Three cities have 10,000 agents and 20,000 contacts, of which 5,000 are calls of one city. A
-//! drill cuts that off. Its agents answer half of the calls there, and the others still wait when
-//! the line is back. Meanwhile clients elsewhere send commands at a steady rate. Measured are the
-//! time that the node takes to begin the island, the time from the return of the line until the
-//! cluster has all calls, and what the other clients notice of that.
+//! Three sites have 10,000 agents and 20,000 contacts, of which 5,000 are calls at one site. A
+//! drill partitions that site. Its agents answer half of those calls, and the rest are still
+//! waiting when the link returns. Meanwhile, clients elsewhere send commands at a steady rate.
+//!
+//! The benchmark measures the time to start the island, the time from the link's return until the
+//! cluster has all calls, and the effect on the other clients.
 //!
 //! `cargo bench -p quorumcall-node --bench island -- [commands a second]`
 
@@ -49,38 +50,38 @@ use tonic::{Response, Status};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: usize = 3;
-/// The other agents and contacts. Half of these agents are in conversation.
+/// The remaining agents and contacts. Half of these agents are in conversation.
 const OTHERS: Size = Size { agents: 9_500, waiting: 10_250 };
-/// Calls of the city, and those of them that are over before the line is back.
+/// Number of calls at the partitioned site. `ANSWERED` of them end before the link returns.
 const CALLS: usize = 5_000;
 const ANSWERED: usize = 2_500;
-/// The agents who answer them. Until the line is cut, they are not there.
+/// Number of agents who answer those calls. They are offline until the partition.
 const AGENTS: usize = 500;
-/// The default number of commands a second elsewhere: three times as many as 10,000 agents cause.
+/// Default command rate per second at the other sites: three times what 10,000 agents generate.
 const RATE: u64 = 500;
-/// The time before the line is cut.
+/// Baseline period before the partition.
 const CALM: Duration = Duration::from_secs(10);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// The time limit for each step.
+/// Timeout for each step.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 const CONNECTOR: &str = "connector";
 const QUEUE: &str = "calls";
 
-/// The city that is cut off.
+/// The partitioned site.
 struct City<'a> {
     bed: &'a Bed,
     id: SiteId,
     node: &'a Running,
-    /// A node elsewhere.
+    /// The leader, which is at another site.
     leader: &'a Running,
 }
 
-/// What happened, and when.
+/// The timeline of a run.
 struct Story {
     began: Instant,
     cut: Instant,
-    /// The time that the node took to begin the island.
+    /// The time that the node took to start the island.
     island_took: Duration,
     back: Instant,
     given_back: Instant,
@@ -98,9 +99,9 @@ fn main() {
         first.wait_founded(NODES).await;
         fill(first, &mut maker, OTHERS, NODES).await;
     });
-    // Another one may lead by now.
+    // The leader may have changed by now.
     let leader = bed::leader(&nodes);
-    // The other clients are in the first city.
+    // The other clients are at the first site.
     let mut followers = nodes[1..].iter().filter(|node| node.node.number() != leader.node.number());
     let node = followers.next().expect("two nodes, of which one leads at most");
     let id = SiteId::new(SITES[node.node.number() as usize - 1]).expect("a proper site");
@@ -134,7 +135,7 @@ fn by_connector(command: impl Into<Command>) -> Submission {
     Submission::new(principal(CONNECTOR), command.into())
 }
 
-/// Waits until the state of a node is so.
+/// Waits until a node's state satisfies `is_so`.
 async fn until(what: &str, at: &Running, is_so: impl Fn(&Centre) -> bool) {
     let begin = Instant::now();
     while !is_so(at.node.state().view().centre()) {
@@ -143,7 +144,8 @@ async fn until(what: &str, at: &Running, is_so: impl Fn(&Centre) -> bool) {
     }
 }
 
-/// Asks until the node agrees. Returns its answer, and how long that one took.
+/// Retries a request until it succeeds. Returns the response and the duration of the successful
+/// attempt.
 async fn agreed<T>(ask: impl AsyncFn() -> Result<Response<T>, Status>) -> (T, Duration) {
     let begin = Instant::now();
     loop {
@@ -157,7 +159,7 @@ async fn agreed<T>(ask: impl AsyncFn() -> Result<Response<T>, Status>) -> (T, Du
 }
 
 impl City<'_> {
-    /// A new connection of the connector to its node.
+    /// Opens a new connection from the connector to its node.
     fn line(&self) -> Channel<Tokio> {
         channel(self.bed, self.node.node.number(), CONNECTOR)
     }
@@ -167,7 +169,7 @@ impl City<'_> {
         by_connector(ContactCommand::Attach { ingress: principal(CONNECTOR), node })
     }
 
-    /// Lets the city serve its own callers, and has its connector put in the calls.
+    /// Enables island mode for the site and has its connector enqueue the calls.
     async fn prepare(&self) {
         let config = SiteConfig {
             return_mode: ReturnMode::After(Millis::seconds(1)),
@@ -215,7 +217,7 @@ impl City<'_> {
         .await;
     }
 
-    /// The city is cut off for as long as half of its calls take.
+    /// Partitions the site for as long as it takes to handle half of its calls.
     async fn go_through(&self) -> Story {
         let began = Instant::now();
         tokio::time::sleep(CALM).await;
@@ -252,7 +254,7 @@ impl City<'_> {
         Story { began, cut, island_took, back, given_back }
     }
 
-    /// The connector comes to the island with its calls, and agents answer some of them.
+    /// Attaches the connector to the island with its calls, and has agents answer some of them.
     async fn serve(&self, epoch: u64) {
         let island = format!("https://{}", proto::island_authority(epoch));
         let island: hyper::Uri = island.parse().expect("a proper address");

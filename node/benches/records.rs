@@ -1,8 +1,8 @@
-//! The cost of millions of records: their bytes on disk, the start of a node that has them, and the
-//! first look-up after it.
+//! Benchmarks a store with millions of records: size on disk, startup time and the first lookup
+//! after startup.
 //!
-//! Before each start, their files are dropped from the page cache, as after a start of the machine.
-//! With up to a million records, the time to make the index anew is measured, too.
+//! The files are evicted from the page cache before each start, as after a reboot. With up to a
+//! million records, the time to rebuild the index is also measured.
 //!
 //! `cargo bench -p quorumcall-node --bench records -- [records]`
 
@@ -38,18 +38,18 @@ use rustix::fs::{Advice, fadvise};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const RECORDS: u64 = 1_000_000;
-/// As in a node.
+/// The same segment size as in a node.
 const RECORDS_PER_SEGMENT: u64 = 10_000;
 const AGENTS: u64 = 10_000;
 const QUEUES: u64 = 100;
-/// The time between two contacts, for 500,000 a day.
+/// Interval between contacts, for 500,000 a day.
 const EVERY_MS: u64 = 172;
-/// The rows of a page.
+/// Rows per page.
 const ROWS: usize = 50;
-/// The starts of each kind.
+/// Number of starts per scenario.
 const STARTS: u64 = 5;
 
-/// A number for `n` that is far from its neighbours' numbers.
+/// Hashes `n`, so that consecutive inputs are far apart.
 fn scattered(n: u64) -> u64 {
     n.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16
 }
@@ -72,7 +72,7 @@ fn customer(n: u64) -> String {
     format!("+38044{:07}", scattered(n) % 5_000_000)
 }
 
-/// 256 bytes that differ from contact to contact: the number, and a note.
+/// Returns 256 bytes of attributes that differ per contact: a telephone number and a note.
 fn attributes(n: u64) -> Attributes {
     let mut note = String::new();
     for part in 0..17 {
@@ -84,7 +84,7 @@ fn attributes(n: u64) -> Attributes {
     attributes
 }
 
-/// An agent answers the customer and passes them on, and another one answers.
+/// Returns a history in which one agent answers and transfers the contact, and another answers it.
 fn way(n: u64) -> Vec<Moment> {
     let site = SiteId::new("kyiv").expect("a proper id");
     let offered = |n| Happened::Offered { agent: agent_id(n), site: site.clone() };
@@ -217,7 +217,7 @@ fn main() {
             let begin = Instant::now();
             let store = open(folder);
             let opened = begin.elapsed();
-            // The search has a start time, as there are more records than a person reads.
+            // Give the search a start time, since there are more matches than a user would read.
             let from = match by {
                 By::Contact(_) | By::Customer(_) => LogTime(0),
                 _ => record(n / 2).stamp,

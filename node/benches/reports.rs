@@ -1,9 +1,8 @@
-//! The time that a node takes for reports of a month, and the bytes that its contacts and counters
-//! take on disk.
+//! Benchmarks monthly reports: query time, and the disk space taken by contacts and counters.
 //!
-//! The month is played at the replica of a stopped node, without a log. Then the node starts, and
-//! is asked as by `quorumcall report`. Each number must be the one that other code counted from the
-//! events.
+//! A month of traffic is applied directly to the replica of a stopped node, bypassing the log. The
+//! node is then started and queried as `quorumcall report` would. Every figure must match a count
+//! made independently from the events.
 //!
 //! `taskset -c 0,1 cargo bench -p quorumcall-node --bench reports -- [contacts]`
 
@@ -45,11 +44,11 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const CONTACTS: u64 = 1_000_000;
 const DAYS: u64 = 30;
-/// How often each report is made.
+/// Number of runs per report.
 const TIMES: usize = 5;
-/// The contacts that `quorumcall report contacts` shows, unless it is told otherwise.
+/// Default number of contacts shown by `quorumcall report contacts`.
 const LAST: usize = 1_000;
-/// More than the largest report has.
+/// Larger than the largest report.
 const ANSWER_BYTES_MAX: usize = 64 << 20;
 
 fn main() {
@@ -143,7 +142,7 @@ fn main() {
             ("in target", counted(api::CountedAs::AnsweredInTarget)),
             ("declined", counted(api::CountedAs::Declined)),
             ("transferred", counted(api::CountedAs::Transferred)),
-            // There are none.
+            // This filter matches no contacts.
             ("lost", counted(api::CountedAs::Lost)),
             ("overflowed", counted(api::CountedAs::Overflowed)),
             ("calls out", api::ListRecordsRequest { channel, ..all.clone() }),
@@ -167,8 +166,8 @@ fn main() {
     say_counters(&data);
 }
 
-/// Deletes the records of contacts and of administration, and prints the size of what is left:
-/// counters by quarters of an hour, and states of agents.
+/// Deletes the contact records and audit entries, and prints the size of what remains: 15-minute
+/// interval statistics and agent states.
 fn say_counters(data: &Path) {
     let disk = RealDisk::new(data);
     let index = SortedIndex::open(disk.clone()).expect("an index");
@@ -177,7 +176,7 @@ fn say_counters(data: &Path) {
     let expiry = Expiry { contacts: end, audit: end, ..Expiry::default() };
     while records.expire(expiry, Unrecorded::default).expect("room on the disk") {}
 
-    // Of queues and cities, and of agents.
+    // Index 0 is for queues and sites, and index 1 for agents.
     let (mut bytes, mut rows) = ([0; 2], [BTreeSet::new(), BTreeSet::new()]);
     let visited = records.visit(LogTime(0)..end, |logged| {
         let mut kind = 1;

@@ -1,9 +1,8 @@
-//! The time that a node needs to serve again after its end, from its start to the first committed
-//! command, and the parts of that time.
+//! Benchmarks restart time, from startup to the first committed command, broken down by phase.
 //!
-//! One node with the design's centre: 100,000 contacts waiting, 10,000 agents. Its files are in the
-//! page cache, as after a crash or an upgrade of the software; after a start of the machine they
-//! must be read from the disk first.
+//! It uses a single node at design capacity: 100,000 waiting contacts and 10,000 agents. The files
+//! are in the page cache, as after a crash or an upgrade. After a reboot they would first have to
+//! be read from disk.
 
 #![allow(
     clippy::disallowed_macros,
@@ -30,10 +29,10 @@ use node::storage::snapshots::SNAPSHOT_FOLDER;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// The starts of each kind.
+/// Number of starts per scenario.
 const STARTS: usize = 3;
 
-/// The time when a node had read its snapshot, and the entries that it applied.
+/// Records when a node finished loading its snapshot, and the entries that it applied.
 #[derive(Default)]
 struct Watcher(Mutex<Seen>);
 
@@ -64,8 +63,7 @@ struct Start {
     replay: Duration,
     replayed: usize,
     leading: Duration,
-    /// The time from the start to the first command, without the separate check for this
-    /// measurement.
+    /// Time from startup to the first command, excluding the extra check made for this measurement.
     all: Duration,
 }
 
@@ -116,7 +114,7 @@ fn main() {
         let node = begin(&bed);
         runtime.block_on(async {
             node.snapshot().await;
-            // Files that the snapshot covers completely are deleted a moment after it.
+            // Log files fully covered by the snapshot are deleted shortly afterwards.
             tokio::time::sleep(Duration::from_secs(1)).await;
             let before = log_bytes(&bed);
             while log_bytes(&bed) < before + tail {
@@ -127,14 +125,16 @@ fn main() {
         let what = format!("snapshot, {} MiB of log behind it", tail >> 20);
         restarts(&bed, &runtime, &mut maker, &what);
     }
-    // Then the records of all those contacts are in segments, and the start reads their index.
+    // After this snapshot, the records of all those contacts are in segments, so startup reads
+    // their index.
     let node = begin(&bed);
     runtime.block_on(node.snapshot());
     node.stop();
     restarts(&bed, &runtime, &mut maker, "snapshot, and records of all that went");
 }
 
-/// The bytes of log behind the snapshot: from the arguments, or the default.
+/// Returns the sizes of the log after the snapshot to test, in bytes, from the arguments or the
+/// default.
 fn tails() -> Vec<u64> {
     let told: Vec<u64> = std::env::args().filter_map(|mib| mib.parse().ok()).collect();
     match told.is_empty() {
@@ -147,7 +147,7 @@ fn log_bytes(bed: &Bed) -> u64 {
     machine::bytes_under(&bed.data(1).root().join(LOG_FOLDER))
 }
 
-/// A node that writes no snapshot by itself.
+/// Starts a node with automatic snapshots disabled.
 fn begin(bed: &Bed) -> Running {
     bed.start_with(1, None, |config| config.log.snapshot_after_bytes = u64::MAX)
 }
@@ -172,7 +172,7 @@ fn restart(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker) -> S
     let begin = Instant::now();
     let running = bed.start(1, Some(watcher.clone()));
     let started = Instant::now();
-    // As early as possible, before the node has written any entry itself.
+    // Sample as early as possible, before the node writes entries of its own.
     let seen = std::mem::take(&mut *watcher.0.lock().expect("nobody panics with it"));
     let (contact, enqueue) = maker.enqueue(Half::Free);
     runtime.block_on(async {

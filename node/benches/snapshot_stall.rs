@@ -1,9 +1,9 @@
-//! The effect of a snapshot that is being written on the commands beside it.
+//! Benchmarks the effect of writing a snapshot on concurrent commands.
 //!
-//! One node with the design's centre, 100,000 contacts waiting and 10,000 agents, takes commands at
-//! a steady rate. The benchmark measures two times. The replica's observer times each entry's
-//! apply, which shows only the stall of the state machine. The client times each command from its
-//! submission to its answer, which is what users notice, including the log's sync.
+//! A single node at design capacity, with 100,000 waiting contacts and 10,000 agents, receives
+//! commands at a steady rate. The replica's observer times the application of each entry, which
+//! shows only stalls of the state machine. The client times each command from submission to
+//! response, which includes the log sync and is what users notice.
 
 #![allow(
     clippy::disallowed_macros,
@@ -25,15 +25,15 @@ use node::replica::{Applied, Observer};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// The default number of commands a second.
+/// Default number of commands per second.
 const RATE: u64 = 10_000;
-/// The time without a snapshot.
+/// Baseline period without a snapshot.
 const CALM: Duration = Duration::from_secs(10);
-/// The number of snapshots, and the time between them.
+/// Number of snapshots. `BETWEEN` is the pause between them.
 const SNAPSHOTS: usize = 10;
 const BETWEEN: Duration = Duration::from_secs(1);
 
-/// Measures the time of each entry.
+/// Measures the apply time of each entry.
 #[derive(Default)]
 struct Watcher(Mutex<(Option<Instant>, Times)>);
 
@@ -68,7 +68,7 @@ fn main() {
     runtime.block_on(async {
         node.wait_founded(1).await;
         fill(&node, &mut maker, DESIGN, 1).await;
-        // The first snapshot is of a state that never had one.
+        // Warm up with the state's first snapshot.
         node.snapshot().await;
         watcher.0.lock().expect("nobody panics with it").1.clear();
         let begin = Instant::now();
@@ -93,7 +93,7 @@ fn main() {
     node.stop();
 }
 
-/// Writes snapshots after a calm time. Returns the start and the end of each.
+/// Takes snapshots after a baseline period, and returns the start and end time of each.
 async fn snapshots(node: &Running) -> Vec<(Instant, Instant)> {
     tokio::time::sleep(CALM).await;
     let mut writing = Vec::new();
@@ -106,14 +106,14 @@ async fn snapshots(node: &Running) -> Vec<(Instant, Instant)> {
     writing
 }
 
-/// The time of an event's end.
+/// When a measured event ended, relative to the snapshots.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum When {
     /// Before the first snapshot.
     Before,
-    /// While a snapshot was written.
+    /// While a snapshot was being written.
     Beside,
-    /// After the first snapshot, while none was written.
+    /// After the first snapshot, while none was being written.
     Between,
 }
 
@@ -137,7 +137,7 @@ impl When {
     }
 }
 
-/// Prints the times of the events that ended then.
+/// Prints the durations of the events that ended in phase `when`.
 fn say(what: &str, times: &Times, writing: &[(Instant, Instant)], when: When) {
     let chosen = times.iter().filter(|(end, _)| When::of(*end, writing) == when);
     let mut chosen: Vec<_> = chosen.map(|(_, took)| *took).collect();

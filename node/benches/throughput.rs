@@ -1,8 +1,9 @@
-//! Durable commands a second, with three nodes, mutual TLS over loopback, files on a disk, and a
-//! client with one stream to the leader, all on this machine.
+//! Benchmarks durable commands per second, with three nodes, mutual TLS over loopback, a real disk
+//! and one client stream to the leader, all on this machine.
 //!
-//! The centre is the design's: 100,000 contacts waiting, 10,000 agents, half of them free. The
-//! contacts of the commands arrive, are offered to a free agent at once, and hang up.
+//! The centre is at design capacity: 100,000 waiting contacts and 10,000 agents, half of them
+//! available. The benchmark's contacts arrive, are offered to an available agent immediately, and
+//! hang up.
 //!
 //! `cargo bench -p quorumcall-node --bench throughput -- [seconds] [in flight …]`
 

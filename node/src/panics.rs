@@ -1,37 +1,37 @@
-//! Fail-stop: the process ends when a thread or a task panics.
+//! Fail-stop panic handling: a panic in any thread or task terminates the process.
 //!
-//! After a panic only its task is gone: a node without its Raft, or without its batcher, would keep
-//! its port, its connections and its lock and do nothing. So the first panic ends the process, and
-//! its supervisor starts it again; everything acknowledged is on disk.
+//! By default a panic ends only its own task, so a node that lost its Raft or batcher task would
+//! keep its port, connections and lock while doing nothing. Instead, the first panic exits the
+//! process and the supervisor restarts it. All acknowledged writes are already on disk.
 //!
-//! The index over the records is the exception: `sled` may panic over damaged files, on the calling
-//! thread or on its own ones. The index is then built anew. Calls of `sled` are
-//! [`contained`](contain).
+//! The record index is the exception. `sled` may panic on corrupt files, on the calling thread or
+//! on its own threads, in which case the index is rebuilt. Calls into `sled` are wrapped in
+//! `contain`.
 
 use std::cell::Cell;
 use std::panic::{self, AssertUnwindSafe};
 use std::thread;
 use std::time::Duration;
 
-/// The exit code that only panics have. A supervisor restarts the node after it, but not after a
-/// refusal, which needs a person.
+/// The exit code reserved for panics. A supervisor restarts the node after a panic, but not after a
+/// refusal to run, which needs an operator.
 pub const EXIT_CODE: i32 = 4;
-/// The time for the last lines of the log, which may take half of it, and for the messages after them. They may have no
-/// reader, and a backtrace takes seconds.
+/// Time allowed for flushing the log (up to half of it) and printing the final messages. The output
+/// may have no reader, and a backtrace takes seconds.
 const END_WITHIN: Duration = Duration::from_secs(10);
-/// The prefixes of the names of `sled`'s threads.
+/// Name prefixes of `sled`'s threads.
 const SLED_THREADS: [&str; 2] = ["sled", "log flusher"];
 
 thread_local! {
     static CONTAINED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Calls a function whose data is discarded if it panics. The panic is caught here, and does not
-/// end the process.
+/// Runs `work`, catching any panic instead of terminating the process. After a panic, the caller
+/// must discard the data that `work` used.
 ///
 /// # Errors
 ///
-/// The panic's payload.
+/// Returns the panic payload if `work` panicked.
 pub fn contain<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
     let before = CONTAINED.replace(true);
     let result = panic::catch_unwind(AssertUnwindSafe(work));
@@ -39,8 +39,10 @@ pub fn contain<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
     result
 }
 
-/// Makes all later panics that are not contained end the process: after `end_log`, their message and
-/// these last words on standard error, or in a moment if nobody reads them.
+/// Installs a panic hook that exits the process on any uncontained panic.
+///
+/// The hook calls `end_log`, then prints the panic message and `last_words` to standard error. If
+/// the output blocks, the process exits after a timeout.
 pub fn end_the_process(end_log: fn(), last_words: impl Fn() -> String + Send + Sync + 'static) {
     let tell = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
@@ -55,19 +57,19 @@ pub fn end_the_process(end_log: fn(), last_words: impl Fn() -> String + Send + S
     }));
 }
 
-/// Ends the process in a moment, unless it has ended by then: its last messages may have no reader.
+/// Exits the process after `END_WITHIN`, in case writing its final messages blocks.
 #[expect(clippy::disallowed_methods, reason = "the runtime may be what failed")]
 pub(crate) fn end_soon(exit_code: i32) {
     let end = move || {
         thread::sleep(END_WITHIN);
         std::process::exit(exit_code)
     };
-    // If the system refuses the thread, the end waits for a reader.
+    // If the thread cannot be spawned, the exit blocks until the output is read.
     let _ = thread::Builder::new().name("end".to_owned()).spawn(end);
 }
 
 fn is_contained() -> bool {
-    // A thread that is ending has no locals any more, so its panics are not contained.
+    // A terminating thread has no thread-locals, so its panics are not contained.
     CONTAINED.try_with(Cell::get).unwrap_or(false)
         || thread::current()
             .name()

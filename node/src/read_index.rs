@@ -1,6 +1,7 @@
-//! Linearizable reads at any node, by the read index (Raft thesis, 6.4). The leader names the last
-//! committed index, once a quorum has confirmed that it still leads. This node reads when it has
-//! applied that index.
+//! Linearizable reads on any node, using the read index (Raft thesis, section 6.4).
+//!
+//! The leader returns its commit index once a quorum has confirmed its leadership. This node serves
+//! the read after applying that index.
 
 use openraft::raft::ReadPolicy;
 use openraft_rt::AsyncRuntime;
@@ -10,21 +11,21 @@ use crate::peers::{Directory, Peers};
 use crate::replica::{Raft, State, View};
 use crate::submit::COMMAND_DEADLINE;
 
-/// The reason why a linearizable read is not possible now. The caller may try again.
+/// An error returned when a linearizable read is not currently possible. The caller may retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    /// There is no leader, or it cannot be reached or cannot answer.
+    /// There is no leader, or the leader is unreachable or unable to respond.
     #[error("no leader can say now what is committed; try again, or read what this node has")]
     NoLeader,
-    /// The node has stopped, so its state is not reliable.
+    /// The node has halted, so its state is unreliable.
     #[error("this node has stopped; ask another")]
     Halted,
-    /// The node does not catch up in time.
+    /// The node did not catch up in time.
     #[error("this node is behind; try again, or ask another")]
     Behind,
 }
 
-/// Brings this node's state up to date for a read.
+/// Brings this node's state up to date for a linearizable read.
 pub struct ReadIndex<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub state: State,
@@ -33,12 +34,12 @@ pub struct ReadIndex<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> ReadIndex<RT> {
-    /// Waits until this node has applied all entries that were committed at the time of the call,
-    /// so that reads of the returned view are linearizable.
+    /// Waits until this node has applied every entry committed at the time of the call, so that
+    /// reads from the returned view are linearizable.
     ///
     /// # Errors
     ///
-    /// [`ReadError`]; local reads remain possible.
+    /// Returns a [`ReadError`] if the node cannot catch up. Local reads remain possible.
     pub async fn catch_up(&self) -> Result<View<'_>, ReadError> {
         if self.state.halted().is_some() {
             return Err(ReadError::Halted);
@@ -50,11 +51,11 @@ impl<RT: AsyncRuntime> ReadIndex<RT> {
         }
     }
 
-    /// Asks the leader for the last committed index.
+    /// Requests the commit index from the leader.
     ///
     /// # Errors
     ///
-    /// [`ReadError::NoLeader`].
+    /// Returns [`ReadError::NoLeader`] if no leader confirms it in time.
     pub async fn committed(&self) -> Result<u64, ReadError> {
         if self.raft.as_leader().is_ok() {
             let read = self.raft.get_read_log_id(ReadPolicy::ReadIndex).await;

@@ -1,4 +1,4 @@
-//! tokio as the runtime of a node on a real machine.
+//! The tokio runtime used in production.
 
 use std::io;
 use std::time::Duration;
@@ -6,8 +6,8 @@ use std::time::Duration;
 use openraft_rt::{AsyncRuntime, OptionalSend};
 use openraft_rt_tokio::TokioRuntime as Tokio;
 
-/// openraft's runtime of tokio, but blocking work goes to tokio's threads, which are used again.
-/// openraft starts a thread of the system for each piece of it.
+/// openraft's tokio runtime, except that blocking work runs on tokio's thread pool. openraft would
+/// spawn an OS thread for each task.
 #[derive(Debug)]
 pub struct TokioRuntime(Tokio);
 
@@ -80,7 +80,7 @@ impl AsyncRuntime for TokioRuntime {
         F: FnOnce() -> T + Send + 'static,
         T: Send + 'static,
     {
-        // The work begins now, as the trait says, and not when somebody waits for it.
+        // The trait requires the work to start now, not when the future is first polled.
         let work = tokio::task::spawn_blocking(f);
         async move { work.await.map_err(io::Error::other) }
     }
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn blocking_work_is_done_whether_or_not_somebody_waits_for_it() {
+    async fn blocking_work_runs_without_being_awaited() {
         let (done, told) = mpsc::channel();
         drop(TokioRuntime::spawn_blocking(move || done.send(7)));
         assert_eq!(told.recv(), Ok(7));

@@ -1,7 +1,8 @@
-//! Sessions of people who signed in without a certificate.
+//! Sessions for users who sign in without a certificate.
 //!
-//! The replicated state keeps the hash of a session's secret, so a session is good at every node and outlives their restarts.
-//! The secret comes with each call (`authorization: Bearer qs_…`) or, by SSH, with each connection.
+//! The replicated state stores a hash of each session secret, so a session is valid on every node
+//! and survives restarts. The secret is sent with each call (`authorization: Bearer qs_…`) or, for
+//! SSH, with each connection.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,22 +21,23 @@ use crate::node::Node;
 use crate::rpc::{Caller, Proof, not_done};
 use crate::seams::WallClock;
 
-/// The prefix of the secrets that come with calls, so that people and secret scanners recognise one.
+/// The prefix of per-call session secrets, which makes them recognisable to people and secret
+/// scanners.
 const PREFIX: &str = "qs_";
-/// The prefix of the secrets of log-ins by SSH. Only they open a connection without a certificate: they never leave the machines
-/// of nodes, while those of pages are in browsers.
+/// The prefix of SSH login secrets. Only these can open a connection without a certificate, because
+/// they never leave the nodes' machines, whereas web sessions live in browsers.
 const VISIT_PREFIX: &str = "qv_";
-/// Random bytes of a secret: 160 bits cannot be guessed.
+/// Number of random bytes in a secret. 160 bits cannot be guessed.
 const SECRET_BYTES: usize = 20;
-/// The time for a majority to say whether a session has just begun at another node.
+/// Timeout for the quorum read that checks whether a session was just created on another node.
 const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
 
-/// Draws the secret of a new session.
+/// Generates the secret for a new session.
 pub fn new_secret<RT: AsyncRuntime>() -> String {
     draw::<RT>(PREFIX)
 }
 
-/// The same for a log-in by SSH.
+/// Generates the secret for a new SSH login.
 pub fn new_visit_secret<RT: AsyncRuntime>() -> String {
     draw::<RT>(VISIT_PREFIX)
 }
@@ -45,17 +47,17 @@ fn draw<RT: AsyncRuntime>(prefix: &str) -> String {
     format!("{prefix}{}", BASE32_NOPAD.encode(&bytes).to_ascii_lowercase())
 }
 
-/// Whether a secret is that of a log-in by SSH.
+/// Returns whether `secret` belongs to an SSH login.
 pub fn is_visit_secret(secret: &str) -> bool {
     secret.starts_with(VISIT_PREFIX)
 }
 
-/// Whether a secret is that of a session. Otherwise it is a program's.
+/// Returns whether `secret` is a session secret rather than an API key.
 pub fn is_secret(secret: &[u8]) -> bool {
     secret.starts_with(PREFIX.as_bytes())
 }
 
-/// The part of a secret that the state keeps.
+/// Returns the hash of a secret, as stored in the state.
 pub fn key_of(secret: &[u8]) -> PublicKey {
     PublicKey::of_session(sha256(&[secret]))
 }
@@ -80,12 +82,14 @@ impl<RT: AsyncRuntime> Sessions<RT> {
         &self.wall
     }
 
-    /// The time by which keys and sessions end. Log time stands still while nothing happens.
+    /// Returns the time against which keys and sessions expire. The wall clock is included because
+    /// log time does not advance in an idle cluster.
     pub fn now(&self, centre: &Centre) -> LogTime {
         centre.now().max(LogTime(self.wall.now_ms()))
     }
 
-    /// The owner of a session or another key, and the remaining time, as far as this node knows.
+    /// Returns the owner and remaining lifetime of a session or other key, according to the local
+    /// state.
     pub fn known(&self, key: &PublicKey) -> Option<(Caller, Duration)> {
         let view = self.node.state().view();
         let now = self.now(view.centre());
@@ -95,17 +99,18 @@ impl<RT: AsyncRuntime> Sessions<RT> {
         Some((caller, Duration::from_millis(left.0)))
     }
 
-    /// The person of a session, and its remaining time.
+    /// Returns a session's user and remaining lifetime.
     ///
     /// # Errors
     ///
-    /// `UNAUTHENTICATED` if the session is over. `UNAVAILABLE` if this node does not know it, and no
-    /// majority says whether another one does.
+    /// Returns `UNAUTHENTICATED` if the session has ended, or `UNAVAILABLE` if it is unknown
+    /// locally and no quorum is available to confirm that.
     pub async fn find(&self, key: &PublicKey) -> Result<(Caller, Duration), Status> {
         if let Some(found) = self.known(key) {
             return Ok(found);
         }
-        // It may have begun at another node a moment ago, or this node has just started.
+        // The session may have just been created on another node, or this node may have just
+        // started.
         let is_current =
             RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await.is_ok_and(|view| view.is_ok());
         self.known(key).ok_or_else(|| match is_current {
@@ -115,7 +120,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
     }
 }
 
-/// The refusal of a call in a session that no majority has confirmed yet.
+/// Returns the status for a call whose session has not been confirmed by a quorum.
 pub fn unconfirmed() -> Status {
     not_done("no majority says now whether this session is good; try again")
 }

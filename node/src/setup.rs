@@ -1,4 +1,4 @@
-//! Reads and checks a node's folder before the node starts.
+//! Loads and validates a node's data directory before startup.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -10,15 +10,15 @@ use crate::identity::{Identity, IdentityError};
 use crate::joining::{JOINED_FILE, JoinedRecord};
 use language::tr;
 
-/// The content of a node's folder.
+/// The contents of a node's data directory.
 #[derive(Debug)]
 pub struct Setup {
     pub folder: PathBuf,
     pub config: NodeConfig,
     pub identity: Identity,
-    /// The founding, if this node founds the cluster and has not yet begun.
+    /// The bootstrap configuration, if this node has yet to bootstrap the cluster.
     pub founding: Option<Founding>,
-    /// The members that the node learned of when it joined, if it is no founder.
+    /// The members learnt when joining, if this is not a bootstrap node.
     pub joined: Option<JoinedRecord>,
 }
 
@@ -27,9 +27,9 @@ pub struct Setup {
 pub enum SetupError {
     Config(#[from] ConfigError),
     Identity(#[from] IdentityError),
-    /// The node has founded its cluster before.
+    /// The node has already bootstrapped its cluster.
     FoundedBefore,
-    /// Two files of the folder contradict each other.
+    /// Two files in the directory contradict each other.
     Mismatch {
         what: String,
     },
@@ -57,7 +57,7 @@ impl Explain for SetupError {
     }
 }
 
-/// Makes a missing file None.
+/// Maps a missing file to `None`.
 fn if_there<T>(read: Result<T, ConfigError>) -> Result<Option<T>, ConfigError> {
     match read {
         Ok(read) => Ok(Some(read)),
@@ -67,9 +67,10 @@ fn if_there<T>(read: Result<T, ConfigError>) -> Result<Option<T>, ConfigError> {
 }
 
 impl Setup {
-    /// Reads `node.toml`, `node.identity` and, if they exist, `founding.toml` and `joined.toml`.
-    /// Checks that they belong together, and that others would accept the identity at `now_ms`, in
-    /// milliseconds since 1970.
+    /// Reads `node.toml`, `node.identity` and, if present, `founding.toml` and `joined.toml`.
+    ///
+    /// Checks that the files are consistent and that peers would accept the identity at `now_ms`,
+    /// in milliseconds since the Unix epoch.
     pub fn load(folder: &Path, now_ms: u64) -> Result<Self, SetupError> {
         let config = NodeConfig::load(&folder.join(CONFIG_FILE))?;
         let identity = Identity::load(&folder.join(IDENTITY_FILE))?;
@@ -118,7 +119,7 @@ impl Setup {
                 node
             ));
         };
-        // The address may have changed since the founding, but a disk's site cannot.
+        // The address may change after bootstrap, but a disk's site cannot.
         if founder.site != config.site {
             return refused(tr!(
                 "node.toml is of site {site}, but founding.toml has node {node} at {another}",

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
-/// A flag that is raised once, with its waiters. Clones share it.
+/// A one-shot flag that tasks can wait on. Clones share state.
 #[derive(Clone, Debug, Default)]
 pub struct Shutdown {
     shared: Arc<Shared>,
@@ -17,12 +17,12 @@ pub struct Shutdown {
 struct Shared {
     has_come: AtomicBool,
     waiters: Notify,
-    /// Work that the end of the node waits for.
+    /// Number of outstanding `HoldUp` guards.
     held_up: AtomicUsize,
     released: Notify,
 }
 
-/// Holds up the end of a node until it is dropped.
+/// A guard that delays the completion of shutdown until dropped.
 pub struct HoldUp(Shutdown);
 
 impl Drop for HoldUp {
@@ -38,28 +38,29 @@ impl Shutdown {
         self.shared.waiters.notify_waiters();
     }
 
-    /// Whether the shutdown has begun.
+    /// Returns whether shutdown has begun.
     pub fn has_come(&self) -> bool {
         self.shared.has_come.load(Ordering::Acquire)
     }
 
-    /// Completes when the shutdown begins.
+    /// Waits until shutdown begins.
     pub async fn wait(&self) {
         let mut notified = pin!(self.shared.waiters.notified());
-        // Registered before the flag is read, so that no signal in between is missed.
+        // Register before reading the flag, so that a concurrent signal is not missed.
         notified.as_mut().enable();
         if !self.has_come() {
             notified.await;
         }
     }
 
-    /// Holds up the end of the node, for work that has something to finish after the shutdown has begun.
+    /// Returns a guard that delays the node's exit, for work that must finish after shutdown has
+    /// begun.
     pub fn hold_up(&self) -> HoldUp {
         self.shared.held_up.fetch_add(1, Ordering::AcqRel);
         HoldUp(self.clone())
     }
 
-    /// Completes when nothing holds up the end any longer.
+    /// Waits until all `HoldUp` guards have been dropped.
     pub async fn released(&self) {
         loop {
             let mut released = pin!(self.shared.released.notified());
@@ -71,7 +72,7 @@ impl Shutdown {
         }
     }
 
-    /// Work that ends at the shutdown if it is not done before.
+    /// Wraps `work` so that it is cancelled at shutdown.
     pub fn ends<RT: AsyncRuntime>(
         &self,
         work: impl Future<Output = ()> + Send + 'static,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-/// Returns the time since its start, which clones share.
+/// A function that returns the time elapsed since its creation. Clones share the start time.
 pub type Stopwatch = Arc<dyn Fn() -> Duration + Send + Sync>;
 
 pub fn stopwatch<RT: AsyncRuntime>() -> Stopwatch {

@@ -1,7 +1,7 @@
-//! Counters of a node since its start, for monitoring.
+//! Metric primitives for monitoring a node.
 //!
-//! Each counter is one atomic word, so no thread waits. A reader may see a count a moment before a
-//! related one.
+//! Each counter is a single atomic, so updates never block. A reader may see one counter updated
+//! slightly before a related one.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -31,7 +31,7 @@ impl Level {
         self.0.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Removes one that was added.
+    /// Decrements the gauge. Must be paired with an earlier `rise`.
     pub fn fall(&self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }
@@ -41,10 +41,10 @@ impl Level {
     }
 }
 
-/// A histogram of sizes.
+/// A histogram with fixed buckets.
 #[derive(Debug)]
 pub struct Histogram<const N: usize> {
-    /// The upper limit of each bucket, ascending; `above` counts larger sizes.
+    /// The inclusive upper bound of each bucket, ascending. Larger values are counted in `above`.
     most: [u64; N],
     buckets: [Counter; N],
     above: Counter,
@@ -53,7 +53,7 @@ pub struct Histogram<const N: usize> {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Distribution {
-    /// Each bucket's upper limit (None: unlimited) and count.
+    /// Each bucket's upper bound (`None` if unbounded) and count.
     pub buckets: Vec<(Option<u64>, u64)>,
     pub sum: u64,
 }
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_size_is_counted_in_the_first_bucket_that_takes_it() {
+    fn value_is_counted_in_first_matching_bucket() {
         let histogram = Histogram::new([1, 10, 100]);
         for size in [0, 1, 2, 10, 11, 100, 101, 1_000] {
             histogram.count(size);

@@ -1,4 +1,4 @@
-//! A client with its own certificate, on one stream of commands.
+//! A benchmark client with its own certificate and one command stream.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,34 +22,34 @@ use tonic::Streaming;
 use super::load::{CLIENT, Half, Maker, carried_out};
 use super::{Bed, Tokio};
 
-/// Commands in one message.
+/// Number of commands per message.
 const AT_ONCE: usize = 1_000;
 
-/// A stream to a node.
+/// A command stream to a node.
 pub struct Client {
     requests: mpsc::Sender<SubmitRequest>,
     responses: Streaming<SubmitResponse>,
 }
 
-/// The result of a run of commands.
+/// The result of a benchmark run.
 pub struct Outcome {
     pub elapsed: Duration,
-    /// The time from sending each command to its answer; sorted.
+    /// Per-command latencies, sorted.
     pub latencies: Vec<Duration>,
 }
 
-/// A slot for one command in flight: contacts arrive and hang up in turn.
+/// A slot for one in-flight command, alternating between a contact's arrival and its hang-up.
 struct Slot {
     present: Option<ContactId>,
     since: Instant,
 }
 
-/// The origin of all calls.
+/// Returns the origin URI used for all calls.
 pub fn origin() -> hyper::Uri {
     hyper::Uri::from_static("https://quorumcall")
 }
 
-/// A connection of a principal to a node.
+/// Connects to a node as `principal`.
 pub fn channel(bed: &Bed, node: u64, principal: &str) -> Channel<Tokio> {
     let member = bed.founded.founding.member(NodeId(node)).expect("a founder");
     let tls = client_config(&bed.identity(principal), Arc::new(SystemClock));
@@ -71,7 +71,7 @@ impl Client {
         Self::open(channel(bed, node, CLIENT), origin()).await
     }
 
-    /// Opens a stream on a connection. `to`: the origin of the calls, which may name an island.
+    /// Opens a stream on `channel`. `to` is the origin of the calls, which may name an island.
     pub async fn open(channel: Channel<Tokio>, to: hyper::Uri) -> Self {
         let mut client = CommandsClient::with_origin(channel, to);
         let (requests, queue) = mpsc::channel(64);
@@ -82,7 +82,7 @@ impl Client {
         Self { requests, responses: responses.into_inner() }
     }
 
-    /// Has commands carried out, one message of them after the other. Returns the replies in order.
+    /// Executes the commands one message at a time, and returns the replies in order.
     pub async fn run_all(&mut self, commands: impl IntoIterator<Item = Submission>) -> Vec<Reply> {
         let commands: Vec<_> = commands.into_iter().collect();
         let mut replies = Vec::with_capacity(commands.len());
@@ -101,9 +101,9 @@ impl Client {
         replies
     }
 
-    /// Keeps this many commands in flight for a time. Contacts arrive, are offered to an agent at
-    /// once, and then hang up. The answers in one message are followed by as many commands in one
-    /// message.
+    /// Keeps `in_flight` commands in flight for `time`. Contacts arrive, are offered to an agent
+    /// immediately, and then hang up. Each response message is followed by one message with the
+    /// same number of commands.
     pub async fn run(&mut self, maker: &mut Maker, in_flight: usize, time: Duration) -> Outcome {
         let mut latencies = Vec::new();
         let mut slots: Vec<Slot> = Vec::new();
@@ -111,7 +111,7 @@ impl Client {
         let begin = Instant::now();
         let mut next: Vec<u64> = (0..in_flight as u64).collect();
         let mut waiting = 0;
-        // Contacts that were added are removed again, so that runs do not differ.
+        // Hang up the remaining contacts, so that every run starts from the same state.
         loop {
             let over = begin.elapsed() >= time;
             next.retain(|tag| !over || slots[*tag as usize].present.is_some());
@@ -156,7 +156,7 @@ impl Slot {
     }
 }
 
-/// Formats a command for the wire. The node derives its class and whether it leads an entry.
+/// Encodes a command for the wire. The node derives its class and whether it must start an entry.
 fn wire(tag: u64, submission: &Submission) -> Command {
     let submission = encode_submission(submission).into();
     Command { tag, submission, arrival: false, leads: false }

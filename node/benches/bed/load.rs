@@ -1,8 +1,8 @@
-//! A contact centre under load. Half of its agents are in conversation, with contacts waiting for
-//! them, and half are free.
+//! A contact centre under load. Half of the agents are in conversation, with contacts waiting for
+//! them, and half are available.
 //!
-//! It has the same shape as in the state machine's own benchmarks (`acd/benches/load`): ten queues
-//! for each half, seven skills an agent, 500 classes of agents, 256 bytes of attributes a contact.
+//! The shape matches the state machine's own benchmarks (`acd/benches/load`): ten queues per half,
+//! seven skills per agent, 500 agent classes and 256 bytes of attributes per contact.
 
 use std::collections::{BTreeMap, HashMap};
 use std::pin::pin;
@@ -34,17 +34,17 @@ use super::{ADMIN, Running, SITES};
 const QUEUES: usize = 10;
 const LANGUAGES: usize = 5;
 const CLASSES: usize = 500;
-/// The most commands in flight while a centre is filled.
+/// Maximum commands in flight while populating a centre.
 const WINDOW: usize = 8_192;
-/// The pause before commands are repeated, and the longest time for that.
+/// Retry delay for commands. `PATIENCE` limits the total retry time.
 const AGAIN_AFTER: Duration = Duration::from_millis(200);
 const PATIENCE: Duration = Duration::from_secs(60);
 /// The interval at which a steady load sends commands.
 const BEAT: Duration = Duration::from_millis(1);
-/// The client that sends commands: an edge and a desk in one.
+/// The principal that sends the commands, acting as both ingress and gateway.
 pub const CLIENT: &str = "load";
 
-/// The end and the duration of each event.
+/// The end time and duration of each measured event.
 pub type Times = Vec<(Instant, Duration)>;
 
 #[derive(Clone, Copy, Debug)]
@@ -53,7 +53,7 @@ pub struct Size {
     pub waiting: usize,
 }
 
-/// The size in the design.
+/// The design capacity.
 pub const DESIGN: Size = Size { agents: 10_000, waiting: 100_000 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -75,7 +75,7 @@ fn agent_id(number: usize) -> AgentId {
     AgentId::new(&format!("agent{number}")).expect("a proper id")
 }
 
-/// Creates commands of the client.
+/// Builds the client's commands.
 pub struct Maker {
     client: PrincipalId,
     attributes: Attributes,
@@ -88,7 +88,7 @@ impl Default for Maker {
     }
 }
 
-/// The attributes of each contact.
+/// Returns the attributes used for every contact.
 pub fn attributes() -> Attributes {
     let pair = stored::Attribute { name: "note".into(), value: "x".repeat(244) };
     let attributes = stored::Attributes { items: vec![pair] }.encode_to_vec();
@@ -96,7 +96,7 @@ pub fn attributes() -> Attributes {
 }
 
 impl Maker {
-    /// Enqueues a new contact for a half.
+    /// Builds the command that enqueues a new contact for one half of the centre.
     pub fn enqueue(&mut self, half: Half) -> (ContactId, Submission) {
         self.calls += 1;
         let n = self.calls as usize;
@@ -115,7 +115,7 @@ impl Maker {
         (contact, self.of(ContactCommand::Enqueue(enqueue)))
     }
 
-    /// The customer hangs up.
+    /// Builds the command for a customer hang-up.
     pub fn hang_up(&self, contact: ContactId) -> Submission {
         self.of(ContactCommand::HangUp { contact })
     }
@@ -129,7 +129,7 @@ fn encoded(submission: &Submission) -> Bytes {
     encode_submission(submission).into()
 }
 
-/// Wraps a submission for a node in this process.
+/// Wraps a submission for an in-process node.
 pub fn submitted(
     submission: &Submission,
     tag: u64,
@@ -138,7 +138,7 @@ pub fn submitted(
     Submitted::new(encoded(submission), &submission.command, ReplyTo::new(tag, to.clone()))
 }
 
-/// The reply to a command, which must have been carried out.
+/// Returns a command's reply, panicking unless the command was committed.
 pub fn carried_out(answer: Answer) -> Reply {
     match answer {
         Answer::Committed { reply, .. } => reply,
@@ -146,8 +146,11 @@ pub fn carried_out(answer: Answer) -> Reply {
     }
 }
 
-/// Runs commands on a node, thousands at a time, and returns their answers in order. As a client does, it repeats those that
-/// nobody could carry out for a moment, and those that were refused behind them. Then this node has applied them all.
+/// Runs commands on a node, thousands at a time, and returns their replies in order once the node
+/// has applied them all.
+///
+/// Like a real client, it retries commands that were temporarily unavailable, and those rejected as
+/// a consequence.
 pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -> Vec<Reply> {
     let commands: Vec<_> = commands.into_iter().collect();
     let (mut replies, mut last) = (Vec::with_capacity(commands.len()), 0);
@@ -190,7 +193,7 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
     replies
 }
 
-/// Fills the empty centre of a founded cluster.
+/// Populates the empty centre of a bootstrapped cluster.
 pub async fn fill(at: &Running, maker: &mut Maker, size: Size, nodes: usize) {
     run(at, configuration().chain((0..size.agents).map(|n| on_roster(n, nodes)))).await;
     let log_in = |number| {
@@ -205,7 +208,7 @@ pub async fn fill(at: &Running, maker: &mut Maker, size: Size, nodes: usize) {
         Submission::new(principal(CLIENT), ready(agent_id(number), reply).into())
     });
     run(at, ready).await;
-    // A conversation for each agent of the busy half, then the waiting contacts.
+    // Give each agent of the busy half a conversation, then add the waiting contacts.
     let arrivals: Vec<_> = (0..size.agents / 2).map(|_| maker.enqueue(Half::Busy)).collect();
     let _ = run(at, arrivals.into_iter().map(|(_, enqueue)| enqueue)).await;
     let offers: Vec<_> = {
@@ -223,14 +226,14 @@ pub async fn fill(at: &Running, maker: &mut Maker, size: Size, nodes: usize) {
     run(at, waiting).await;
 }
 
-/// An agent who has logged in gets ready.
+/// Builds the command that makes a logged-in agent ready.
 pub fn ready(agent: AgentId, logged_in: Reply) -> AgentCommand {
     let Reply::LoggedIn { epoch, .. } = logged_in else { panic!("not logged in: {logged_in:?}") };
     AgentCommand::Ready { agent, epoch }
 }
 
-/// Contacts arrive and hang up, this many commands a second, for as long as something else goes on.
-/// No command waits for another one. Returns the times that they took, and what came of the rest.
+/// Generates an open-loop load of arrivals and hang-ups at `rate` commands per second while `other`
+/// runs. Returns the command latencies and the output of `other`.
 pub async fn steadily<T>(
     at: &Running,
     maker: &mut Maker,
@@ -274,8 +277,8 @@ pub async fn steadily<T>(
     }
 }
 
-/// This many contacts arrive, are offered, and hang up. Afterwards the state is as before, but the
-/// log is longer.
+/// Makes `contacts` contacts arrive, be offered and hang up, which grows the log but leaves the
+/// state as it was.
 pub async fn come_and_go(at: &Running, maker: &mut Maker, contacts: usize) {
     let (ids, enqueues): (Vec<_>, Vec<_>) =
         (0..contacts).map(|_| maker.enqueue(Half::Free)).unzip();

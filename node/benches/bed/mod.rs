@@ -1,8 +1,8 @@
-//! A test bed for benchmarks. Nodes run as in the daemon, with files on a real disk, TCP on
-//! loopback, mutual TLS and the settings of a new `node.toml`, all in one process.
+//! A test bed for benchmarks. Nodes run in one process but otherwise as in the daemon, with a real
+//! disk, TCP over loopback, mutual TLS and the default `node.toml` settings.
 //!
-//! Each node has its own runtime with as many workers as the daemon. The threads have the node's
-//! name, so that processor time can be attributed to nodes.
+//! Each node has its own runtime with as many workers as the daemon. Threads are named after their
+//! node, so that CPU time can be attributed to nodes.
 
 #![allow(dead_code, reason = "each benchmark uses a part of it")]
 
@@ -35,16 +35,16 @@ use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt::watch::WatchReceiver;
 use tokio::runtime::Runtime;
 
-/// As many as in the daemon.
+/// Number of worker threads, as in the daemon.
 const WORKERS: usize = 2;
 /// The first operator.
 pub const ADMIN: &str = "admin";
-/// The sites of the nodes.
+/// The nodes' sites.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const CHECKPOINT_EVERY: Duration = Duration::from_secs(10);
 const DAY_MS: u64 = 86_400_000;
 
-/// A founded cluster with its folders, which are deleted when this is dropped.
+/// A bootstrapped cluster and its directories, which are deleted on drop.
 pub struct Bed {
     folder: tempfile::TempDir,
     pub founded: Founded,
@@ -58,18 +58,18 @@ pub struct Running {
     runtime: Runtime,
 }
 
-/// The durations of the parts of a start.
+/// The duration of each startup phase.
 #[derive(Clone, Copy, Debug)]
 pub struct Took {
-    /// The check of the log, its opening, and the search for its last stamp.
+    /// Checking and opening the log, and finding its last timestamp.
     pub log: Duration,
-    /// The opening of the records and their index.
+    /// Opening the records and their index.
     pub records: Duration,
-    /// [`Node::start`]: reads the snapshot, applies the later log, and does the rest.
+    /// `Node::start`, which includes loading the snapshot and replaying the log.
     pub node: Duration,
 }
 
-/// A runtime like the daemon's.
+/// Builds a runtime like the daemon's.
 pub fn runtime(name: &str) -> Runtime {
     tokio::runtime::Builder::new_multi_thread()
         .worker_threads(WORKERS)
@@ -84,15 +84,15 @@ fn validity() -> Validity {
     Validity { not_before_ms: now - DAY_MS, not_after_ms: now + DAY_MS }
 }
 
-/// A port that is free now.
+/// Returns a loopback address with a currently free port.
 fn address() -> String {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("loopback has free ports");
     listener.local_addr().expect("a bound socket has an address").to_string()
 }
 
 impl Bed {
-    /// Founds a cluster of this many nodes. Its files are in `QUORUMCALL_BENCH_DIR`, or else in the
-    /// system's temporary folder. That must be on a disk for useful results.
+    /// Bootstraps a cluster of `nodes` nodes under `QUORUMCALL_BENCH_DIR`, or else the system's
+    /// temporary directory. For meaningful results, that must be on a real disk.
     pub fn found(nodes: usize) -> Self {
         let root = std::env::var_os("QUORUMCALL_BENCH_DIR").map(PathBuf::from);
         let root = root.unwrap_or_else(std::env::temp_dir);
@@ -131,7 +131,7 @@ impl Bed {
         Self { folder, founded }
     }
 
-    /// A node's folder.
+    /// Returns a node's data directory.
     pub fn data(&self, number: u64) -> RealDisk {
         RealDisk::new(&self.config(number).0.data)
     }
@@ -141,19 +141,19 @@ impl Bed {
         nodes.find(|(config, _)| config.node.0 == number).expect("a node of the plan")
     }
 
-    /// A certificate for a client of the cluster.
+    /// Issues a client identity for the cluster.
     pub fn identity(&self, principal: &str) -> Identity {
         let principal = PrincipalId::new(principal).expect("a proper principal");
         let authority = &self.founded.authority;
         authority.issue_to(&principal, validity(), &mut rand::rng()).expect("a certificate")
     }
 
-    /// Starts a node with the data in its folder.
+    /// Starts a node from its data directory.
     pub fn start(&self, number: u64, observer: Option<Arc<dyn Observer>>) -> Running {
         self.start_with(number, observer, |_| {})
     }
 
-    /// Starts a node with changed settings.
+    /// Starts a node with modified settings.
     pub fn start_with(
         &self,
         number: u64,
@@ -206,11 +206,12 @@ impl Bed {
     }
 }
 
-/// The last stamp in the log, from which log time continues.
+/// Returns the log's last timestamp, from which log time continues.
 async fn last_stamp(mut log: FileLog<Tokio>) -> LogTime {
     let state = log.get_log_state().await.expect("a log that was opened");
     let end = state.last_log_id.map_or(0, |last| last.index + 1);
-    // The leader writes only commands, except for a blank entry at the start of its term.
+    // A short tail is enough: apart from a blank entry at the start of its term, the leader writes
+    // only commands.
     let entries = log.try_get_log_entries(end.saturating_sub(16)..end).await.expect("its end");
     let stamp = entries.into_iter().rev().find_map(|entry| match entry.payload {
         Payload::Normal(bytes) => Some(acd::codec::decode_entry(bytes.0).ok()?.stamp),
@@ -220,7 +221,7 @@ async fn last_stamp(mut log: FileLog<Tokio>) -> LogTime {
 }
 
 impl Running {
-    /// Waits until this node accepts commands, and applies them or passes them on.
+    /// Waits until this node accepts commands and either applies or forwards them.
     pub async fn wait_founded(&self, nodes: usize) {
         let founded = || {
             let view = self.node.state().view();
@@ -231,7 +232,7 @@ impl Running {
         }
     }
 
-    /// Writes a snapshot, and waits until it exists and the log is cut.
+    /// Takes a snapshot and waits until it is written and the log is purged.
     pub async fn snapshot(&self) {
         let mut metrics = self.node.raft().metrics();
         let before = metrics.borrow_watched().snapshot;

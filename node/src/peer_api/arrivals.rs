@@ -1,4 +1,5 @@
-//! Incoming snapshots. After a cut connection the received part stays, and peers send only the rest.
+//! Resumable snapshot reception. Received bytes survive a dropped connection, so the peer sends
+//! only the remainder.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -13,7 +14,8 @@ use crate::raft::Vote;
 use crate::raft::stored::vote_from_stored;
 use crate::storage::{Snapshot, SnapshotReceiver, SnapshotStore};
 
-/// The incoming snapshot. There is one at a time: a peer that sends another has a newer one.
+/// The snapshot being received. Only one is in progress at a time, since a different snapshot from
+/// a peer is always newer.
 pub struct Arrivals {
     store: Arc<SnapshotStore>,
     last: Mutex<Last>,
@@ -21,17 +23,17 @@ pub struct Arrivals {
 
 #[derive(Default)]
 struct Last {
-    /// The call that may continue the snapshot.
+    /// The number of the only call allowed to append to the snapshot.
     call: u64,
-    /// None from leaders of an earlier release.
+    /// `None` if the leader runs an older release.
     checksum: Option<u128>,
     receiver: Option<SnapshotReceiver>,
-    /// The complete snapshot, until it is installed.
+    /// The complete snapshot, retained until it is installed.
     whole: Option<Snapshot>,
 }
 
 impl Last {
-    /// The number of received bytes.
+    /// Returns the number of bytes received.
     fn length(&self) -> u64 {
         let received = self.receiver.as_ref().map(SnapshotReceiver::length);
         received.or(self.whole.as_ref().map(Snapshot::length)).unwrap_or(0)
@@ -43,13 +45,13 @@ impl Arrivals {
         Self { store, last: Mutex::default() }
     }
 
-    /// Locked while the disk is used, so only for threads that may wait for it.
+    /// The lock is held during disk I/O, so call this only from threads that may block.
     fn last(&self) -> MutexGuard<'_, Last> {
-        // Each change is one write, which the checksum covers.
+        // Poisoning is harmless: each change is a single write, covered by the checksum.
         self.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Does work on a thread that may wait for the disk.
+    /// Runs `work` on a blocking thread.
     async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> Result<T, Status> + Send + 'static,
@@ -58,8 +60,8 @@ impl Arrivals {
         RT::spawn_blocking(move || work(&there)).await.map_err(failed)?
     }
 
-    /// Begins a call that sends a part, and returns its number. This ends an earlier call, which
-    /// may not have noticed that its connection was cut.
+    /// Starts a transfer call and returns its number. Supersedes any earlier call, which may not
+    /// yet have noticed that its connection dropped.
     fn begin(&self, part: Option<Part>) -> Result<u64, Status> {
         let mut last = self.last();
         last.call += 1;
@@ -97,13 +99,14 @@ impl Arrivals {
         }
         let written = receiver.write(data);
         if written.is_err() {
-            // After a failed sync the next one may succeed without the lost bytes. So the peer sends all again.
+            // A sync that follows a failed one may succeed despite lost bytes, so make the peer
+            // start over.
             last.receiver = None;
         }
         written.map_err(failed)
     }
 
-    /// Receives a snapshot or the rest of one, and verifies every byte.
+    /// Receives a snapshot, or its remainder, and verifies all of it.
     pub(super) async fn receive<RT: AsyncRuntime>(
         self: &Arc<Self>,
         part: Option<Part>,
@@ -128,7 +131,7 @@ impl Arrivals {
         Ok((vote, snapshot))
     }
 
-    /// The complete snapshot of a call.
+    /// Finishes the transfer of `call` and returns the complete snapshot.
     fn finish(&self, call: u64, length: u64) -> Result<Snapshot, Status> {
         let receiver = {
             let mut last = self.last();
@@ -144,8 +147,8 @@ impl Arrivals {
         Ok(snapshot)
     }
 
-    /// Keeps a complete snapshot until [`forget`](Self::forget): the connection may be cut while a
-    /// large one is verified and installed.
+    /// Retains a complete snapshot until [`forget`](Self::forget), because the connection may drop
+    /// while a large snapshot is being verified and installed.
     fn keep(&self, call: u64, snapshot: &Snapshot) {
         let mut last = self.last();
         if last.call == call {
@@ -153,14 +156,15 @@ impl Arrivals {
         }
     }
 
-    /// Forgets a snapshot after it was installed or rejected. The file of a rejected one is deleted.
+    /// Releases a snapshot once it has been installed or rejected. A rejected snapshot's file is
+    /// deleted.
     pub(super) async fn forget<RT: AsyncRuntime>(self: &Arc<Self>, snapshot: Snapshot) {
         let forget = move |there: &Self| {
             there.last().whole = None;
             drop(snapshot);
             Ok(())
         };
-        // An error means that the node ends.
+        // An error means the node is shutting down.
         let _ = self.blocking::<RT, _>(forget).await;
     }
 }
@@ -174,7 +178,7 @@ mod tests {
     use crate::storage::failing_disk::FailingDisk;
 
     #[test]
-    fn a_snapshot_that_was_cut_goes_on_where_it_was() {
+    fn interrupted_snapshot_transfer_resumes() {
         let folder = tempfile::tempdir().unwrap();
         let store = SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
         let arrivals = Arrivals::new(Arc::new(store));
@@ -182,7 +186,7 @@ mod tests {
         let cut = arrivals.begin(part(0)).unwrap();
         arrivals.write(cut, b"snap", 8).unwrap();
 
-        // The leader learns how much has arrived, and the earlier call is no longer accepted.
+        // The leader learns the resume offset, and the earlier call is superseded.
         let refused = arrivals.begin(part(0)).unwrap_err();
         assert_eq!(Part::read(refused.metadata()), part(4));
         arrivals.write(cut, b"late", 8).unwrap_err();
@@ -190,7 +194,7 @@ mod tests {
         arrivals.write(next, b"shot", 8).unwrap();
         assert_eq!(arrivals.last().length(), 8);
 
-        // A different snapshot starts from the beginning, and so does one without a checksum.
+        // A different snapshot, or one without a checksum, starts from offset zero.
         arrivals.begin(Some(Part { checksum: 8, from: 4 })).unwrap_err();
         for part in [Some(Part { checksum: 8, from: 0 }), None, None] {
             let call = arrivals.begin(part).unwrap();
@@ -200,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_is_sent_anew_after_a_failed_sync() {
+    fn snapshot_is_resent_after_failed_sync() {
         let folder = tempfile::tempdir().unwrap();
         let disk = FailingDisk::new(folder.path());
         let store = SnapshotStore::open(Arc::new(disk.clone())).unwrap();
@@ -209,7 +213,7 @@ mod tests {
         let half = vec![7; 3 << 20];
         let call = arrivals.begin(whole).unwrap();
         arrivals.write(call, &half, 6 << 20).unwrap();
-        // After the write of the second half, the sync.
+        // Fail the sync that follows the write of the second half.
         disk.fail_changes(1..2);
         arrivals.write(call, &half, 6 << 20).unwrap_err();
         arrivals.begin(whole).unwrap();
@@ -217,7 +221,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_snapshot_that_is_here_is_not_sent_again_before_it_is_installed() {
+    async fn complete_snapshot_is_not_resent_before_install() {
         let folder = tempfile::tempdir().unwrap();
         let store = SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
         let snapshot = store.writer(&SnapshotMeta::default()).unwrap().finish().unwrap();

@@ -1,6 +1,7 @@
-//! Events and screens between peers. A node that joins or was away fetches what it missed, the
-//! latest first. It votes and serves meanwhile. After an interruption it continues, as all received
-//! data is on its disk.
+//! Backfill of events and dashboard snapshots (screens) between peers.
+//!
+//! A new or returning node fetches what it missed, newest first, and votes and serves in the
+//! meantime. Received data is persisted, so an interrupted backfill resumes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -21,22 +22,22 @@ use crate::peers::Pace;
 use crate::rpc::Channel;
 use crate::storage::events::{Block, BlockHead, Gap};
 
-/// The pause between two searches for gaps that a peer may fill.
+/// Interval between scans for gaps that a peer may be able to fill.
 const FILL_EVERY: Duration = Duration::from_secs(60);
-/// How often this pause doubles for screens while a peer does not answer: up to an hour. In each search, the
-/// others send whole hours again.
+/// Maximum number of times the screen backfill interval doubles while a peer is unreachable (about
+/// an hour). Backoff matters because the reachable peers resend whole hours on every attempt.
 const DOUBLED_MAX: u32 = 6;
-/// Bytes of blocks that are written together.
+/// Size of a write batch, in bytes.
 const FILL_BYTES: usize = 8 << 20;
-/// The largest block in bytes: one entry may have 100,000 events.
+/// Maximum block size in bytes. A single log entry can produce 100,000 events.
 const BLOCK_BYTES_MAX: usize = 256 << 20;
-/// Hours of screens in one request.
+/// Maximum number of hours of screens per request.
 const HOURS_MAX: usize = 1_000;
 
 impl<RT: AsyncRuntime> PeerService<RT> {
-    // -- For others ----------------------------------------------------------------------------------
+    // -- Serving peers ----------------------------------------------------------------------------
 
-    /// The events of a range, block by block, the latest first.
+    /// Streams the events of a log range block by block, newest first.
     pub(super) fn events_back(
         &self,
         request: v1::FetchEventsRequest,
@@ -48,7 +49,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             let (events, state) = (events.clone(), state.clone());
             async move {
                 let to = to?;
-                // Taken before the read: later entries are no gap.
+                // Sampled before the read, so that later entries are not mistaken for a gap.
                 let applied = state.last_applied();
                 let read = RT::spawn_blocking(move || {
                     events.last_block(from..=to, LogTime(since_ms), applied)
@@ -70,7 +71,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let (screens, there) = (self.screens.clone(), self.screens.clone());
         let mut asked = request.hours_ms;
         asked.truncate(HOURS_MAX);
-        // A new node asks for a whole month, of which there may be one hour. Each blocking call takes a thread.
+        // Filter first: a new node requests a whole month, of which perhaps one hour exists, and
+        // each blocking call occupies a thread.
         let kept = async move {
             RT::spawn_blocking(move || there.kept_of(asked)).await.unwrap_or_default()
         };
@@ -92,11 +94,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         Box::pin(chunks)
     }
 
-    // -- For this node -------------------------------------------------------------------------------
+    // -- Backfilling this node --------------------------------------------------------------------
 
-    /// Fetches missing events for as long as it is polled.
+    /// Backfills missing events. Never returns.
     pub async fn fill_events(&self) {
-        // If all peers answered without the oldest events, no node has them.
+        // Set once all peers have responded without the oldest events, meaning no node has them.
         let mut begins_at = None;
         loop {
             let now = self.state.view().centre().now();
@@ -111,15 +113,16 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                     begins_at = Some(*gap.range.end());
                 }
             }
-            // The fetched events may leave a smaller gap, which another node can fill.
+            // After progress, retry immediately: another node may be able to fill the remaining
+            // gap.
             if !has_come {
                 drop(RT::timeout(FILL_EVERY, pin!(self.events.torn())).await);
             }
         }
     }
 
-    /// Fetches the events of a gap from all peers. Returns whether any arrived, and whether all
-    /// peers answered.
+    /// Tries each peer in turn to fill an event gap. Returns whether any events arrived, and
+    /// whether all queried peers responded.
     async fn fill_gap(&self, gap: &Gap, since: LogTime) -> (bool, bool) {
         let (mut has_come, mut have_answered) = (false, true);
         for (node, member) in self.directory.others() {
@@ -131,7 +134,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                     has_come = true;
                     break;
                 }
-                // An older release without this store.
+                // The peer runs an older release without this store.
                 Err(status) if status.code() == Code::Unimplemented => {}
                 Err(why) => {
                     tracing::debug!(node, %why, "events cannot be had from this node");
@@ -142,8 +145,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         (has_come, have_answered)
     }
 
-    /// Fetches the latest events of a gap from a peer, and as many earlier ones as it has. Returns
-    /// the number of blocks.
+    /// Fetches the events of a gap from a peer, newest first, as far back as the peer has them.
+    /// Returns the number of blocks stored.
     async fn fetch_events(
         &self,
         mut peer: PeerClient<Channel<RT>>,
@@ -159,7 +162,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             let chunk = match chunks.message().await {
                 Ok(Some(chunk)) => chunk,
                 Ok(None) => break Ok(()),
-                // The blocks before the error are valid.
+                // Blocks received before the error are still valid.
                 Err(status) => break Err(status),
             };
             if data.len() + chunk.data.len() > BLOCK_BYTES_MAX {
@@ -183,7 +186,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         outcome.map(|()| filled).or_else(|status| if filled > 0 { Ok(filled) } else { Err(status) })
     }
 
-    /// Writes blocks that arrived latest first. The peer may have gaps between them.
+    /// Stores blocks that arrived newest first. They need not be contiguous.
     async fn write_events(&self, mut blocks: Vec<Block>) -> Result<usize, Status> {
         blocks.reverse();
         let (events, count) = (self.events.clone(), blocks.len());
@@ -196,10 +199,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         Ok(count)
     }
 
-    /// Fetches missing screens for as long as it is polled.
+    /// Backfills missing screens. Never returns.
     pub async fn fill_screens(&self) {
-        // For each hour, the minutes that were present after all peers were asked: no peer has
-        // more.
+        // Per hour, the minutes held after all peers were queried. No peer has more.
         let mut asked: BTreeMap<u64, u32> = BTreeMap::new();
         let mut backoff = Backoff::default();
         loop {
@@ -208,7 +210,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             let mut lacking = self.lacking_screens(now).await;
             lacking.retain(|(hour, minutes)| asked.get(hour) != Some(minutes));
             let hours: Vec<_> = lacking.iter().map(|(hour, _)| *hour).collect();
-            // Before the first entry is applied, there is no log time.
+            // There is no log time until the first entry is applied.
             let may_ask = now.0 > 0 && !hours.is_empty() && self.has_room().await;
             if may_ask && backoff.is_over(&hours) {
                 let have_answered = self.fill_hours(&hours).await;
@@ -219,21 +221,22 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                     asked.extend(left.filter(|(hour, _)| hours.contains(hour)));
                 }
             }
-            // Right after a start, the log tells the time in a moment. A node that was away learns it by a
-            // snapshot.
+            // After a restart the log provides the time almost immediately. A node that fell behind
+            // gets it from a snapshot.
             let pause = if now.0 > 0 { FILL_EVERY } else { FILL_EVERY / 60 };
             RT::select2(replaced, RT::sleep(pause)).await;
         }
     }
 
-    /// The hours with missing minutes. Their store is locked while it writes a file.
+    /// Returns the hours with missing minutes. Runs on a blocking thread because the store stays
+    /// locked while writing a file.
     async fn lacking_screens(&self, now: LogTime) -> Vec<(u64, u32)> {
         let screens = self.screens.clone();
-        // An error means that the node ends.
+        // An error means the node is shutting down.
         RT::spawn_blocking(move || screens.lacking(now)).await.unwrap_or_default()
     }
 
-    /// Fetches the screens of some hours from all peers. Returns whether all of them answered.
+    /// Fetches the screens of `hours` from every peer. Returns `true` if all peers responded.
     async fn fill_hours(&self, hours: &[u64]) -> bool {
         let mut have_answered = true;
         for (node, member) in self.directory.others() {
@@ -241,7 +244,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             match self.fetch_screens(peer, hours).await {
                 Ok(0) => {}
                 Ok(minutes) => tracing::info!(node, minutes, "screens have come"),
-                // An older release without this store.
+                // The peer runs an older release without this store.
                 Err(status) if status.code() == Code::Unimplemented => {}
                 Err(why) => {
                     tracing::debug!(node, %why, "screens cannot be had from this node");
@@ -278,20 +281,20 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 }
 
-/// Exponential backoff for screens while a peer does not answer.
+/// Exponential backoff for screen backfill while a peer is unreachable.
 #[derive(Default)]
 struct Backoff {
-    /// Searches that not all peers answered, one after the other.
+    /// Consecutive attempts in which some peer did not respond.
     in_vain: u32,
-    /// Pauses since the last search.
+    /// Intervals elapsed since the last attempt.
     pauses: u32,
-    /// The hours of that search.
+    /// The hours requested in the last attempt.
     hours: BTreeSet<u64>,
 }
 
 impl Backoff {
-    /// Counts a pause, and returns whether to ask peers for these hours now. Hours that the last search did not
-    /// ask for do not wait, as the peers that answer may have them.
+    /// Counts one interval and returns whether to request `hours` now. Hours not covered by the
+    /// last attempt bypass the backoff, since the reachable peers may have them.
     fn is_over(&mut self, hours: &[u64]) -> bool {
         self.pauses += 1;
         let doubled = self.in_vain.saturating_sub(1).min(DOUBLED_MAX);
@@ -304,7 +307,7 @@ impl Backoff {
     }
 }
 
-/// Splits a block into messages, each sized for the line's current speed.
+/// Splits a block into messages sized for the link's current throughput.
 fn pieces<RT: AsyncRuntime>(
     block: Block,
     pace: Pace<RT>,
@@ -328,7 +331,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn peers_are_asked_for_screens_less_often_in_vain_and_at_once_for_newly_missing_ones() {
+    fn screen_backfill_backs_off_except_for_new_gaps() {
         let mut backoff = Backoff::default();
         let hours = [7, 6, 5];
         for pauses in [1, 1, 2, 4, 8, 16, 32, 64, 64] {

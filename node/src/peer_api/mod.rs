@@ -1,7 +1,8 @@
-//! The server side of peer calls: Raft, records, events, clocks, and members' requests to the
+//! Server side of the peer API: Raft, records, events, clocks, and requests from members to the
 //! leader.
 //!
-//! It stands beside `api`, above all modules that it answers from. The client side is `peers`.
+//! This module is a sibling of `api` and is layered above the modules that it serves from. The
+//! client side is in `peers`.
 
 mod arrivals;
 mod history;
@@ -51,28 +52,29 @@ use self::thrifty::{Append, several_at_a_time};
 pub struct PeerService<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub directory: Directory,
-    /// For fetching records from other nodes.
+    /// Used to fetch records from other nodes.
     pub peers: Peers<RT>,
     pub neighbours: Neighbours,
     pub state: State,
-    /// Receives the time stamps of entries.
+    /// Observes the timestamps of replicated entries.
     pub clock: LogClock<RT>,
     pub quorum: Arc<QuorumCheck>,
-    /// None: this node keeps no islands.
+    /// `None` if this node does not host islands.
     pub islands: Option<Islands<RT>>,
     pub arrivals: Arc<Arrivals>,
     pub records: Arc<RecordStore>,
     pub events: Arc<EventStore>,
     pub screens: Arc<ScreenStore>,
-    /// Whether this node is cut off for a drill.
+    /// Isolates this node during a drill.
     pub fence: Fence,
     pub keeper: Arc<dyn Keeper>,
     pub key_kept: KeyKept,
     pub lead: Leadership<RT>,
     pub vitals: OwnVitals,
-    /// What this node may have forgotten. It answers Raft once it knows.
+    /// Disk rollback detection. Raft requests wait until the check has completed.
     pub past: Past,
-    /// A bug put in on purpose: whether this node believes a former leader what a later one has committed.
+    /// Injected bug for mutation tests: accept from a former leader a commit index that a later
+    /// leader set.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub takes_later_commits: bool,
 }
@@ -81,7 +83,7 @@ fn refused(error: impl std::fmt::Display) -> Status {
     Status::invalid_argument(error.to_string())
 }
 
-/// Raft or the disk has stopped. The peer tries again, here or elsewhere.
+/// Returns the status for a Raft or disk failure. The peer retries, here or on another node.
 fn failed(error: impl std::fmt::Display) -> Status {
     Status::unavailable(error.to_string())
 }
@@ -91,7 +93,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         self.directory.check_peer(request.extensions().get::<Caller>(), request.metadata())
     }
 
-    /// Checks the caller of a background transfer, and returns the pace towards it.
+    /// Authorises the caller of a background transfer and returns the pacer for its link.
     fn pace_of<T>(&self, request: &Request<T>) -> Result<Pace<RT>, Status> {
         let asks = self.check(request)?;
         let member = self.directory.get(asks);
@@ -99,12 +101,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         Ok(self.peers.pace(asks, &member))
     }
 
-    /// Checks the caller of a method of Raft. Raft answers once this node knows what it may have forgotten.
+    /// Authorises the caller of a Raft RPC. Handlers must also wait for the disk rollback check
+    /// before responding.
     fn check_raft<T>(&self, request: &Request<T>) -> Result<(), Status> {
         self.directory.check_home(self.check(request)?, request.metadata())
     }
 
-    /// Reads a candidate's request, and refuses it if the candidate lacks what this node had.
+    /// Decodes a vote request, rejecting it if the candidate lacks entries that this node once
+    /// held.
     fn candidate(&self, request: v1::VoteRequest) -> Result<VoteRequest<Types<RT>>, Status> {
         let request = convert::vote_request_from_wire(request).map_err(refused)?;
         if !self.past.may_vote_for(request.last_log_id) {
@@ -115,18 +119,19 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 }
 
-/// The stamp of the last stamped entry in a request.
+/// Returns the timestamp of the last timestamped entry in `request`.
 fn last_stamp(request: &v1::AppendRequest) -> Option<LogTime> {
     let stamp_of = |payload| stamp(&payload_from_bytes(payload).ok()?);
     request.entries.iter().rev().find_map(|entry| stamp_of(entry.payload.clone()))
 }
 
-/// Leaves out what is committed if a later leader committed it than the one whose request this is.
+/// Drops `leader_commit` if it was committed by a later leader than the request's sender.
 ///
-/// openraft 0.10.0-alpha.37 can send this if its node lost leadership and got it back while it built the request
-/// (<https://github.com/databendlabs/openraft/issues/2245>). The request has entries of the earlier term, which may be
-/// overwritten by now, and Raft would apply them here. openraft 0.10.2 does not send it, so this can go once no member
-/// has an older one, not even during an upgrade.
+/// openraft 0.10.0-alpha.37 can send such a request if its node lost and regained leadership while
+/// building it (<https://github.com/databendlabs/openraft/issues/2245>). The request carries
+/// entries of the earlier term, which may since have been overwritten, and Raft would apply them
+/// here. openraft 0.10.2 is not affected, so this workaround can be removed once no member can run
+/// an older version, even during an upgrade.
 fn without_later_commit<RT: AsyncRuntime>(
     mut request: AppendEntriesRequest<Types<RT>>,
 ) -> AppendEntriesRequest<Types<RT>> {
@@ -155,7 +160,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let takes_later_commits = self.takes_later_commits;
         #[cfg(not(any(debug_assertions, feature = "mutations")))]
         let takes_later_commits = false;
-        // A broken stream or an invalid request ends the stream, and the leader opens another.
+        // A transport error or an invalid request ends the stream, and the leader opens a new one.
         let (quorum, clock) = (self.quorum.clone(), self.clock.clone());
         let requests = request.into_inner().inspect(move |request| {
             if request.as_ref().is_ok_and(|request| quorum.on_append(request.has_quorum)) {
@@ -185,17 +190,17 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             let voters = metrics.membership_config.membership().get_joint_config();
             thrifty::is_spare(own, leader, voters)
         };
-        // What is to be done once Raft has accepted a request.
+        // Per-request bookkeeping, processed once Raft has accepted the request.
         let (sent, mut unanswered) = mpsc::unbounded_channel();
         let requests = several_at_a_time(Box::pin(appends), is_spare).map(move |append| {
             let Append { request, at, stamp, requests } = append;
-            // Answers are read for as long as requests are.
+            // The response stream lives as long as the request stream.
             let _ = sent.send((request.vote.leader_id, at, stamp, requests));
             request
         });
         let clock = self.clock.clone();
         let answers = self.raft.stream_append(requests).flat_map(move |answer| {
-            // A refusal ends the stream.
+            // A rejection ends the stream.
             let mut times = 1;
             if matches!(answer, Ok(Ok(_)))
                 && let Ok((leader, at, stamp, requests)) = unanswered.try_recv()
@@ -322,7 +327,8 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             let view = self.state.view();
             view.centre().node(acd::ids::NodeId(node)).is_some_and(|known| known.leaving)
         };
-        // Only the committed membership counts: a candidate for voting does not get the key.
+        // Use the committed membership, so that a node whose promotion is still pending does not
+        // get the key.
         let is_voter = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -350,8 +356,8 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             let metrics = metrics.borrow_watched();
             let committed = metrics.committed_membership_config.membership();
             let is_voter = committed.voter_ids().any(|voter| voter == own);
-            // The call came from this disk. The membership must name the same disk, not only the
-            // same peer.
+            // The caller was authenticated as this disk, so the committed membership must name the
+            // same disk, not just the same node.
             let known = self.directory.get(node);
             (is_voter, known.is_some() && committed.get_node(&node) == known.as_ref())
         };
@@ -400,12 +406,13 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             let view = self.state.view();
             (view.applied(), view.centre().drills().last().map_or(0, |last| last.id.0))
         };
-        // A drill may have begun that is not applied here yet. A higher number than the next one is
-        // a mistake, and would exclude this node from future drills.
+        // The next drill may have started without being applied here yet. Any higher id is an error
+        // and would exclude this node from future drills.
         if drill.0 > last.saturating_add(1) {
             return Err(Status::failed_precondition(format!("this node knows no drill {drill}")));
         }
-        // Read before the fence is lifted: nothing has arrived from other nodes since it went up.
+        // `applied` was read before lifting the fence, so it reflects nothing received since the
+        // fence was raised.
         self.fence.lift(drill, applied);
         let applied = self.fence.cut_off_at(drill).as_ref().map(log_id_to_stored);
         Ok(Response::new(v1::EndDrillResponse { applied }))

@@ -1,6 +1,8 @@
-//! Records between peers. A node that joins or was away gets the state by a snapshot, and then
-//! fetches the records before it, the latest first. It votes and serves meanwhile. After an
-//! interruption it continues, as all received records are in segments.
+//! Backfill of records between peers.
+//!
+//! A new or returning node receives the state as a snapshot, then fetches the records that precede
+//! it, newest first. It votes and serves in the meantime. Received records are persisted in
+//! segments, so an interrupted backfill resumes.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -23,26 +25,27 @@ use crate::rpc::Channel;
 use crate::seams::Room;
 use crate::storage::records::{LoggedRecord, Period, SegmentInfo};
 
-/// The pause before missing records are requested again, if no other node has any of them.
+/// Retry interval when no other node has any of the missing records.
 const FILL_EVERY: Duration = Duration::from_secs(2);
-/// The same while others are coming: a node that is down delays each request.
+/// Retry interval for an unavailable range while other ranges are still arriving. It is longer
+/// because a node that is down delays every request.
 const AGAIN_AFTER: Duration = Duration::from_secs(60);
-/// The interval between log messages about missing records.
+/// Interval between log messages about missing records.
 const TELL_EVERY: Duration = Duration::from_secs(60);
 
-/// The part of a log range that a peer has sent.
+/// A peer's response to a request for the records of a log range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Sent {
     Records,
     Nothing,
-    /// It has deleted the records of the range, as all older ones.
+    /// The peer has deleted the records of this range and all older ones.
     Deleted,
 }
 
-/// Records on their way into a segment.
+/// Received records that have not yet been written to a segment.
 struct Arriving {
     wanted: RangeInclusive<u64>,
-    /// The first entry of the segment.
+    /// The first log index of the segment.
     from: u64,
     records: Vec<LoggedRecord>,
 }
@@ -52,14 +55,14 @@ impl Arriving {
         Self { from: *wanted.start(), wanted, records: Vec::new() }
     }
 
-    /// Adds a message. Returns the last entry of the segment if it is complete.
+    /// Adds a chunk. Returns the segment's last log index if the segment is now complete.
     fn add(&mut self, chunk: v1::RecordsChunk) -> Result<Option<u64>, Status> {
         let v1::RecordsChunk { from, records, covered_to, .. } = chunk;
         let to = covered_to.unwrap_or(from);
         if from > to || !self.wanted.contains(&from) || !self.wanted.contains(&to) {
             return Err(refused("these are records of other entries"));
         }
-        // The peer may lack the entries before.
+        // The peer may lack the earlier entries.
         self.from = self.from.max(from);
         let records = records.into_iter().map(convert::record_from_wire);
         let records: Vec<_> = records.collect::<Result<_, _>>().map_err(refused)?;
@@ -67,14 +70,14 @@ impl Arriving {
         Ok(covered_to)
     }
 
-    /// The last entry whose records have all come, after a connection was cut: the latest entry may
-    /// have more.
+    /// Returns the last log index whose records are known to be complete after a dropped
+    /// connection. The newest entry is excluded because it may have more records.
     fn complete_to(&self) -> Option<u64> {
         let to = self.records.last()?.index.checked_sub(1)?;
         (to >= self.from).then_some(to)
     }
 
-    /// Takes the segment up to an entry.
+    /// Takes the segment up to and including log index `to`.
     fn take(&mut self, to: u64) -> (RangeInclusive<u64>, Vec<LoggedRecord>) {
         let mut records = std::mem::take(&mut self.records);
         records.retain(|record| record.index <= to);
@@ -83,9 +86,9 @@ impl Arriving {
 }
 
 impl<RT: AsyncRuntime> PeerService<RT> {
-    // -- For others ----------------------------------------------------------------------------------
+    // -- Serving peers ----------------------------------------------------------------------------
 
-    /// The records of a log range, segment by segment.
+    /// Streams the records of a log range, segment by segment.
     pub(super) async fn records_of(
         &self,
         request: v1::FetchRecordsRequest,
@@ -96,14 +99,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             return self.latest_of(from..=to, pace).await;
         }
         if self.records.is_missing(from) {
-            // Earlier releases take records before the first ones that come for deleted.
+            // Older releases assume that anything before the first record received was deleted.
             return Err(failed("this node still fetches these records itself"));
         }
         let within = |segment: &SegmentInfo| segment.from.max(from)..=segment.to.min(to);
         let mut ranges: Vec<_> = self.records.segments().iter().map(within).collect();
         ranges.retain(|range| !range.is_empty());
         let store = self.records.clone();
-        // One segment at a time, so that a large request does not need more memory.
+        // Read one segment at a time to bound memory use.
         let chunks = stream::iter(ranges).then(move |range| {
             let (store, pace) = (store.clone(), pace.clone());
             async move {
@@ -118,7 +121,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         Ok(Box::pin(chunks.flatten()))
     }
 
-    /// The latest records of a log range that can be read here.
+    /// Streams the newest locally readable records of a log range.
     async fn latest_of(
         &self,
         range: RangeInclusive<u64>,
@@ -137,22 +140,21 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             return Ok(Box::pin(stream::iter([Ok(chunk)])));
         }
         if to <= self.state.last_applied() && !self.records.is_missing(to) {
-            // They are only in memory. A snapshot writes them, and the peer asks again.
+            // The records are only in memory. A snapshot flushes them in time for the peer's retry.
             self.raft.trigger().snapshot().await.map_err(failed)?;
         }
         Ok(Box::pin(stream::empty()))
     }
 
-    // -- For this node -------------------------------------------------------------------------------
+    // -- Backfilling this node --------------------------------------------------------------------
 
-    /// Fetches missing records for as long as it is polled, and logs once a minute which ones are
-    /// missing.
+    /// Backfills missing records and logs the missing period once a minute. Never returns.
     pub async fn fill_records(&self) {
         future::join(self.fetch_missing(), self.tell_missing()).await;
     }
 
     async fn fetch_missing(&self) {
-        // Ranges that no other node had, and when they were requested.
+        // Ranges that no peer had, with the time of the attempt.
         let mut in_vain: Vec<(RangeInclusive<u64>, RT::Instant)> = Vec::new();
         let mut source = None;
         loop {
@@ -165,7 +167,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             in_vain.retain(|(_, at)| now.saturating_duration_since(*at) < AGAIN_AFTER);
             missing.retain(|range| in_vain.iter().all(|(other, _)| other != range));
             let has_room = self.has_room().await;
-            // The latest first, as people ask for them most.
+            // Newest first, since recent records are queried most.
             let Some(range) = missing.pop().filter(|_| has_room) else {
                 RT::sleep(FILL_EVERY).await;
                 in_vain.clear();
@@ -200,19 +202,21 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
     }
 
-    /// Whether the disk has room for records that the node can run without. A full disk would end
-    /// it.
+    /// Returns whether the disk has space for backfill. The node can run without this data, but not
+    /// with a full disk.
     pub(super) async fn has_room(&self) -> bool {
         let is_enough = |Room { free, size }| free >= size / 100 * DISK_FREE_PERCENT_MIN;
         self.vitals.room.now::<RT>().await.is_none_or(is_enough)
     }
 
-    /// Fetches the latest records of a missing range that another node has. Returns whether there
-    /// were any, or all other nodes have deleted them. `source`: the node that sent the last ones.
+    /// Fetches the newest records of a missing range from any peer that has them. Returns `true` if
+    /// records arrived or no peer retains them any longer.
+    ///
+    /// `source` tracks the last peer that supplied records, which is tried first.
     async fn fill(&self, range: RangeInclusive<u64>, source: &mut Option<NodeId>) -> bool {
         let leader = self.raft.current_leader().await;
         let mut members = self.directory.others();
-        // The leader has enough to do.
+        // Try the leader last to keep load off it.
         members.sort_by_key(|(node, _)| (Some(*node) != *source, Some(*node) == leader));
         let (mut are_deleted, mut have_answered) = (false, true);
         for (node, member) in members {
@@ -243,7 +247,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
     }
 
-    /// Fetches the latest records of a range that a peer has. All that came before an error is
+    /// Fetches the newest records of `range` from a peer. Records received before an error are
     /// kept.
     async fn fetch_latest(
         &self,
@@ -284,13 +288,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let begun = RT::Instant::now();
         let written = RT::spawn_blocking(move || store.write_segment(range, records)).await;
         written.map_err(failed)?.map_err(failed)?;
-        // At least half of the time, the disk is left to Raft.
+        // Leave the disk to Raft at least half of the time.
         RT::sleep(RT::Instant::now().saturating_duration_since(begun)).await;
         Ok(())
     }
 }
 
-/// A log time for people who read the log, in UTC.
+/// Formats a log time in UTC for log messages.
 fn written(at: LogTime) -> String {
     match OffsetDateTime::from_unix_timestamp((at.0 / 1_000) as i64) {
         Ok(time) if at.0 > 0 => {
@@ -301,7 +305,7 @@ fn written(at: LogTime) -> String {
     }
 }
 
-/// Splits the records of a range into messages, each sized for the line's current speed.
+/// Splits the records of a range into messages sized for the link's current throughput.
 fn chunks<RT: AsyncRuntime>(
     records: Vec<LoggedRecord>,
     from: u64,
@@ -346,13 +350,13 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn records_go_in_larger_messages_as_soon_as_the_line_takes_them() {
+    async fn record_chunks_grow_with_link_throughput() {
         let pace = Pace::<TokioRuntime>::new(Duration::from_millis(100));
         let all = (0..20_000).map(|index| record(index, 0)).collect();
         let mut chunks = Box::pin(chunks(all, 0, 19_999, pace.clone()));
         let mut counts = Vec::new();
         while let Some(chunk) = chunks.next().await {
-            // Heartbeats are answered at once.
+            // Heartbeats are acknowledged immediately.
             pace.ask().answered();
             counts.push(chunk.records.len());
             assert_eq!(chunk.covered_to.is_some(), counts.iter().sum::<usize>() == 20_000);
@@ -361,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn what_came_before_a_line_was_cut_is_kept() {
+    fn records_received_before_disconnect_are_kept() {
         let chunk = |from, entries: &[(u64, u32)], covered_to| {
             let records = entries.iter().map(|(index, ordinal)| record(*index, *ordinal));
             let records = records.map(|record| convert::record_to_wire(&record)).collect();
@@ -386,7 +390,7 @@ mod tests {
     }
 
     #[test]
-    fn records_that_nobody_asked_for_are_refused() {
+    fn unrequested_records_are_rejected() {
         let covered =
             |from, to| v1::RecordsChunk { from, covered_to: Some(to), ..Default::default() };
         for (from, to) in [(9, 20), (31, 31), (10, 31), (20, 19)] {
@@ -396,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn times_in_the_log_are_those_of_a_clock() {
+    fn log_times_are_formatted_as_utc() {
         assert_eq!(written(LogTime(1_775_026_800_000)), "2026-04-01 07:00 UTC");
         assert_eq!(written(LogTime(0)), "the beginning");
     }

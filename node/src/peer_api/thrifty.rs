@@ -1,9 +1,9 @@
-//! Thrifty replication: while one command follows another, a follower that the majority does without
-//! takes several entries at a time.
+//! Thrifty replication: during a run of sequential commands, a follower that is not needed for the
+//! quorum batches entries.
 //!
-//! A client gets its answer once a majority has its command on disk. Of three nodes, these are the
-//! leader and one follower. The other one would write, sync and answer each entry, too, only to tell
-//! the leader what it knows. So this follower lets entries wait for the next ones:
+//! A client gets its response once a quorum has persisted its command. With three nodes, that is
+//! the leader and one follower. Writing, syncing and acknowledging each entry on the second
+//! follower would not speed up the commit, so that follower holds entries back and batches them:
 //!
 //! ```text
 //! leader         entry 1   entry 2   entry 3   entry 4
@@ -11,16 +11,17 @@
 //! the other                                    sync of all four
 //! ```
 //!
-//! Raft gets one request with all of them, as the leader could have sent it. They wait here, and not
-//! at the leader, so that they get into the log also when the leader is lost.
+//! Raft receives the batch as a single request, which the leader could equally have sent. Entries
+//! are buffered on the follower rather than on the leader so that they still reach the log if the
+//! leader fails.
 //!
-//! The leader needs the followers with the lowest numbers. While one of them is slow or lost, it waits
-//! for this follower, which costs a command up to 4 ms. This follower notices that commands take
-//! longer, and goes back to single entries. Clients that are connected to it hear of events up to 4 ms
-//! later while entries wait.
+//! The followers with the lowest node ids are designated as needed. While one of them is slow or
+//! down, the leader depends on the batching follower, which adds up to 4 ms per command. The
+//! batching follower detects the slowdown and reverts to single entries. While it batches, its own
+//! clients receive events up to 4 ms late.
 //!
-//! The name is that of an option of <https://github.com/efficient/epaxos>, with which replicas send
-//! only the messages that a majority needs.
+//! The name comes from an option of <https://github.com/efficient/epaxos> that makes replicas send
+//! only the messages needed for a quorum.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -32,36 +33,36 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::raft::{NodeId, Types};
 
-/// The longest time for which an entry waits for the next ones. Timers add up to a millisecond.
+/// Maximum time an entry is held back for batching. Timer granularity adds up to 1 ms.
 const WAIT_MAX: Duration = Duration::from_millis(3);
-/// The number of single entries, one after the other, from which on they may wait.
+/// Number of consecutive single-entry requests required before batching starts.
 const IN_A_ROW: u32 = 4;
-/// The number of entries that are taken one by one, to measure how fast commands can follow one
-/// another.
+/// Number of entries processed unbatched to measure the baseline interval between commands.
 const MEASURED: u32 = 128;
-/// The number of entries from one measurement to the next.
+/// Number of entries between measurements.
 const PERIOD: u32 = 8_192;
 
-/// A request of the leader, or several that follow one another.
+/// An append request from the leader, or several consecutive requests merged together.
 pub(super) struct Append<RT: AsyncRuntime> {
     pub request: AppendEntriesRequest<Types<RT>>,
-    /// The arrival of the last request.
+    /// Arrival time of the latest request.
     pub at: RT::Instant,
-    /// The last stamp of the entries.
+    /// The latest timestamp among the entries.
     pub stamp: Option<LogTime>,
-    /// The number of requests. The leader waits for an answer to each.
+    /// Number of merged requests. The leader expects a response to each.
     pub requests: usize,
 }
 
 impl<RT: AsyncRuntime> Append<RT> {
-    /// Whether this is one entry, and exactly those before it are committed: no others are on their
-    /// way, and this node has not fallen behind.
+    /// Returns `true` if the request has one entry and exactly the preceding entries are committed,
+    /// meaning that nothing else is in flight and this node is not lagging.
     fn is_single(&self) -> bool {
         let AppendEntriesRequest { prev_log_id, entries, leader_commit, .. } = &self.request;
         entries.len() == 1 && leader_commit == prev_log_id
     }
 
-    /// Whether this is a single entry after those of another request, which are thus committed.
+    /// Returns `true` if this is a single entry directly following the entries of `other`, which
+    /// are therefore committed.
     fn follows(&self, other: &Self) -> bool {
         let last = other.request.entries.last().map(|entry| entry.log_id);
         self.is_single()
@@ -78,18 +79,18 @@ impl<RT: AsyncRuntime> Append<RT> {
     }
 }
 
-/// How fast single entries follow one another.
+/// Tracks the arrival rate of single-entry requests.
 struct Course<RT: AsyncRuntime> {
-    /// The arrival of the last request.
+    /// Arrival time of the latest request.
     last: RT::Instant,
-    /// The number of single entries since any other request. In a pause, the leader sends one without
-    /// entries.
+    /// Number of consecutive single-entry requests. When idle, the leader sends an empty request,
+    /// which resets the count.
     in_a_row: u32,
-    /// The number of entries since the last measurement began.
+    /// Number of entries since the latest measurement started.
     counted: u32,
-    /// The average time from one entry to the next.
+    /// Moving average of the interval between entries.
     interval: Duration,
-    /// The longest average with which entries may wait.
+    /// Largest average interval at which batching is allowed.
     interval_max: Duration,
 }
 
@@ -103,25 +104,25 @@ impl<RT: AsyncRuntime> Course<RT> {
         }
         self.counted = self.counted % PERIOD + 1;
         let averaged = self.counted.min(MEASURED);
-        // No single delay counts much.
+        // Limit the effect of outliers.
         let since = since.min(WAIT_MAX);
         self.interval = (self.interval * (averaged - 1) + since) / averaged;
         if self.counted == MEASURED {
             self.interval_max = (self.interval * 9 / 8).min(WAIT_MAX / 2);
         } else if self.interval > self.interval_max {
-            // This node is needed. The next measurement shows whether it still is.
+            // The leader depends on this node. Disable batching until the next measurement.
             self.interval_max = Duration::ZERO;
         }
     }
 
-    /// Whether the last entry may wait for the next one, which is then likely to come in time.
+    /// Returns whether to hold back the latest entry because the next is likely to arrive in time.
     fn may_wait(&self) -> bool {
         self.in_a_row >= IN_A_ROW && self.counted > MEASURED && self.interval <= self.interval_max
     }
 }
 
-/// Lets single entries wait for the next ones. `is_spare`: whether the leader with this number has a
-/// majority without this node.
+/// Batches consecutive single-entry appends. `is_spare` returns whether the given leader has a
+/// quorum without this node.
 pub(super) fn several_at_a_time<RT: AsyncRuntime>(
     appends: impl Stream<Item = Append<RT>> + Send + Unpin,
     is_spare: impl Fn(NodeId) -> bool + Send,
@@ -158,11 +159,11 @@ pub(super) fn several_at_a_time<RT: AsyncRuntime>(
     })
 }
 
-/// Whether a leader has a majority without this node.
+/// Returns whether `leader` has a quorum without node `own`.
 pub(super) fn is_spare(own: NodeId, leader: NodeId, voters: &[BTreeSet<NodeId>]) -> bool {
-    // While the voters change, two majorities are needed.
+    // A joint configuration needs two quorums.
     let [voters] = voters else { return false };
-    // Together with the leader, these are more than half.
+    // These voters and the leader form a quorum.
     let mut needed = voters.iter().filter(|voter| **voter != leader).take(voters.len() / 2);
     needed.all(|voter| *voter != own)
 }
@@ -182,7 +183,7 @@ mod tests {
 
     const MS: Duration = Duration::from_millis(1);
 
-    /// A request that comes now, with an entry or without one.
+    /// Creates a request that arrives now, with one entry or none.
     fn request(previous: u64, has_entry: bool, committed: u64) -> Request {
         let leader_id = LeaderId { term: 1, node_id: 1 };
         let log_id = |index| LogId::new(leader_id, index);
@@ -196,13 +197,13 @@ mod tests {
         Append { request, at: TokioInstant::now(), stamp: None, requests: 1 }
     }
 
-    /// The number of requests, and of their entries.
+    /// Returns the number of merged requests and the number of entries.
     fn sizes(taken: Option<Option<Request>>) -> Option<(usize, usize)> {
         taken.flatten().map(|taken| (taken.requests, taken.request.entries.len()))
     }
 
-    /// A follower that has measured how fast commands follow one another: one a millisecond. Returns
-    /// the last entry, too.
+    /// Creates a follower that has measured a rate of one command per millisecond. Also returns its
+    /// last log index.
     async fn follower() -> (UnboundedSender<Request>, BoxStream<'static, Request>, u64) {
         let (send, receive) = unbounded_channel::<Request>();
         let requests =
@@ -221,7 +222,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_follower_that_is_not_needed_takes_several_entries_at_a_time() {
+    async fn spare_follower_batches_entries() {
         let (send, mut taken, last) = follower().await;
         for before in last..last + 3 {
             assert!(send.send(request(before, true, before)).is_ok());
@@ -232,7 +233,7 @@ mod tests {
         assert_eq!((three.requests, three.request.entries.len()), (3, 3));
         assert_eq!(three.request.leader_commit.expect("an index").index, last + 2);
 
-        // The run of commands ends: the leader only tells what is committed.
+        // The run of commands ends with a commit-only request.
         let last = last + 3;
         assert!(send.send(request(last, true, last)).is_ok());
         assert!(taken.next().now_or_never().is_none());
@@ -244,7 +245,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_entry_that_waits_is_taken_when_the_leader_is_lost() {
+    async fn buffered_entry_is_flushed_when_leader_disconnects() {
         let (send, mut taken, last) = follower().await;
         assert!(send.send(request(last, true, last)).is_ok());
         assert!(taken.next().now_or_never().is_none());
@@ -254,7 +255,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn entries_do_not_wait_while_several_are_on_their_way() {
+    async fn pipelined_entries_are_not_batched() {
         let (send, mut taken, last) = follower().await;
         assert!(send.send(request(last, true, last)).is_ok());
         assert!(taken.next().now_or_never().is_none());
@@ -267,9 +268,9 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_follower_that_is_needed_soon_takes_each_entry_at_once() {
+    async fn needed_follower_soon_stops_batching() {
         let (send, mut taken, last) = follower().await;
-        // No other follower answers, so commands wait for this one.
+        // No other follower responds, so commits depend on this one.
         let mut waited = 0;
         for before in last..last + 100 {
             assert!(send.send(request(before, true, before)).is_ok());
@@ -283,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn those_wait_without_whom_there_is_a_majority() {
+    fn followers_outside_the_quorum_are_spare() {
         let spare = |voters: &[NodeId], leader| -> Vec<NodeId> {
             let sets: [BTreeSet<NodeId>; 1] = [voters.iter().copied().collect()];
             let others = (1..=6).filter(|own| *own != leader);

@@ -1,8 +1,9 @@
-//! What a peer has acknowledged, of which each stream of entries reminds it.
+//! Tracks what each peer has acknowledged, and sends it as a reminder with every append stream.
 //!
-//! A node asks what it may have forgotten only when it starts ([`went_back`](super::went_back)). A machine that is
-//! restored with its memory does not start, and one that starts without a network gets no answer. But their connections are
-//! broken, so the leader opens a new stream, whose header says what the node must have.
+//! A node checks for disk rollback only at startup ([`went_back`](super::went_back)). That misses a
+//! machine restored together with its memory, which does not restart, and a machine that starts
+//! without a network, which gets no responses. In both cases the connections break, so the leader
+//! opens a new stream, whose header names an entry that the node must have.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -13,10 +14,11 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 use crate::raft::stored::{log_id_from_stored, log_id_to_stored, vote_from_stored, vote_to_stored};
 use crate::raft::{LeaderId, LogId, Vote};
 
-/// The header, a [`Remembered`](v1::Remembered) message. Earlier releases neither send nor read it.
+/// Header carrying a [`Remembered`](v1::Remembered) message. Older releases neither send nor read
+/// it.
 const HAD: &str = "quorumcall-had-bin";
 
-/// An entry that a node must have, unless it has followed a later leader than this one since.
+/// An entry that a node must have, unless it has since followed a leader later than `leader`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reminder {
     pub(super) leader: LeaderId,
@@ -31,7 +33,7 @@ impl Reminder {
         call.insert_bin(HAD, MetadataValue::from_bytes(&message.encode_to_vec()));
     }
 
-    /// The reminder in a call. None: it has none that can be read.
+    /// Reads the reminder from request metadata. Returns `None` if it is absent or malformed.
     pub(crate) fn read(call: &MetadataMap) -> Option<Self> {
         let message = v1::Remembered::decode(call.get_bin(HAD)?.to_bytes().ok()?).ok()?;
         let leader = vote_from_stored(message.vote?).leader_id;
@@ -39,15 +41,15 @@ impl Reminder {
     }
 }
 
-/// Of one peer. Clones share it.
+/// The log positions that one peer has acknowledged. Clones share state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Acknowledged(Arc<Mutex<Inner>>);
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// The last entry that it had, and that is committed.
+    /// The last committed entry that the peer is known to have held.
     committed: Option<LogId>,
-    /// The last one that it has acknowledged. Later leaders may overwrite it.
+    /// The last entry that the peer acknowledged. A later leader may overwrite it.
     matched: Option<Reminder>,
 }
 
@@ -56,19 +58,19 @@ impl Acknowledged {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes a committed entry that the peer's disk has.
+    /// Records that the peer has persisted the committed `entry`.
     pub(super) fn has_committed(&self, entry: Option<LogId>) {
         let mut inner = self.inner();
         inner.committed = inner.committed.max(entry);
     }
 
-    /// Notes the peer's answer to a leader that its log matches up to this entry.
+    /// Records that the peer confirmed to `leader` that its log matches up to `had`.
     pub(super) fn matches(&self, leader: LeaderId, had: LogId) {
         let mut inner = self.inner();
         inner.matched = inner.matched.max(Some(Reminder { leader, had }));
     }
 
-    /// What this leader reminds the peer of. None: it knows of nothing.
+    /// Returns the reminder for `leader` to send, or `None` if nothing is known about the peer.
     pub(super) fn reminder(&self, leader: LeaderId) -> Option<Reminder> {
         let inner = self.inner();
         let matched = inner.matched.filter(|matched| matched.leader == leader);
@@ -81,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_later_leader_reminds_only_of_what_is_committed() {
+    fn later_leader_reminds_only_of_committed_entries() {
         let [first, second] = [1, 2].map(|term| LeaderId { term, node_id: 1 });
         let entry = |index| LogId::new(first, index);
         let peer = Acknowledged::default();

@@ -1,11 +1,10 @@
-//! Piggybacking: while one command follows another, the next entries tell a follower what is
-//! committed.
+//! Commit piggybacking: during a run of commands, the commit index travels with the next entries.
 //!
-//! A follower applies an entry when it hears that the entry is committed. If no entries are there to
-//! be sent, openraft sends that alone. Each such message wakes the follower, and its answer the
-//! leader. When entries keep coming within a millisecond, the message would tell the follower the same
-//! only that much earlier. So it is left out if the next entries come in time, and otherwise sent after
-//! one or two milliseconds. After single commands, followers hear at once.
+//! A follower applies an entry once it learns that the entry is committed. With no entries to send,
+//! openraft sends the commit index on its own, which wakes the follower, whose response wakes the
+//! leader. If entries keep arriving within a millisecond, that message gains almost nothing. It is
+//! therefore dropped if the next entries arrive in time, and otherwise sent after 1–2 ms. The
+//! commit of an isolated command is sent immediately.
 
 use std::time::Duration;
 
@@ -15,20 +14,21 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::raft::Types;
 
-/// The time within which the next entries must come. Timers add up to a millisecond.
+/// How long to wait for the next entries. Timer granularity adds up to 1 ms.
 const SOON: Duration = Duration::from_millis(1);
-/// The times in a row that entries must have come soon before messages are left out.
+/// Number of consecutive times that entries must arrive within `SOON` before commit-only requests
+/// are dropped.
 const IN_A_ROW: u32 = 3;
 
-/// The last requests to a follower.
+/// Recent request pattern for one follower.
 struct Course<RT: AsyncRuntime> {
-    /// The time of the last message without entries, if no entries came since.
+    /// When the last commit-only request was sent, if no entries have followed.
     told: Option<RT::Instant>,
-    /// How often in a row entries came soon after such a message.
+    /// Number of consecutive times that entries followed such a request within `SOON`.
     soon: u32,
 }
 
-/// Leaves out requests that only tell what is committed, if entries follow at once.
+/// Drops commit-only requests that are immediately followed by entries.
 pub(super) fn with_entries<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send + Unpin,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send {
@@ -37,9 +37,8 @@ pub(super) fn with_entries<RT: AsyncRuntime>(
         let mut request = requests.next().await?;
         if request.entries.is_empty() && course.soon >= IN_A_ROW {
             match RT::timeout(SOON, requests.next()).await {
-                // It is from the same leader, and tells at least as much.
+                // The next request has the same leader and at least the same commit index.
                 Ok(Some(next)) => request = next,
-                // The stream has ended.
                 Ok(None) => {}
                 Err(_) => course.soon = 0,
             }
@@ -66,7 +65,7 @@ mod tests {
 
     type Request = AppendEntriesRequest<Types<TokioRuntime>>;
 
-    /// A request with this last entry, or without one.
+    /// Creates a request with the given entry, if any.
     fn request(entry: Option<u64>, committed: u64) -> Request {
         let leader_id = LeaderId { term: 1, node_id: 1 };
         let entry = entry
@@ -79,14 +78,14 @@ mod tests {
         }
     }
 
-    /// The entries and the committed index of a request.
+    /// Returns the entry count and commit index of a request.
     fn told(request: Option<Request>) -> (usize, u64) {
         let request = request.expect("a request");
         (request.entries.len(), request.leader_commit.expect("an index").index)
     }
 
     #[tokio::test(start_paused = true)]
-    async fn only_in_a_run_of_commands_does_the_next_entry_tell_what_is_committed() {
+    async fn commit_is_piggybacked_only_during_command_runs() {
         let (send, receive) = unbounded_channel();
         let requests =
             stream::unfold(
@@ -107,7 +106,7 @@ mod tests {
         assert_eq!(told(sent.next().await), (1, 7));
         assert_eq!(began.elapsed(), Duration::ZERO);
 
-        // The last command of the run: followers hear a little later, and after the next one at once.
+        // The run's last commit is slightly delayed. The one after it is sent immediately.
         send.send(request(None, 8)).expect("it is read");
         assert_eq!(told(sent.next().await), (0, 8));
         let waited = began.elapsed();

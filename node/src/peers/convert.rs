@@ -1,4 +1,4 @@
-//! Conversion of Raft's messages to and from their wire format.
+//! Conversions between Raft messages and their wire format.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -190,7 +190,7 @@ pub(crate) fn record_from_wire(wire: v1::LoggedRecord) -> Result<LoggedRecord, R
     Ok(LoggedRecord { index, ordinal, stamp: LogTime(stamp_ms), record: decode_record(record)? })
 }
 
-/// The first and the last entry of each log range.
+/// Flattens log ranges into pairs of first and last index.
 pub(crate) fn ranges_to_wire(ranges: &[RangeInclusive<u64>]) -> Vec<u64> {
     ranges.iter().flat_map(|range| [*range.start(), *range.end()]).collect()
 }

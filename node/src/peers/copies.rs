@@ -1,46 +1,47 @@
-//! Notices a disk that runs twice: a folder that was copied, and started on another machine.
+//! Detects a cloned disk: a data directory that was copied and started on another machine.
 //!
-//! Both processes have the same certificate, number and incarnation, and could vote and lead side by side. But
-//! each start of a node draws a number, which its calls name. A start is over when the next one begins, so an
-//! earlier number that is heard again belongs to another process. A late call can arrive after a restart, but
-//! not one after the other.
+//! Both processes have the same certificate, node id and incarnation, so both could vote and lead.
+//! To tell them apart, each start draws a boot number that is sent with every call. A restart ends
+//! the previous process, so an earlier boot number that reappears indicates a second process. A
+//! single delayed call can arrive after a restart, but not repeatedly.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::raft::NodeId;
 
-/// The returns of earlier starts that show two processes. Nodes call each other every second, so this takes
-/// some two seconds.
+/// Number of reappearances of earlier boot numbers that indicate a clone. Nodes probe each other
+/// every second, so detection takes about two seconds.
 const RETURNS_MIN: u32 = 3;
-/// The calls in a row from one start after which the other process has ended.
+/// Number of consecutive calls with one boot number after which the other process is considered
+/// stopped.
 const ALONE_AFTER: u32 = 10;
-/// The earlier starts of a node that are remembered.
+/// Number of boot numbers remembered per node.
 const EARLIER_MAX: usize = 4;
-/// The longest address that is kept, in bytes: alarms name two.
+/// Maximum stored address length in bytes. An alarm must fit two addresses.
 pub const ADDRESS_BYTES_MAX: usize = 60;
 
-/// A process of a node.
+/// One process of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Start {
     number: u64,
-    /// Its address, as its own configuration says.
+    /// The address in the process's own configuration.
     address: String,
 }
 
 #[derive(Debug, Default)]
 struct Heard {
-    /// The starts that called, the last one at the end.
+    /// Processes that have called, most recent last.
     starts: VecDeque<Start>,
-    /// How often an earlier start was heard again.
+    /// Number of times an earlier boot number has reappeared.
     returns: u32,
-    /// The calls of the last start in a row.
+    /// Consecutive calls from the most recent process.
     in_a_row: u32,
-    /// The start that answers at the member's address.
+    /// Boot number of the process that responds at the member's registered address.
     at_home: Option<u64>,
 }
 
-/// The processes that call in the name of each member. Clones share them.
+/// Tracks the processes that call as each member. Clones share state.
 #[derive(Clone, Debug, Default)]
 pub struct Copies(Arc<Mutex<BTreeMap<NodeId, Heard>>>);
 
@@ -49,7 +50,7 @@ impl Copies {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes a regular call, and the address that the caller believes to have.
+    /// Records a periodic call, with the caller's boot number and configured address.
     pub(super) fn called(&self, node: NodeId, number: u64, address: &str) {
         let mut all = self.all();
         let heard = all.entry(node).or_default();
@@ -68,7 +69,7 @@ impl Copies {
             }
             None => None,
         };
-        // Headers have ASCII only.
+        // Header values are ASCII, so this is a character boundary.
         let address = address.get(..ADDRESS_BYTES_MAX).unwrap_or(address).to_owned();
         heard.starts.push_back(start.unwrap_or(Start { number, address }));
         if heard.starts.len() > EARLIER_MAX {
@@ -76,30 +77,31 @@ impl Copies {
         }
     }
 
-    /// Notes which start answers at the member's address.
+    /// Records which boot number responds at the member's registered address.
     pub(super) fn answered(&self, node: NodeId, number: u64) {
         self.all().entry(node).or_default().at_home = Some(number);
     }
 
-    /// The addresses at which a node's disk runs, if it runs twice.
+    /// Returns the addresses of both processes if the node's disk has been cloned.
     pub fn of(&self, node: NodeId) -> Option<[String; 2]> {
         let all = self.all();
         let heard = all.get(&node).filter(|heard| heard.returns >= RETURNS_MIN)?;
         let mut last = heard.starts.iter().rev().map(|start| start.address.clone());
         let (one, other) = (last.next()?, last.next()?);
-        // In an order that does not change with each call.
+        // Sort so that the order is stable across calls.
         Some(if one <= other { [one, other] } else { [other, one] })
     }
 
-    /// The address that a node has by its own configuration, as far as alarms can name it. None: it has not called, or its disk
-    /// runs twice.
+    /// Returns the node's own configured address, truncated for use in alarms. Returns `None` if
+    /// the node has not called or its disk has been cloned.
     pub fn says(&self, node: NodeId) -> Option<String> {
         let all = self.all();
         let heard = all.get(&node).filter(|heard| heard.returns < RETURNS_MIN)?;
         Some(heard.starts.back()?.address.clone())
     }
 
-    /// Whether a call comes from a second process that is not the one at the member's address.
+    /// Returns whether the boot number belongs to a clone rather than to the process at the
+    /// member's registered address.
     pub(super) fn is_stray(&self, node: NodeId, number: u64) -> bool {
         let all = self.all();
         let heard = all.get(&node).filter(|heard| heard.returns >= RETURNS_MIN);
@@ -112,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_that_runs_twice_is_noticed_until_one_has_ended() {
+    fn cloned_disk_is_reported_until_one_process_stops() {
         let copies = Copies::default();
         copies.answered(3, 1);
         for _ in 0..2 {
@@ -132,12 +134,12 @@ mod tests {
     }
 
     #[test]
-    fn restarts_and_late_calls_are_no_copies() {
+    fn restarts_and_delayed_calls_are_not_clones() {
         let copies = Copies::default();
         for start in 1..50 {
             copies.called(3, start, "odesa-1:7400");
             copies.called(3, start + 1, "odesa-1:7400");
-            // The process of before: its last call took longer.
+            // A delayed call from the previous process.
             if start % 20 == 0 {
                 copies.called(3, start, "odesa-1:7400");
             }

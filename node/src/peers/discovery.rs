@@ -1,5 +1,5 @@
-//! Discovery of members. A node whose log is behind may not know the leader, so it asks the members
-//! that it knows.
+//! Member discovery. A node with a stale log may not know the leader, so it queries the members
+//! that it does know.
 
 use std::time::Duration;
 
@@ -10,11 +10,11 @@ use super::members::Directory;
 use super::network::Peers;
 use crate::raft::stored::member_from_stored;
 
-/// The least interval between requests.
+/// Minimum interval between discovery rounds.
 const ASK_EVERY: Duration = Duration::from_secs(2);
 const ASK_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Asks members for all others after each call of an unknown node.
+/// Requests the member list from all known members whenever an unknown node calls.
 pub async fn discover<RT: AsyncRuntime>(directory: Directory, peers: Peers<RT>) {
     loop {
         directory.stranger_called().await;

@@ -1,4 +1,4 @@
-//! The room on a disk for those who must not wait for it: a disk may stand still for seconds.
+//! Cached disk space, for callers that must not block on a disk that may stall for seconds.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -8,37 +8,38 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use super::probe::{Age, age_of};
 use crate::seams::Room;
 
-/// The interval between looks at the disk. What boards show is saved as often, so a thread wakes up in any case.
+/// Refresh interval. Dashboard snapshots are saved at the same rate, so this adds no extra thread
+/// wake-ups.
 const LOOK_EVERY: Duration = Duration::from_secs(10);
 
-/// The room on a disk at the last look. Clones share it.
+/// The most recent measurement of disk space. Clones share state.
 #[derive(Clone)]
 pub struct LastRoom {
-    /// Asks the disk. Blocks.
+    /// Queries the disk. Blocks.
     ask: Arc<dyn Fn() -> Option<Room> + Send + Sync>,
     last: Arc<Mutex<Look>>,
 }
 
 struct Look {
-    /// None: unknown.
+    /// `None` if unknown.
     room: Option<Room>,
-    /// None: the next look has begun.
+    /// `None` while a refresh is in progress.
     age: Option<Age>,
 }
 
 impl LastRoom {
-    /// Asks the disk for the first time. Blocks.
+    /// Creates the cache, blocking on the first measurement.
     pub fn new<RT: AsyncRuntime>(ask: impl Fn() -> Option<Room> + Send + Sync + 'static) -> Self {
         let last = Look { room: ask(), age: Some(age_of::<RT>(RT::Instant::now())) };
         Self { ask: Arc::new(ask), last: Arc::new(Mutex::new(last)) }
     }
 
     fn lock(&self) -> MutexGuard<'_, Look> {
-        // Each change is one assignment.
+        // Poisoning is harmless: each change is a single assignment.
         self.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The room at the last look. Begins the next one when it is due.
+    /// Returns the cached disk space, starting a background refresh if one is due.
     pub fn get<RT: AsyncRuntime>(&self) -> Option<Room> {
         let mut last = self.lock();
         if last.age.take_if(|age| age() >= LOOK_EVERY).is_some() {
@@ -51,10 +52,10 @@ impl LastRoom {
         last.room
     }
 
-    /// The room at this moment. Waits for the disk.
+    /// Measures the disk space now, waiting for the disk.
     pub async fn now<RT: AsyncRuntime>(&self) -> Option<Room> {
         let ask = self.ask.clone();
-        // An error means that the node ends.
+        // An error means the node is shutting down.
         RT::spawn_blocking(move || ask()).await.ok()?
     }
 }
@@ -70,7 +71,7 @@ mod tests {
     use crate::TokioRuntime;
 
     #[tokio::test(start_paused = true)]
-    async fn the_last_room_is_known_while_the_disk_stands_still() {
+    async fn cached_space_is_available_while_disk_stalls() {
         let room = |free| Some(Room { free, size: 10 });
         let (disk, answers) = mpsc::channel();
         let answers = Mutex::new(answers);

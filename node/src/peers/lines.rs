@@ -1,8 +1,8 @@
-//! The lines between nodes: broken, or how fast they are.
+//! State and latency of the links between nodes.
 //!
-//! A node measures its own lines with its probes. It cannot see a line between two other nodes, so
-//! some probes also ask each peer for the peer's lines. This costs no message of its own, and a peer
-//! that does not answer delays nothing.
+//! A node measures its own links with probes. It cannot observe a link between two other nodes, so
+//! some probes also request the peer's link states. This needs no extra messages, and an
+//! unresponsive peer delays nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,72 +11,73 @@ use std::time::Duration;
 use super::probe::{Age, PROBE_TIMEOUT};
 use crate::raft::NodeId;
 
-/// A node that was silent for this long does not count. A site on a fast network counts as lost
-/// after the same time. Peers are polled every second.
+/// Time without a response after which a node is considered unreachable. This matches the time
+/// after which a site on a fast network is considered lost. Peers are probed every second.
 pub const SILENT_AFTER: Duration = Duration::from_secs(3);
 
-/// While nobody watches, every so many rounds of probes ask for lines. An answer has some 8 bytes a
-/// node.
+/// Without a watcher, link states are requested once in this many probe rounds. They add about 8
+/// bytes per node to the response.
 const ASKED_EVERY: u64 = 5;
 
-/// The age up to which a peer's lines count: as long as two questions for them take, if each round
-/// waits for a peer that does not answer.
+/// Maximum age of a peer's link report. Covers two request cycles, even if every round waits for an
+/// unresponsive peer.
 const KEPT_FOR: Duration = Duration::from_secs(15);
 
-/// The line from a node to another one.
+/// The state of the link from one node to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Line {
-    /// The other node answers, after this round trip.
+    /// The remote node responds, with this round-trip time.
     Works(Duration),
-    /// The other node does not answer.
+    /// The remote node does not respond.
     Broken,
 }
 
-/// The known lines from a node, by the node at the other end.
+/// A node's known links, keyed by remote node.
 pub type LinesFrom = BTreeMap<NodeId, Line>;
 
-/// The lines of this node, and those that its peers reported. Clones share them.
+/// This node's links and those reported by its peers. Clones share state.
 #[derive(Clone, Default)]
 pub(super) struct Lines(Arc<Mutex<Inner>>);
 
 #[derive(Default)]
 struct Inner {
-    /// Rounds of probes so far.
+    /// Number of probe rounds so far.
     rounds: u64,
-    /// Up to this round, somebody watches.
+    /// The last round for which a watcher wants link states.
     watched_until: u64,
     peers: BTreeMap<NodeId, Peer>,
 }
 
 #[derive(Default)]
 struct Peer {
-    /// The round trip of the last answer, and the time since then.
+    /// Round-trip time and age of the last response.
     answer: Option<(Duration, Age)>,
-    /// The time since the first question after that answer.
+    /// Age of the first unanswered probe.
     unanswered: Option<Age>,
-    /// The peer's own lines, and the time since it reported them.
+    /// The peer's own links, and the age of that report.
     reported: Option<(LinesFrom, Age)>,
-    /// The time since its last question to this node.
+    /// Age of the peer's last probe to this node.
     called: Option<Age>,
-    /// Whether the reason for the present silence was logged.
+    /// Whether the cause of the current outage has been logged.
     is_told: bool,
 }
 
 impl Peer {
-    /// None: unknown.
+    /// Returns the link state, or `None` if it is unknown.
     fn line(&self) -> Option<Line> {
         let unanswered = self.unanswered.as_ref().map(|since| since());
         match &self.answer {
             _ if unanswered.is_some_and(|since| since >= SILENT_AFTER) => Some(Line::Broken),
-            // Both ends notice a break within a second or so of each other. Until then, neither of
-            // them says that the line works.
+            // The two ends detect a failure about a second apart. In the meantime, neither reports
+            // the link as up.
             _ if unanswered.is_some_and(|since| since >= PROBE_TIMEOUT) => None,
             Some((round_trip, since)) if since() < SILENT_AFTER => Some(Line::Works(*round_trip)),
             _ => None,
         }
     }
 
-    /// What the peer reported, unless it is silent or the report is old.
+    /// Returns the peer's link report and its age, unless the peer is unreachable or the report is
+    /// stale.
     fn report(&self) -> Option<(LinesFrom, Duration)> {
         let (_, answered) = self.answer.as_ref()?;
         let (lines, since) = self.reported.as_ref()?;
@@ -90,25 +91,25 @@ impl Lines {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Asks for lines in each of the next rounds, as somebody watches.
+    /// Requests link states in each of the next few rounds, on behalf of a watcher.
     pub(super) fn watch(&self) {
         let mut inner = self.inner();
         inner.watched_until = inner.rounds + ASKED_EVERY;
     }
 
-    /// Begins a round of probes. Returns whether it asks for lines.
+    /// Starts a probe round. Returns whether it should request link states.
     pub(super) fn begin(&self) -> bool {
         let mut inner = self.inner();
         inner.rounds += 1;
         inner.rounds % ASKED_EVERY == 1 || inner.rounds <= inner.watched_until
     }
 
-    /// Notes a question to a peer.
+    /// Records a probe sent to a peer.
     pub(super) fn asked(&self, node: NodeId, since: Age) {
         self.inner().peers.entry(node).or_default().unanswered.get_or_insert(since);
     }
 
-    /// Notes an answer. `lines`: the peer's own, if they were asked for.
+    /// Records a probe response. `lines` holds the peer's own links, if they were requested.
     pub(super) fn answered(
         &self,
         node: NodeId,
@@ -125,7 +126,7 @@ impl Lines {
         peer.answer = Some((round_trip, since));
     }
 
-    /// Whether the line to a peer is broken, and nobody was told why.
+    /// Returns `true` once per outage of the link to `node`, so that the cause is logged only once.
     pub(super) fn is_to_tell(&self, node: NodeId) -> bool {
         let mut inner = self.inner();
         let peer = inner.peers.entry(node).or_default();
@@ -133,13 +134,16 @@ impl Lines {
         is_broken && !std::mem::replace(&mut peer.is_told, true)
     }
 
-    /// Notes a question of a peer.
+    /// Records a probe received from a peer.
     pub(super) fn called(&self, node: NodeId, since: Age) {
         self.inner().peers.entry(node).or_default().called = Some(since);
     }
 
-    /// The nodes that call others and do not answer at their addresses. Of this node, `own`, its peers say so. Whom another one
-    /// reaches is not among them: then only the line from here is broken.
+    /// Returns the nodes that make outbound calls but are unreachable at their registered
+    /// addresses.
+    ///
+    /// A node that any other peer can reach is excluded, since then only the link from here is
+    /// down. This node, `own`, is included based on its peers' reports.
     pub(super) fn unreached(&self, own: NodeId) -> BTreeSet<NodeId> {
         let inner = self.inner();
         let reports: Vec<_> = inner.peers.values().filter_map(Peer::report).collect();
@@ -160,18 +164,18 @@ impl Lines {
         all
     }
 
-    /// Forgets the peers that are no members any more.
+    /// Removes peers that are no longer members.
     pub(super) fn retain(&self, is_member: impl Fn(NodeId) -> bool) {
         self.inner().peers.retain(|node, _| is_member(*node));
     }
 
-    /// The lines of this node.
+    /// Returns this node's links.
     pub(super) fn own(&self) -> LinesFrom {
         let inner = self.inner();
         inner.peers.iter().filter_map(|(node, peer)| Some((*node, peer.line()?))).collect()
     }
 
-    /// The lines of each peer that answers, and the time since it reported them.
+    /// Returns the links of each reachable peer, with the age of its report.
     pub(super) fn reported(&self) -> BTreeMap<NodeId, (LinesFrom, Duration)> {
         let inner = self.inner();
         inner.peers.iter().filter_map(|(node, peer)| Some((*node, peer.report()?))).collect()
@@ -190,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_is_broken_after_three_seconds_without_an_answer_and_unknown_before() {
+    fn link_is_unknown_then_broken_after_three_seconds() {
         let lines = Lines::default();
         let line = || lines.own().get(&2).copied();
         assert_eq!(line(), None, "nobody was asked");
@@ -215,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_peer_reports_counts_while_it_answers_and_for_some_seconds() {
+    fn link_report_expires_with_age_or_unreachable_peer() {
         let lines = Lines::default();
         let of_peer = LinesFrom::from([(3, Line::Broken), (1, WORKS)]);
         lines.answered(2, ROUND_TRIP, age(900), Some(of_peer.clone()));
@@ -231,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn who_calls_and_does_not_answer_has_an_address_that_nobody_reaches() {
+    fn peer_that_calls_but_never_responds_is_unreached() {
         let lines = Lines::default();
         lines.asked(2, age(5_000));
         lines.called(2, age(900));
@@ -251,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_are_asked_for_in_every_round_only_while_somebody_watches() {
+    fn links_are_requested_every_round_only_while_watched() {
         let lines = Lines::default();
         let rounds = |count: usize| -> Vec<bool> { (0..count).map(|_| lines.begin()).collect() };
         assert_eq!(rounds(7), [true, false, false, false, false, true, false]);

@@ -1,8 +1,8 @@
-//! The directory of members, and the headers of calls between them, which name the intended disk.
+//! The member directory, and the peer call headers that identify the intended disk.
 //!
-//! A node that lost its disk no longer knows its votes and acknowledgements. So every disk has an
-//! *incarnation*, a random number in its storage marker. The membership has each node's
-//! incarnation, and each call between nodes carries the caller's and the callee's.
+//! A node that loses its disk forgets its votes and acknowledgements. Every disk therefore has
+//! an *incarnation*, a random number in its storage marker. The membership records each node's
+//! incarnation, and every peer call carries those of both caller and callee.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -22,22 +22,23 @@ const CLUSTER: HeaderName = HeaderName::from_static("quorumcall-cluster");
 const FROM: HeaderName = HeaderName::from_static("quorumcall-from");
 const FROM_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-from-incarnation");
 const TO_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-to-incarnation");
-/// The number of the caller's start, and its address as its own configuration says.
+/// The caller's boot number. `FROM_ADDRESS` carries its configured address.
 const FROM_START: HeaderName = HeaderName::from_static("quorumcall-from-start");
 const FROM_ADDRESS: HeaderName = HeaderName::from_static("quorumcall-from-address");
 
-/// The header of the answer to a caller whose certificate no longer counts, with the incarnation of
-/// the answering disk. After a recovery, the same node is in another cluster, so its statements
-/// about members no longer count.
+/// Response header sent to a caller whose certificate is no longer accepted.
+///
+/// The value is the responder's incarnation. After a recovery the same node belongs to a different
+/// cluster, and its statements about membership must be ignored.
 pub const DISMISSED: &str = "quorumcall-dismissed";
 
-/// A further header, present if the answering node keeps the authority's key, so that a removed
+/// Additional response header, present if the responder holds the CA key, so that the removed
 /// node's copy is not needed.
 pub const AUTHORITY_KEPT: &str = "quorumcall-authority-kept";
 
 pub type Headers = Vec<(HeaderName, HeaderValue)>;
 
-/// The headers of calls to a member.
+/// Returns the headers for calls to member `to`.
 pub(super) fn headers(directory: &Directory, to: &Member) -> Headers {
     let Directory { own, process, .. } = directory;
     let mut headers = vec![
@@ -48,23 +49,23 @@ pub(super) fn headers(directory: &Directory, to: &Member) -> Headers {
     ];
     if let Some(Process { start, address }) = &**process {
         headers.push((FROM_START, HeaderValue::from(*start)));
-        // An address with other characters than headers may have is not told.
+        // Omit an address that is not a valid header value.
         headers.extend(HeaderValue::from_str(address).ok().map(|address| (FROM_ADDRESS, address)));
     }
     headers
 }
 
-/// The number of the caller's start. None: an earlier release.
+/// Returns the caller's boot number, or `None` if it runs an older release.
 fn start_of(metadata: &MetadataMap) -> Option<u64> {
     metadata.get(FROM_START.as_str())?.to_str().ok()?.parse().ok()
 }
 
 fn hex(number: u128) -> HeaderValue {
-    // Hexadecimal digits are valid in a header.
+    // Hex digits are always a valid header value.
     HeaderValue::from_str(&format!("{number:032x}")).unwrap_or(HeaderValue::from_static(""))
 }
 
-/// The members that a node knows, updated from Raft's membership. Clones share it.
+/// The members known to this node, kept in sync with the Raft membership. Clones share state.
 #[derive(Clone, Debug)]
 pub struct Directory {
     own: Arc<DiskIdentity>,
@@ -74,27 +75,27 @@ pub struct Directory {
     stranger: Arc<Notify>,
 }
 
-/// The process that calls in this node's name.
+/// Identifies this node's current process to its peers.
 #[derive(Debug)]
 struct Process {
-    /// The number of its start.
+    /// The boot number.
     start: u64,
-    /// Its address, as its configuration says.
+    /// The configured address.
     address: String,
 }
 
-/// The members that a node knows.
+/// The known members, by source.
 #[derive(Debug)]
 struct Known {
-    /// From Raft's membership.
+    /// Members in the Raft membership.
     members: BTreeMap<NodeId, Member>,
-    /// Members that another member named, until Raft's membership has them. This node's log may be
-    /// behind, and may not know the leader.
+    /// Members learnt from a peer and not yet in the local Raft membership. This node's log may be
+    /// too stale to include the leader.
     introduced: BTreeMap<NodeId, Member>,
 }
 
 impl Directory {
-    /// Begins with the founders, or with the members that this node learned of when it joined.
+    /// Creates a directory from the bootstrap members, or from those learnt when joining.
     pub fn new(own: DiskIdentity, members: BTreeMap<NodeId, Member>) -> Self {
         let known = Known { members, introduced: BTreeMap::new() };
         Self {
@@ -106,28 +107,28 @@ impl Directory {
         }
     }
 
-    /// Tells others the number of this start and this node's own address, so that they notice a disk that
-    /// runs twice.
+    /// Sets the boot number and address that are sent to peers, so that they can detect a cloned
+    /// disk.
     pub fn started(self, start: u64, address: String) -> Self {
         Self { process: Arc::new(Some(Process { start, address })), ..self }
     }
 
-    /// The number of this start. 0: it has none.
+    /// Returns the boot number, or 0 if none is set.
     pub fn start(&self) -> u64 {
         self.process.as_ref().as_ref().map_or(0, |process| process.start)
     }
 
-    /// This node's address by its own configuration. None: it has not started.
+    /// Returns this node's configured address, or `None` before `started` is called.
     pub fn own_address(&self) -> Option<&str> {
         self.process.as_ref().as_ref().map(|process| process.address.as_str())
     }
 
-    /// The members whose disk runs twice.
+    /// Returns the cloned-disk detector.
     pub fn copies(&self) -> &Copies {
         &self.copies
     }
 
-    /// Notes a regular call of a member, after its check.
+    /// Records a periodic call from a member that has already been authorised.
     pub fn note_call(&self, node: NodeId, metadata: &MetadataMap) {
         let address = metadata.get(FROM_ADDRESS.as_str()).and_then(|address| address.to_str().ok());
         if let (Some(start), Some(address)) = (start_of(metadata), address) {
@@ -135,12 +136,12 @@ impl Directory {
         }
     }
 
-    /// Refuses a call of Raft from the copy of a disk that runs twice: the process that is not at the
-    /// member's address. Otherwise both could vote and lead.
+    /// Rejects a Raft call from a clone of a member's disk, that is, from the process that is not
+    /// at the member's registered address. Otherwise both processes could vote and lead.
     ///
     /// # Errors
     ///
-    /// `PermissionDenied`, with the reason.
+    /// Returns `PermissionDenied` if the caller is the clone.
     pub fn check_home(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
         if start_of(metadata).is_some_and(|start| self.copies.is_stray(node, start)) {
             return Err(Status::permission_denied(format!(
@@ -151,13 +152,13 @@ impl Directory {
         Ok(())
     }
 
-    /// This node's own disk identity.
+    /// Returns this node's disk identity.
     pub fn own(&self) -> &DiskIdentity {
         &self.own
     }
 
-    /// Replaces all members by those of Raft's membership. A membership without this node is from
-    /// before it joined, so the node keeps the members that it knew.
+    /// Replaces the members with the Raft membership. A membership without this node predates its
+    /// join, so previously known members are kept in that case.
     pub fn replace(&self, members: BTreeMap<NodeId, Member>) {
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
         if known.members == members {
@@ -166,14 +167,14 @@ impl Directory {
         let before = std::mem::replace(&mut known.members, members);
         let Known { members, introduced } = &mut *known;
         match members.contains_key(&self.own.node) {
-            // Missing members may have left; newer ones are introduced again.
+            // Absent members may have left. Newer ones will be rediscovered.
             true => introduced.clear(),
             false => introduced.extend(before),
         }
         introduced.retain(|node, _| !members.contains_key(node));
     }
 
-    /// Adds the members that another member named.
+    /// Adds members learnt from a peer.
     pub fn introduce(&self, members: BTreeMap<NodeId, Member>) {
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
         let Known { members: own, introduced } = &mut *known;
@@ -191,7 +192,7 @@ impl Directory {
         known.members.get(&node).or_else(|| known.introduced.get(&node)).cloned()
     }
 
-    /// All members, by number.
+    /// Returns all members, sorted by node id.
     pub fn all(&self) -> Vec<(NodeId, Member)> {
         let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
         let all = known.members.iter().chain(&known.introduced);
@@ -200,19 +201,19 @@ impl Directory {
         all
     }
 
-    /// All members but this node.
+    /// Returns all members except this node.
     pub fn others(&self) -> Vec<(NodeId, Member)> {
         let mut all = self.all();
         all.retain(|(node, _)| *node != self.own.node);
         all
     }
 
-    /// Checks that a call comes from a member's present disk and is meant for this one. Returns the
-    /// node.
+    /// Verifies that a call comes from a member's current disk and is addressed to this disk.
+    /// Returns the caller's node id.
     ///
     /// # Errors
     ///
-    /// `Unauthenticated` or `PermissionDenied`, with the reason.
+    /// Returns `Unauthenticated` or `PermissionDenied`, with the reason.
     pub fn check_peer(
         &self,
         caller: Option<&Caller>,
@@ -293,13 +294,13 @@ mod tests {
     }
 
     #[test]
-    fn a_member_may_call() {
+    fn member_call_is_accepted() {
         let two = directory(2).get(2).unwrap();
         assert_eq!(call(directory(1).own(), &two, "node-1").unwrap(), 1);
     }
 
     #[test]
-    fn a_wiped_or_swapped_disk_may_not() {
+    fn wiped_or_swapped_disk_is_rejected() {
         let two = directory(2).get(2).unwrap();
         let wiped = DiskIdentity { incarnation: 55, ..directory(1).own().clone() };
         let error = call(&wiped, &two, "node-1").unwrap_err();
@@ -310,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_introduced_is_known_until_the_membership_says_more() {
+    fn introduced_member_is_known_until_membership_supersedes_it() {
         let directory = directory(2);
         let member = |n: u64| Member {
             address: format!("node-{n}:7101"),
@@ -324,7 +325,7 @@ mod tests {
             directory.all().into_iter().map(|(node, _)| node).collect::<Vec<_>>()
         };
         assert_eq!(numbers(&directory), [1, 2, 3, 5]);
-        // A membership from before this node joined: no member is removed.
+        // A membership that predates this node's join removes no members.
         directory.replace([(1, member(1))].into());
         assert_eq!(numbers(&directory), [1, 2, 3, 5]);
         directory.replace([(1, member(1)), (2, member(2)), (5, member(5))].into());
@@ -334,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn strangers_may_not() {
+    fn non_members_are_rejected() {
         let two = directory(2).get(2).unwrap();
         let directory_1 = directory(1);
         let own = directory_1.own();

@@ -1,10 +1,10 @@
-//! The client side of calls between nodes: Raft, records, clocks.
+//! Client side of the peer API: Raft, records and clocks.
 //!
-//! Each peer has three connections, so that urgent messages do not wait behind large ones: one for
-//! log entries, one for votes, heartbeats and questions, one for snapshots and records. Log entries
-//! are pipelined: openraft hands over a stream of requests and takes answers in order, and both run
-//! through one bidirectional call until it breaks. The three connections share the line, so large
-//! transfers go at the [`Pace`] at which heartbeats still get through.
+//! Each peer has three connections, so that urgent messages do not queue behind large ones: one for
+//! log entries, one for votes, heartbeats and probes, and one for snapshots and records. Log
+//! entries are pipelined: openraft supplies a stream of requests and consumes the responses in
+//! order, over a single bidirectional call that lasts until it fails. The connections share one
+//! link, so bulk transfers are throttled by [`Pace`] to let heartbeats through.
 
 mod acknowledged;
 mod commits;

@@ -1,4 +1,4 @@
-//! Raft's network: connections to peers, and Raft's calls over them.
+//! The Raft network layer: peer connections and the Raft RPCs sent over them.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -43,19 +43,18 @@ use crate::rpc::{Channel, ClientTls, Dial, Timer};
 use crate::seams::Connector;
 use crate::storage::{Snapshot, StorageError};
 
-/// The largest message between nodes, in bytes. Requests are cut at 1 MiB of entries; one entry may
-/// be larger.
+/// Maximum peer message size in bytes. Requests are split at 1 MiB of entries, but a single entry
+/// may be larger.
 const MESSAGE_BYTES_MAX: usize = 32 << 20;
-/// The pause after a stream of log entries could not be opened. openraft only waits inside its
-/// stream, which is not read when the call fails, so without this it would try again hundreds of
-/// times a second.
+/// Delay after failing to open an append stream. openraft backs off only inside its request stream,
+/// which is not polled if the call fails, so it would otherwise retry hundreds of times a second.
 const APPEND_BACK_OFF: Duration = Duration::from_millis(50);
 
-/// The least keep-alive time for snapshots and records, which counts twice. They come in large
-/// pieces over slow lines, and are not urgent.
+/// Minimum keep-alive for the bulk connection, applied both before and after the ping. Snapshots
+/// and records are not urgent, and travel in large chunks over possibly slow links.
 const BULK_KEEP_ALIVE: Duration = Duration::from_secs(5);
 
-/// The connections to all peers. Clones share them.
+/// The connections to all peers. Clones share state.
 pub struct Peers<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -76,27 +75,27 @@ struct Shared<RT: AsyncRuntime> {
     channels: Mutex<BTreeMap<NodeId, (Member, Channels<RT>)>>,
 }
 
-/// Timeouts of connections to peers.
+/// Timeouts for peer connections.
 #[derive(Clone, Copy, Debug)]
 pub struct Patience {
-    /// For the connection itself.
+    /// Timeout for establishing a connection.
     pub connect: Duration,
-    /// For a sign of life on a silent connection. It counts twice: before the ping and after it.
+    /// Idle time before a keep-alive ping, and also the timeout for its response.
     pub keep_alive: Duration,
-    /// The interval between two heartbeats. Transfers that are not urgent leave room for them.
+    /// The heartbeat interval. Background transfers are throttled to leave room for heartbeats.
     pub heartbeat: Duration,
 }
 
 struct Channels<RT: AsyncRuntime> {
     log: Channel<RT>,
-    /// For votes, heartbeats and questions, which are small.
+    /// For small messages: votes, heartbeats and probes.
     urgent: Channel<RT>,
     bulk: Channel<RT>,
-    /// The pace of old entries, snapshots and records.
+    /// Throttles catch-up entries, snapshots and records.
     pace: Pace<RT>,
-    /// Knows the end of the peer's log from its vote.
+    /// Remembers the end of the peer's log from its vote response.
     search: Search,
-    /// Knows which answers are from before the peer's last start.
+    /// Detects responses that predate the peer's latest restart.
     starts: Starts,
     acknowledged: Acknowledged,
 }
@@ -116,7 +115,7 @@ impl<RT: AsyncRuntime> Clone for Channels<RT> {
 }
 
 impl<RT: AsyncRuntime> Peers<RT> {
-    /// Begins without connections. There are none while the fence is up.
+    /// Creates an empty connection pool. No connections exist while `fence` is raised.
     pub fn new(
         directory: Directory,
         connector: Arc<dyn Connector>,
@@ -141,7 +140,8 @@ impl<RT: AsyncRuntime> Peers<RT> {
         let dial = self.dial(node, member);
         let channel = |dial| Channel::behind(fence.clone(), dial, timer.clone());
         let keep_alive = patience.keep_alive.max(BULK_KEEP_ALIVE);
-        // A node that has moved has the same disk, which may have gone back meanwhile.
+        // A node that changed address still has the same disk, which may have been rolled back, so
+        // keep its history.
         let before =
             channels.get(&node).filter(|(known, _)| known.incarnation == member.incarnation);
         let before = before.map(|(_, known)| (known.starts.clone(), known.acknowledged.clone()));
@@ -159,7 +159,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
         fresh
     }
 
-    /// How to connect to a peer.
+    /// Returns the connection parameters for a peer.
     fn dial(&self, node: NodeId, member: &Member) -> Dial {
         let Shared { directory, connector, credentials, patience, .. } = &*self.shared;
         Dial {
@@ -176,17 +176,18 @@ impl<RT: AsyncRuntime> Peers<RT> {
         }
     }
 
-    /// A client for a question to a node at an address that may not be the one of the member. It has a connection of its own.
+    /// Returns a client with a dedicated connection, for probing a node at an address other than
+    /// its registered one.
     pub fn probe_at(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         let Shared { fence, timer, .. } = &*self.shared;
         grpc(Channel::behind(fence.clone(), self.dial(node, member), timer.clone()))
     }
 
-    /// Whether a connection to an address can be opened at all.
+    /// Checks that a connection to `address` can be opened.
     ///
     /// # Errors
     ///
-    /// The reason why not.
+    /// Returns the connection error, or `TimedOut`.
     pub async fn reach(&self, address: &str) -> io::Result<()> {
         let Shared { connector, patience, .. } = &*self.shared;
         match RT::timeout(patience.connect, connector.connect(address)).await {
@@ -201,29 +202,31 @@ impl<RT: AsyncRuntime> Peers<RT> {
         channels.retain(|node, _| self.shared.directory.get(*node).is_some());
     }
 
-    /// Keeps the connection for log entries and commands open, although only a leader sends
-    /// entries, and only leaders get commands. So no node has to dial after a change of the leader.
-    /// At a round trip of 80 ms that saves a quarter of a second of a failover, twice.
+    /// Keeps the connection for log entries and commands open, even though it is only used to or
+    /// from a leader.
+    ///
+    /// This avoids dialling after a leader change. At an 80 ms round trip, it saves 250 ms twice
+    /// per failover.
     pub fn keep_ready(&self, node: NodeId, member: &Member) {
         self.channels(node, member).log.connect_ahead();
     }
 
-    /// The client for short questions to a peer.
+    /// Returns a client for small, latency-sensitive requests to a peer.
     pub fn urgent(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         grpc(self.channels(node, member).urgent)
     }
 
-    /// The client for a peer's records.
+    /// Returns a client for bulk transfers from a peer.
     pub fn bulk(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         grpc(self.channels(node, member).bulk)
     }
 
-    /// The pace of transfers that are not urgent.
+    /// Returns the pacer for background transfers to a peer.
     pub fn pace(&self, node: NodeId, member: &Member) -> Pace<RT> {
         self.channels(node, member).pace
     }
 
-    /// Notes the answer to a probe: which start gave it, and a committed entry that the peer had.
+    /// Records a probe response: the peer's boot number, and a committed entry that it held.
     pub(super) fn note_probe(
         &self,
         node: NodeId,
@@ -236,20 +239,20 @@ impl<RT: AsyncRuntime> Peers<RT> {
         acknowledged.has_committed(had);
     }
 
-    /// The client for commands that are passed on to a peer. They share the connection of log
-    /// entries, as both come in large numbers.
+    /// Returns a client for forwarding commands to a peer. Commands share the log connection, since
+    /// both are high-volume.
     pub fn commands(&self, node: NodeId, member: &Member) -> CommandsClient<Channel<RT>> {
         let channel = self.channels(node, member).log;
         CommandsClient::with_origin(channel, origin()).max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
-    /// The client for questions about the island of a peer.
+    /// Returns a client for queries about a peer's island.
     pub fn islands(&self, node: NodeId, member: &Member) -> IslandsClient<Channel<RT>> {
         IslandsClient::with_origin(self.channels(node, member).urgent, origin())
     }
 }
 
-/// gRPC needs an origin in every call; the certificate identifies the peer.
+/// gRPC requires an origin, but the peer is identified by its certificate.
 fn origin() -> Uri {
     Uri::from_static("https://quorumcall")
 }
@@ -268,8 +271,10 @@ pub struct Network<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Network<RT> {
-    /// Uses these connections. `state` knows the former leaders with entries in the log.
-    /// Each append says whether `clock` has recorded a quorum within `lease`.
+    /// Creates a Raft network over `peers`.
+    ///
+    /// `state` identifies the former leaders that have entries in the log. Each append reports
+    /// whether `clock` has recorded a quorum within `lease`.
     pub fn new(peers: Peers<RT>, state: State, clock: LogClock<RT>, lease: Duration) -> Self {
         Self { peers, state, clock, lease }
     }
@@ -293,10 +298,10 @@ impl<RT: AsyncRuntime> RaftNetworkFactory<Types<RT>> for Network<RT> {
         self.client(node, member, Lane::Urgent)
     }
 
-    // Snapshots have their own connection, whichever client sends them.
+    // Snapshots always use the bulk connection, whichever client sends them.
 }
 
-/// The connection for a stream of appends.
+/// The connection that an append stream uses.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Lane {
     Log,
@@ -315,8 +320,8 @@ pub struct PeerClient<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> PeerClient<RT> {
-    /// Follows a peer that has moved: openraft keeps the client of a stream for as long as the peer is a member. Votes and
-    /// snapshots get a new one each time.
+    /// Switches to the peer's new address if it has moved. openraft keeps a stream's client for as
+    /// long as the peer is a member, whereas votes and snapshots get a new client each time.
     fn follow(&mut self) {
         let known = self.peers.shared.directory.get(self.node);
         let is_same = |known: &Member| known.incarnation == self.member.incarnation;
@@ -329,12 +334,13 @@ impl<RT: AsyncRuntime> PeerClient<RT> {
     }
 }
 
-/// A failed call. The peer may have received it or not, which makes no difference to Raft.
+/// Converts a failed call to a Raft error. Raft does not need to know whether the peer received the
+/// request.
 fn failed<RT: AsyncRuntime>(status: &tonic::Status) -> RPCError<Types<RT>> {
     RPCError::Network(NetworkError::from_string(status.message()))
 }
 
-/// The answer is from before the peer's last start, and may no longer be true.
+/// Returns the error for a response that predates the peer's latest restart and may be stale.
 fn started_again<RT: AsyncRuntime>() -> RPCError<Types<RT>> {
     RPCError::Network(NetworkError::from_string("the peer has started again"))
 }
@@ -352,7 +358,7 @@ fn unreadable(error: impl std::fmt::Display) -> tonic::Status {
     tonic::Status::unavailable(error.to_string())
 }
 
-/// Sends a snapshot, or its missing part if a connection broke before.
+/// Sends a snapshot, resuming an interrupted transfer if possible.
 async fn send_snapshot<RT: AsyncRuntime>(
     channels: Channels<RT>,
     vote: Vote,
@@ -385,7 +391,8 @@ type Appended<'s, RT> = BoxStream<'s, Result<StreamAppendResult<Types<RT>>, RPCE
 impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     type SnapshotData = Snapshot;
 
-    /// A single append is a stream with one request. openraft calls [`Self::stream_append`].
+    /// Sends a single append as a one-request stream. openraft itself calls
+    /// [`Self::stream_append`].
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<Types<RT>>,
@@ -416,7 +423,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     {
         Box::pin(async move {
             self.follow();
-            // openraft's stream must not be polled after its end.
+            // openraft's stream must not be polled after it ends.
             let mut input = input.fuse();
             let Some(first) = input.next().await else { return Ok(stream::empty().boxed()) };
             if self.stream == Lane::Log
@@ -562,8 +569,8 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     }
 }
 
-/// Splits requests into pieces at the pace of the line. Each piece is answered, which shows that
-/// the connection lives.
+/// Splits requests into pieces paced to the link. Each piece is acknowledged, which shows that the
+/// connection is alive.
 fn in_pieces<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Unpin,
     flight: Flight<RT>,
@@ -581,8 +588,8 @@ fn in_pieces<RT: AsyncRuntime>(
     })
 }
 
-/// A snapshot file in pieces. An unreadable piece ends the stream early, and the receiver, which knows
-/// the length, refuses the whole.
+/// Streams a snapshot file in chunks. A read error ends the stream early, and the receiver then
+/// rejects the snapshot as too short.
 fn snapshot_chunks<RT: AsyncRuntime>(
     vote: Vote,
     snapshot: Snapshot,

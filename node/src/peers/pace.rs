@@ -1,9 +1,10 @@
-//! The pace of transfers that are not urgent, so that heartbeats get through.
+//! Throttles background transfers so that heartbeats get through.
 //!
-//! A peer that is behind gets old entries, a snapshot and records. On a slow line they would fill
-//! the queue, and a heartbeat without an answer within its interval counts as lost: the leader
-//! would refuse writes. So the round trip of heartbeats limits the bytes in flight. This is
-//! congestion control by delay, as in LEDBAT (RFC 6817), with the slow start of TCP (RFC 5681).
+//! A lagging peer receives old entries, a snapshot and records. On a slow link these would fill the
+//! network queue. A heartbeat that is not acknowledged within its interval counts as lost, so the
+//! leader would start rejecting writes. The bytes in flight are therefore limited by the heartbeat
+//! round-trip time. This is delay-based congestion control as in LEDBAT (RFC 6817), with TCP slow
+//! start (RFC 5681).
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,18 +16,18 @@ use tokio::sync::Notify;
 
 use crate::raft::{Entry, Payload, Types};
 
-/// The least window, in bytes. Each peer has its own pace, and several that catch up may share a
-/// line: 2 Mbit/s need 33 ms for the windows of four, less than the heartbeat interval of any
+/// Minimum window in bytes. Each peer has its own window, and several lagging peers may share a
+/// link. At 2 Mbit/s, four windows take 33 ms, which is less than the heartbeat interval of any
 /// profile.
 const WINDOW_BYTES_MIN: usize = 2 << 10;
-/// The first window on an unknown line.
+/// Initial window for an unmeasured link.
 const WINDOW_BYTES_FIRST: usize = 16 << 10;
-/// The most that HTTP/2 lets through.
+/// Maximum window, as limited by HTTP/2.
 const WINDOW_BYTES_MAX: usize = 8 << 20;
-/// The largest message, in bytes.
+/// Maximum message size in bytes.
 const PIECE_BYTES_MAX: usize = 256 << 10;
 
-/// The pace towards one peer. Clones share it.
+/// The congestion window for one peer. Clones share state.
 pub struct Pace<RT: AsyncRuntime> {
     inner: Arc<Mutex<Inner<RT>>>,
     changed: Arc<Notify>,
@@ -36,12 +37,12 @@ pub struct Pace<RT: AsyncRuntime> {
 
 struct Inner<RT: AsyncRuntime> {
     window: usize,
-    /// The window grows slowly from here on.
+    /// The slow-start threshold.
     threshold: usize,
-    /// Whether a sender has waited since the last heartbeat. A window that is not full tells
-    /// nothing about the line.
+    /// Whether a sender has been throttled since the last heartbeat. An underused window says
+    /// nothing about the link's capacity.
     is_full: bool,
-    /// The time of the window's last reduction.
+    /// When the window was last reduced.
     narrowed: Option<RT::Instant>,
 }
 
@@ -53,7 +54,7 @@ impl<RT: AsyncRuntime> Clone for Pace<RT> {
 }
 
 impl<RT: AsyncRuntime> Pace<RT> {
-    /// `interval`: between two heartbeats to the peer.
+    /// Creates a pacer for a peer with the given heartbeat interval.
     pub fn new(interval: Duration) -> Self {
         let (window, threshold) = (WINDOW_BYTES_FIRST, WINDOW_BYTES_MAX);
         let inner = Inner { window, threshold, is_full: false, narrowed: None };
@@ -64,7 +65,8 @@ impl<RT: AsyncRuntime> Pace<RT> {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Starts the measurement of a short question. The caller drops the result if no answer comes.
+    /// Starts timing a small request. Dropping the result without calling `answered` counts as a
+    /// loss.
     pub fn ask(&self) -> Asked<RT> {
         Asked { pace: self.clone(), at: RT::Instant::now(), is_answered: false }
     }
@@ -72,7 +74,7 @@ impl<RT: AsyncRuntime> Pace<RT> {
     fn heard(&self, asked: RT::Instant, is_answered: bool) {
         let took = RT::Instant::now().saturating_duration_since(asked);
         let mut inner = self.inner();
-        // Questions from before the window's reduction tell nothing about the smaller window.
+        // Requests sent before the last reduction say nothing about the smaller window.
         let is_old = inner.narrowed.is_some_and(|narrowed| asked < narrowed);
         if is_old || !std::mem::take(&mut inner.is_full) {
             return;
@@ -89,13 +91,13 @@ impl<RT: AsyncRuntime> Pace<RT> {
         self.changed.notify_waiters();
     }
 
-    /// The approximate size of the next message, in bytes.
+    /// Returns the target size of the next message, in bytes.
     pub fn piece_bytes(&self) -> usize {
         (self.inner().window / 2).min(PIECE_BYTES_MAX)
     }
 
-    /// Waits before a message without an acknowledgement of its own, so that one window goes out
-    /// per heartbeat interval.
+    /// Delays a message that has no acknowledgement of its own, so that one window is sent per
+    /// heartbeat interval.
     pub async fn pass(&self, bytes: usize) {
         let window = {
             let mut inner = self.inner();
@@ -106,7 +108,7 @@ impl<RT: AsyncRuntime> Pace<RT> {
     }
 }
 
-/// A short question without an answer yet.
+/// A timed request that is awaiting its response.
 pub struct Asked<RT: AsyncRuntime> {
     pace: Pace<RT>,
     at: RT::Instant,
@@ -114,7 +116,7 @@ pub struct Asked<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Asked<RT> {
-    /// Notes the answer.
+    /// Records that the response has arrived.
     pub fn answered(mut self) {
         self.is_answered = true;
     }
@@ -126,10 +128,10 @@ impl<RT: AsyncRuntime> Drop for Asked<RT> {
     }
 }
 
-/// The requests in flight on one stream of appends. Clones share them.
+/// The requests in flight on one append stream. Clones share state.
 pub(super) struct Flight<RT: AsyncRuntime> {
     pace: Pace<RT>,
-    /// The bytes of each unanswered request.
+    /// Size of each unacknowledged request, in bytes.
     requests: Arc<Mutex<VecDeque<usize>>>,
 }
 
@@ -148,14 +150,14 @@ impl<RT: AsyncRuntime> Flight<RT> {
         self.requests.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes the next answer. Answers come one by one, in order.
+    /// Records the next response. Each request gets one response, in order.
     pub fn answered(&self) {
         self.requests().pop_front();
         self.pace.changed.notify_waiters();
     }
 
-    /// Waits until the first part of a request may go, and returns it with the rest. Entries that
-    /// are not committed go at once, as clients wait for them.
+    /// Waits until the first piece of `request` may be sent, and returns it with the remainder.
+    /// Uncommitted entries are never delayed, because clients are waiting for them.
     pub async fn depart(
         &self,
         mut request: AppendEntriesRequest<Types<RT>>,
@@ -200,7 +202,7 @@ impl<RT: AsyncRuntime> Flight<RT> {
     }
 }
 
-/// The approximate size of an entry on the line.
+/// Returns the approximate wire size of an entry.
 pub(super) fn entry_bytes(entry: &Entry) -> usize {
     const AROUND: usize = 32;
     AROUND
@@ -217,8 +219,8 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn four_peers_that_catch_up_over_a_slow_line_leave_room_for_heartbeats() {
-        // The fastest profile's heartbeats, without any answer.
+    async fn four_lagging_peers_leave_room_for_heartbeats() {
+        // The fastest profile's heartbeat interval, with every heartbeat lost.
         let interval = Duration::from_millis(40);
         let pace = Pace::<TokioRuntime>::new(interval);
         for _ in 0..20 {

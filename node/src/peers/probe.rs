@@ -1,5 +1,5 @@
-//! Probes, which ask peers for their clocks, log positions, state hashes, software versions and
-//! lines.
+//! Probes that query peers for their clocks, log positions, state hashes, software versions and
+//! links.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -25,44 +25,45 @@ use crate::seams::WallClock;
 
 pub(super) const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// The last answer of a peer.
+/// Measurements from a peer's latest probe response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// The peer's wall clock minus this node's, in ms, in the middle of the round trip.
+    /// The peer's wall clock minus this node's, in ms, at the midpoint of the round trip.
     pub clock_offset_ms: i64,
     pub round_trip: Duration,
-    /// The last index that the peer applied.
+    /// The peer's last applied index.
     pub applied: u64,
-    /// Entries that this node had applied at its question, but the peer not at its answer.
+    /// Number of entries that this node had applied when it sent the probe, but the peer had not
+    /// when it responded.
     pub behind: u64,
-    /// Whether the peer keeps the key of the cluster's authority.
+    /// Whether the peer holds the cluster's CA key.
     pub keeps_authority: bool,
     pub vitals: Vitals,
 }
 
-/// How far a node has merged its islands into the cluster.
+/// A node's progress in merging its islands into the cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MergeStatus {
-    /// The log time before which the node has no records left to merge. None: unknown.
+    /// The log time before which the node has no records left to merge, or `None` if unknown.
     pub until: Option<LogTime>,
     /// Whether the node holds an island that is not completely merged.
     pub has_island: bool,
 }
 
-/// The longest version text that is kept, in bytes.
+/// Maximum stored length of a version string, in bytes.
 const PROGRAM_BYTES_MAX: usize = 64;
 
-/// The software of a node.
+/// The software that a node runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Program {
-    /// The latest version of the rules that it supports.
+    /// The highest supported feature level.
     pub rules: u32,
-    /// The software's own version. Empty: unknown.
+    /// The release version. Empty if unknown.
     pub version: String,
 }
 
 impl Program {
-    /// This software, if it supports the rules up to this version.
+    /// Describes this binary, with `rules` as its highest feature level.
     pub fn own(rules: u32) -> Self {
         Self { rules, version: env!("CARGO_PKG_VERSION").to_owned() }
     }
@@ -70,63 +71,64 @@ impl Program {
     fn of(answer: &ProbeResponse) -> Self {
         let is_proper = |c: &char| c.is_ascii_graphic();
         let version = answer.program.chars().filter(is_proper).take(PROGRAM_BYTES_MAX).collect();
-        // Software that does not tell supports only version 1.
+        // A release that reports no feature level supports only level 1.
         Self { rules: answer.rules.unwrap_or(1), version }
     }
 }
 
-/// Returns the time since an event.
+/// A function that returns the time elapsed since an event.
 pub(super) type Age = Arc<dyn Fn() -> Duration + Send + Sync>;
 
 pub(super) fn age_of<RT: AsyncRuntime>(event: RT::Instant) -> Age {
     Arc::new(move || RT::Instant::now().saturating_duration_since(event))
 }
 
-/// The last answer of a peer.
+/// A peer's latest probe response.
 #[derive(Clone)]
 struct Heard {
     reading: Reading,
     program: Program,
-    /// Log ranges whose records cannot be had from it.
+    /// Log ranges whose records the peer cannot supply.
     lacking: Vec<RangeInclusive<u64>>,
     merge: MergeStatus,
     age: Age,
 }
 
-/// The entries that a member had.
+/// The entries that a member is known to have held.
 #[derive(Clone, Copy, Debug, Default)]
 struct Had {
-    /// The last one that it had applied one answer ago, a second or longer. A committed entry may be applied
-    /// before this member's own disk has it.
+    /// The last applied entry as of the previous response, at least a second ago. The lag is needed
+    /// because a committed entry may be applied before it reaches the member's own disk.
     durable: Option<LogId>,
-    /// The last one that it had applied at its last answer.
+    /// The last applied entry as of the latest response.
     applied: Option<LogId>,
 }
 
-/// The last readings of all peers that answered. Clones share them.
+/// The latest probe results for all peers. Clones share state.
 #[derive(Clone, Default)]
 pub struct Neighbours {
     readings: Arc<Mutex<BTreeMap<NodeId, Reading>>>,
-    /// The last answer of each member, and its time.
+    /// Each member's latest response, with its age.
     heard: Arc<Mutex<BTreeMap<NodeId, Heard>>>,
-    /// Kept when a peer fails to answer once, as a comparison needs every vote.
+    /// Retained across a missed probe, because the hash comparison needs every vote.
     checkpoints: Arc<Mutex<BTreeMap<NodeId, (u64, u128)>>>,
-    /// The entries that each member had, for one whose disk goes back.
+    /// The entries that each member has held, for disk rollback detection.
     had: Arc<Mutex<BTreeMap<NodeId, Had>>>,
-    /// Where this node's own disk runs, if others say that it runs twice.
+    /// The addresses at which this node's disk is running, if peers report it as cloned.
     runs_at: Arc<Mutex<Vec<String>>>,
     lines: Lines,
     removed: Arc<AtomicBool>,
     authority_is_kept: Arc<AtomicBool>,
 }
 
-/// Whether a member with this incarnation says that this node was removed.
+/// Returns whether `status` is a removal notice from a member with this incarnation.
 fn is_dismissal(status: &tonic::Status, incarnation: u128) -> bool {
     let whose = status.metadata().get(DISMISSED).and_then(|whose| whose.to_str().ok());
     whose.and_then(|whose| u128::from_str_radix(whose, 16).ok()) == Some(incarnation)
 }
 
-/// A node whose wall clock is further than this from the median of all does not lead.
+/// Maximum deviation of a node's wall clock from the cluster median for the node to be eligible as
+/// leader.
 pub const CLOCK_ERROR_MAX_MS: i64 = 500;
 
 impl Neighbours {
@@ -134,65 +136,68 @@ impl Neighbours {
         self.readings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The last answer of each member, and the time since then.
+    /// Returns each member's latest reading and its age.
     pub fn heard(&self) -> BTreeMap<NodeId, (Reading, Duration)> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.iter().map(|(node, heard)| (*node, (heard.reading, (heard.age)()))).collect()
     }
 
-    /// The software of each member that ever answered, and the time since its last answer.
+    /// Returns the software of each member that has ever responded, with the age of its latest
+    /// response.
     pub fn programs(&self) -> BTreeMap<NodeId, (Program, Duration)> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         let program = |heard: &Heard| (heard.program.clone(), (heard.age)());
         heard.iter().map(|(node, heard)| (*node, program(heard))).collect()
     }
 
-    /// The log ranges whose records cannot be had from each member, by its last answer.
+    /// Returns the log ranges whose records each member cannot supply, as last reported.
     pub fn lacking_records(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.iter().map(|(node, heard)| (*node, heard.lacking.clone())).collect()
     }
 
-    /// The merge status in a member's last answer, the index that it had applied, and the age of that answer.
+    /// Returns the merge status and applied index from a member's latest response, and the age of
+    /// that response.
     pub fn merge_status(&self, node: NodeId) -> Option<(MergeStatus, u64, Duration)> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.get(&node).map(|heard| (heard.merge, heard.reading.applied, (heard.age)()))
     }
 
-    /// The software of a member, by its last answer.
+    /// Returns a member's software, as last reported.
     pub fn program(&self, node: NodeId) -> Option<Program> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.get(&node).map(|heard| heard.program.clone())
     }
 
-    /// The lines from this node to its peers.
+    /// Returns the links from this node to its peers.
     pub fn lines(&self) -> LinesFrom {
         self.lines.own()
     }
 
-    /// The lines of each peer that answers, and the time since it reported them.
+    /// Returns the links of each reachable peer, with the age of its report.
     pub fn lines_of_peers(&self) -> BTreeMap<NodeId, (LinesFrom, Duration)> {
         self.lines.reported()
     }
 
-    /// Notes a question of a peer.
+    /// Records a probe received from a peer.
     pub(crate) fn called<RT: AsyncRuntime>(&self, node: NodeId) {
         self.lines.called(node, age_of::<RT>(RT::Instant::now()));
     }
 
-    /// The nodes that call others and do not answer at their addresses: behind NAT, a firewall, or moved. Of this node, `own`,
-    /// its peers say so.
+    /// Returns the nodes that make outbound calls but are unreachable at their registered
+    /// addresses, for example because of NAT, a firewall or an address change. This node, `own`, is
+    /// included based on its peers' reports.
     pub fn unreached(&self, own: NodeId) -> BTreeSet<NodeId> {
         self.lines.unreached(own)
     }
 
-    /// Asks the peers for their lines every second for some seconds, as somebody watches.
+    /// Requests peers' link states every second for the next few seconds, on behalf of a watcher.
     pub fn watch_lines(&self) {
         self.lines.watch();
     }
 
-    /// Asks all peers at once, keeps connections to them ready, and stores their answers.
-    /// `applied`: the last index that this node applied.
+    /// Probes all peers concurrently, keeps their connections warm and stores the responses.
+    /// `applied` is this node's last applied index.
     pub(crate) async fn ask<RT: AsyncRuntime>(
         &self,
         peers: &Peers<RT>,
@@ -278,7 +283,7 @@ impl Neighbours {
         self.had.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes the last entry that a peer has applied.
+    /// Records a peer's last applied entry.
     fn note_applied(&self, node: NodeId, applied: Option<stored::LogId>) {
         let mut had = self.had();
         let Had { durable, applied: before } = had.entry(node).or_default();
@@ -286,36 +291,36 @@ impl Neighbours {
         *before = applied.map(log_id_from_stored);
     }
 
-    /// Where this node's own disk runs, if others hear it twice.
+    /// Returns the addresses at which this node's disk is running, if peers report it as cloned.
     pub(crate) fn own_disk_runs_at(&self) -> Option<[String; 2]> {
         let at = self.runs_at.lock().unwrap_or_else(PoisonError::into_inner);
         at.clone().try_into().ok()
     }
 
-    /// The last entry that a peer's disk is known to have had.
+    /// Returns the last entry known to have been durable on a peer's disk.
     pub(crate) fn has_had(&self, node: NodeId) -> Option<LogId> {
         self.had().get(&node)?.durable
     }
 
-    /// Whether a peer has said that this node was removed. Certificates identify peers, so only
-    /// members can say it.
+    /// Returns whether a peer has reported that this node was removed. Peers are authenticated by
+    /// certificate, so only members can report this.
     pub fn say_removed(&self) -> bool {
         self.removed.load(Ordering::Relaxed)
     }
 
-    /// Whether another node keeps the authority's key, as far as a removed node knows.
+    /// Returns whether another node holds the CA key, as far as a removed node can tell.
     pub fn say_authority_is_kept(&self) -> bool {
         self.authority_is_kept.load(Ordering::Relaxed)
             || self.heard().values().any(|(reading, _)| reading.keeps_authority)
     }
 
-    /// The last checkpoint of each peer: its index and the state hash there.
+    /// Returns each peer's latest checkpoint as a log index and state hash.
     pub fn checkpoints(&self) -> BTreeMap<NodeId, (u64, u128)> {
         self.checkpoints.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Whether a majority of the voters has about the same wall time as this node, `own`. Learners
-    /// do not count, so that wrong or absent ones cannot affect the result.
+    /// Returns whether a quorum of `voters` has roughly the same wall time as this node, `own`.
+    /// Learners are ignored, so that skewed or absent learners cannot affect the result.
     pub fn majority_agrees(&self, own: NodeId, voters: &[NodeId]) -> bool {
         let readings = self.readings();
         let is_near = |reading: &Reading| reading.clock_offset_ms.abs() <= CLOCK_ERROR_MAX_MS;
@@ -323,9 +328,9 @@ impl Neighbours {
         voters.iter().filter(agrees).count() > voters.len() / 2
     }
 
-    /// The readings of the peers with right clocks.
+    /// Returns the readings of peers whose clocks are within tolerance.
     pub fn with_right_clocks(&self) -> BTreeMap<NodeId, Reading> {
-        // The offsets are relative to this node's clock, which may be the wrong one.
+        // Offsets are relative to this node's clock, which may itself be skewed.
         let median = self.clock_error_ms().map_or(0, |error| -error);
         let mut readings = self.readings();
         readings.retain(|_, reading| {
@@ -334,14 +339,17 @@ impl Neighbours {
         readings
     }
 
-    /// Of these nodes, the one with a right clock that has applied the most.
+    /// Returns the node in `among` with the highest applied index whose clock is within tolerance.
     pub fn furthest(&self, among: &[NodeId]) -> Option<NodeId> {
         let fit = self.with_right_clocks().into_iter().filter(|(node, _)| among.contains(node));
         fit.max_by_key(|(_, reading)| reading.applied).map(|(node, _)| node)
     }
 
-    /// The distance of this node's wall clock from the median of all, including its own, in ms.
-    /// None: fewer than two peers answered, so it is unknown whose clock is wrong.
+    /// Returns the offset of this node's wall clock from the median of all nodes, including itself,
+    /// in ms.
+    ///
+    /// Returns `None` if fewer than two peers responded, since the skewed clock cannot then be
+    /// identified.
     pub fn clock_error_ms(&self) -> Option<i64> {
         let readings = self.readings();
         if readings.len() < 2 {
@@ -396,14 +404,14 @@ mod tests {
     }
 
     #[test]
-    fn the_clock_that_differs_from_the_others_is_wrong() {
+    fn outlier_clock_is_reported_as_skewed() {
         assert_eq!(neighbours(&[900, 910]).clock_error_ms(), Some(-900));
         assert_eq!(neighbours(&[-3, 900]).clock_error_ms(), Some(0));
         assert_eq!(neighbours(&[900]).clock_error_ms(), None, "nobody can tell who is wrong");
     }
 
     #[test]
-    fn the_lead_is_not_given_to_a_clock_that_is_wrong() {
+    fn leadership_is_not_given_to_skewed_clock() {
         assert_eq!(neighbours(&[-900, -901]).furthest(&[2, 3]), Some(3));
         assert_eq!(neighbours(&[0, 900]).furthest(&[2, 3]), Some(2));
         assert_eq!(neighbours(&[0, 0]).furthest(&[2]), Some(2));
@@ -411,8 +419,8 @@ mod tests {
     }
 
     #[test]
-    fn voters_decide_whose_clock_is_right_and_learners_do_not() {
-        // Node 1 asks; 2 and 3 have its time, 4 to 6 have another.
+    fn only_voters_count_for_clock_agreement() {
+        // Node 1 probes. Nodes 2 and 3 agree with its clock, and nodes 4 to 6 do not.
         let neighbours = neighbours(&[0, -20, 900, 900, 900]);
         assert!(neighbours.majority_agrees(1, &[1, 2, 3]), "three learners are wrong");
         assert!(!neighbours.majority_agrees(1, &[1, 4, 5]), "two learners are right");
@@ -424,14 +432,14 @@ mod tests {
     }
 
     #[test]
-    fn half_of_the_round_trip_is_taken_off() {
+    fn clock_offset_compensates_for_half_round_trip() {
         let answer = ProbeResponse { wall_ms: 1_050, ..ProbeResponse::default() };
         let reading = reading(&answer, 1_000, Duration::from_millis(80), 0);
         assert_eq!(reading.clock_offset_ms, 10);
     }
 
     #[test]
-    fn a_peer_is_behind_by_what_it_lacks_of_what_was_applied_when_it_was_asked() {
+    fn peer_lag_is_relative_to_index_at_probe_time() {
         let behind = |applied| {
             let answer = ProbeResponse { applied, ..ProbeResponse::default() };
             reading(&answer, 0, Duration::ZERO, 100).behind
@@ -440,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_disk_is_not_one_that_nothing_is_said_of() {
+    fn full_disk_differs_from_unreported_disk() {
         let vitals = |disk_free, disk_size| {
             let answer = ProbeResponse { disk_free, disk_size, ..ProbeResponse::default() };
             reading(&answer, 0, Duration::ZERO, 0).vitals.disk
@@ -450,7 +458,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_does_not_say_what_it_knows_knows_the_first_rules() {
+    fn missing_feature_level_defaults_to_one() {
         let silent = Program { rules: 1, version: String::new() };
         assert_eq!(Program::of(&ProbeResponse::default()), silent);
         let program = format!("1.2.3\u{1b}[2J {}", "x".repeat(100));
@@ -460,13 +468,13 @@ mod tests {
     }
 
     #[test]
-    fn only_the_disk_that_is_meant_says_who_is_dismissed() {
+    fn removal_notice_requires_matching_incarnation() {
         let mut status = tonic::Status::permission_denied("node 2 was removed");
         assert!(!is_dismissal(&status, 0xfeed));
         let whose = tonic::metadata::MetadataValue::try_from(format!("{:032x}", 0xfeed)).unwrap();
         status.metadata_mut().insert(DISMISSED, whose);
         assert!(is_dismissal(&status, 0xfeed));
-        // The same node after a recovery without this one belongs to another cluster.
+        // After a recovery that excluded this node, the same peer belongs to a different cluster.
         assert!(!is_dismissal(&status, 0xbeef));
     }
 }

@@ -1,18 +1,18 @@
 //! Log matching without round trips: finds the last entry that a follower's log shares with a new
 //! leader's.
 //!
-//! openraft searches by halving, with a round trip for each step: sixteen in a log of a million
-//! entries, with no commits meanwhile. But a voter names its log's end with its vote. The leader
-//! derives the answers from that, and sends only entries.
+//! openraft uses a binary search with one round trip per step. For a log of a million entries that
+//! is sixteen round trips, during which nothing commits. However, a vote response includes the end
+//! of the voter's log. The leader answers the search locally from that, and sends only entries.
 //!
-//! Does the voter have an entry of this log, if its own ends with `end`?
+//! If the voter's log ends at `end`, it has a given entry of the leader's log as follows:
 //!
-//! | the entry | | because |
+//! | entry | present | reason |
 //! |---|---|---|
-//! | behind `end`, or of a later leader | no | logs are in the order of leaders |
-//! | of the leader who wrote `end` | yes | a leader writes one log, and the voter has it up to `end` |
-//! | of an earlier leader, and this log has something of the one who wrote `end`, too | yes | both have that leader's log up to there |
-//! | of an earlier leader otherwise | perhaps | the voter is asked |
+//! | after `end`, or from a later leader | no | logs are ordered by leader |
+//! | from the leader that wrote `end` | yes | a leader writes one log, and the voter has it up to `end` |
+//! | from an earlier leader, and this log also has entries from the leader that wrote `end` | yes | both logs share that leader's prefix |
+//! | from an earlier leader otherwise | unknown | the voter must be queried |
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -23,27 +23,26 @@ use openraft_rt::AsyncRuntime;
 
 use crate::raft::{LeaderId, LogId, Types};
 
-/// The end of a voter's log, from its vote. It counts until a leader sends entries to the voter.
-/// Clones share it.
+/// The end of a voter's log, as reported in its vote response. Valid until a leader sends entries
+/// to the voter. Clones share state.
 #[derive(Clone, Default)]
 pub(super) struct Search(Arc<Mutex<Inner>>);
 
 #[derive(Default)]
 struct Inner {
     voter: Option<Voter>,
-    /// The last leader that sent entries to the voter. The voter's earlier statements may be out of
-    /// date since.
+    /// The last leader that sent entries to the voter, which invalidates earlier vote responses.
     sent_by: Option<LeaderId>,
 }
 
 struct Voter {
-    /// The leader that asked for its vote.
+    /// The leader that requested the vote.
     leader: LeaderId,
-    /// Its last entry.
+    /// The voter's last entry.
     end: Option<LogId>,
-    /// Whether this log has entries of the leader that wrote `end`.
+    /// Whether the local log has entries from the leader that wrote `end`.
     is_shared: bool,
-    /// The last entry that openraft knows the voter to have.
+    /// The last entry reported to openraft as present on the voter.
     told: Option<LogId>,
 }
 
@@ -52,17 +51,19 @@ impl Search {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes a request for a vote.
+    /// Records a vote request.
     pub(super) fn begin(&self, leader: LeaderId) {
         let mut inner = self.inner();
-        // The request may come after the election is decided and entries are on their way.
+        // The request may be sent after the election is decided and entries are in flight.
         if inner.sent_by < Some(leader) {
             inner.voter = Some(Voter { leader, end: None, is_shared: false, told: None });
         }
     }
 
-    /// Notes the voter's answer, which is useless after the first entries. `has_followed`: whether
-    /// this log has entries of a leader, apart from its last entry.
+    /// Records a vote response. Has no effect once entries have been sent.
+    ///
+    /// `has_followed` returns whether the local log, excluding its last entry, has entries from the
+    /// given leader.
     pub(super) fn note<RT: AsyncRuntime>(
         &self,
         request: &VoteRequest<Types<RT>>,
@@ -80,24 +81,26 @@ impl Search {
         }
     }
 
-    /// Notes that this leader sends entries. From now on only the voter itself knows its log.
+    /// Records that `leader` is sending entries, after which the voter's log can no longer be
+    /// inferred.
     pub(super) fn close(&self, leader: LeaderId) {
         let mut inner = self.inner();
         inner.sent_by = inner.sent_by.max(Some(leader));
         inner.voter.take_if(|voter| voter.leader <= leader);
     }
 
-    /// The voter's answer, if it is known. Otherwise the leader must ask, and the search is over.
+    /// Returns the voter's response if it can be inferred. Otherwise ends the local search, and the
+    /// request must be sent.
     ///
-    /// openraft takes none of these answers as a sign of life: such a sign would be about entries
-    /// behind the requested one.
+    /// openraft does not treat inferred responses as proof of liveness, which would require
+    /// acknowledging entries after the probed one.
     pub(super) fn answer<RT: AsyncRuntime>(
         &self,
         request: &AppendEntriesRequest<Types<RT>>,
     ) -> Option<StreamAppendResult<Types<RT>>> {
         let leader = request.vote.leader_id;
         let known = match &mut self.inner().voter {
-            // A request without entries is no search, and one without a previous entry always
+            // An empty request is not a search step, and a request without a previous entry always
             // matches.
             Some(voter) if voter.leader == leader && !request.entries.is_empty() => {
                 request.prev_log_id.and_then(|asked| voter.has(asked))
@@ -107,8 +110,8 @@ impl Search {
         match known {
             Some(Has::Yes(upto)) => Some(Ok(Some(upto))),
             Some(Has::NotFrom(index)) => Some(Err(not_from(index))),
-            // openraft would try the last few entries by eights. This answer makes it send all from
-            // there on instead.
+            // openraft would send the last few entries eight at a time. This response makes it send
+            // everything from `index` on instead.
             Some(Has::NoNearer(index)) => {
                 self.close(leader);
                 Some(Err(not_from(index)))
@@ -121,19 +124,18 @@ impl Search {
     }
 }
 
-/// The part of the leader's log that a voter has.
+/// How much of the leader's log a voter has.
 enum Has {
-    /// All entries up to this one.
+    /// All entries up to and including this one.
     Yes(LogId),
     /// No entries from this index on.
     NotFrom(u64),
-    /// All entries before this index, as in the previous answer: the next question would be the
-    /// same.
+    /// All entries before this index, as already reported, so the search cannot narrow further.
     NoNearer(u64),
 }
 
 impl Voter {
-    /// None: only the voter knows.
+    /// Returns `None` if only the voter can tell.
     fn has(&mut self, asked: LogId) -> Option<Has> {
         let end = self.end?;
         if asked.index > end.index {
@@ -153,8 +155,8 @@ impl Voter {
     }
 }
 
-/// Ends the search before this index. openraft uses only the index. The term 0 is before all
-/// entries that it sent, so it does not take this for an answer to any of them.
+/// Returns a conflict that bounds the search below `index`. openraft uses only the index. Term 0
+/// precedes every entry that it sent, so it cannot mistake this for a response to one of them.
 fn not_from<RT: AsyncRuntime>(index: u64) -> StreamAppendError<Types<RT>> {
     StreamAppendError::Conflict(LogId::new(LeaderId { term: 0, node_id: 0 }, index))
 }
@@ -176,7 +178,7 @@ mod tests {
         LogId::new(LeaderId { term, node_id: 1 }, index)
     }
 
-    /// A search request of openraft: do the logs agree up to this entry?
+    /// Creates an openraft search request that checks whether the logs match up to `upto`.
     fn ask(leader_id: LeaderId, upto: LogId) -> Request {
         let payload = Payload::Normal(EntryBytes(Bytes::from_static(b"-")));
         let next = Entry { log_id: LogId::new(upto.leader_id, upto.index + 1), payload };
@@ -192,7 +194,8 @@ mod tests {
         VoteRequest::new(Vote { leader_id: NEXT, committed: false }, Some(id(4, 99)))
     }
 
-    /// The answer of a voter whose log ends there. This log has entries of leaders 1, 3 and 4.
+    /// Creates a search for a voter whose log ends at `ends`. The local log has entries from
+    /// leaders 1, 3 and 4.
     fn asked(ends: LogId, granted: bool) -> Search {
         let search = Search::default();
         search.begin(NEXT);
@@ -205,7 +208,7 @@ mod tests {
         search.note(&vote(), &response, |leader| [1, 3].contains(&leader.term));
     }
 
-    /// The index from which on the voter has no entries.
+    /// Returns the first index that the voter lacks.
     fn ends_before(answer: Answer) -> u64 {
         match answer {
             Some(Err(StreamAppendError::Conflict(at))) => at.index,
@@ -214,19 +217,19 @@ mod tests {
     }
 
     #[test]
-    fn what_the_voter_said_is_not_asked_again() {
+    fn search_is_answered_from_vote_response() {
         let search = asked(id(4, 95), true);
         assert_eq!(search.answer(&ask(NEXT, id(1, 50))), Some(Ok(Some(id(1, 50)))));
         assert_eq!(ends_before(search.answer(&ask(NEXT, id(4, 97)))), 96);
         assert_eq!(search.answer(&ask(NEXT, id(4, 90))), Some(Ok(Some(id(4, 90)))));
-        // The same question again: all entries from there on are sent.
+        // A repeated probe makes openraft send all entries from there on.
         assert_eq!(ends_before(search.answer(&ask(NEXT, id(4, 90)))), 91);
         assert_eq!(search.answer(&ask(NEXT, id(4, 90))), None);
     }
 
-    /// The voter followed leader 3 longer than this log did, and leader 4 not at all.
+    /// The voter has more entries from leader 3 than the local log, and none from leader 4.
     #[test]
-    fn a_voter_whose_log_ends_elsewhere_has_what_was_before() {
+    fn diverged_voter_matches_common_prefix() {
         let search = asked(id(3, 95), true);
         assert_eq!(search.answer(&ask(NEXT, id(1, 40))), Some(Ok(Some(id(1, 40)))));
         assert_eq!(search.answer(&ask(NEXT, id(3, 70))), Some(Ok(Some(id(3, 70)))));
@@ -236,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_voter_did_not_say_is_asked() {
+    fn unknown_log_state_is_queried() {
         assert_eq!(asked(id(4, 95), false).answer(&ask(NEXT, id(4, 90))), None);
         let of_a_leader_unknown_here = asked(id(2, 95), true);
         assert_eq!(of_a_leader_unknown_here.answer(&ask(NEXT, id(1, 40))), None);
@@ -247,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_that_comes_after_the_first_entries_says_nothing_any_more() {
+    fn vote_response_after_first_entries_is_ignored() {
         let question = ask(NEXT, id(4, 90));
         let search = Search::default();
         search.begin(NEXT);
@@ -255,7 +258,7 @@ mod tests {
         answered(&search, id(4, 95), true);
         assert_eq!(search.answer(&question), None);
 
-        // Not even after a request for a vote that came only then.
+        // The same holds if the vote request itself is late.
         search.begin(NEXT);
         answered(&search, id(4, 95), true);
         assert_eq!(search.answer(&question), None);

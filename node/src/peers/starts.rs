@@ -1,11 +1,13 @@
-//! The starts of a peer. Each start of a node draws a number, which its answers to log entries name.
+//! Tracks a peer's restarts. Each start draws a boot number, which the node includes in its append
+//! responses.
 //!
-//! A disk can go back: a machine is restored, or a disk loses the last writes in a power cut. Then a peer
-//! that starts again lacks entries that it acknowledged, and the leader sends them again. An
-//! acknowledgement from before the start may still be on its way. It must not count, or entries would be
-//! committed that too few disks have.
+//! A disk can be rolled back by a machine restore, or lose its last writes in a power cut. The
+//! restarted peer then lacks entries that it acknowledged, and the leader resends them. An
+//! acknowledgement from before the restart may still be in flight. It must be ignored, or entries
+//! could commit without being on enough disks.
 //!
-//! An earlier start counts again once it alone answers: a machine was restored with its memory.
+//! An earlier boot number becomes current again once it is the only one responding, as happens when
+//! a machine is restored with its memory.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -14,49 +16,50 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 use tonic::metadata::{MetadataMap, MetadataValue};
 
-/// The number of the answering node's start, in the header of an answer. Earlier releases do not send it.
+/// Response header carrying the responder's boot number. Older releases do not send it.
 const START: &str = "quorumcall-start";
-/// The starts of a peer that are remembered. Connections to a process do not outlive it for long.
+/// Number of boot numbers remembered per peer. Connections do not outlive their process for long.
 const STARTS_MAX: usize = 16;
 
-/// The probes in a row that an earlier start answers, and the last one nothing meanwhile, after which it is the last one.
+/// Number of consecutive probes that an earlier boot must answer, with nothing from the current
+/// boot, to become current.
 const PROBES_ALONE: u32 = 3;
 
-/// The pause before the first answers of a peer that has started again.
+/// Delay before the first responses of a restarted peer are processed.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Names this node's start in an answer.
+/// Adds this node's boot number to response metadata.
 pub fn name_start(start: u64, answer: &mut MetadataMap) {
     answer.insert(START, MetadataValue::from(start));
 }
 
-/// The start that an answer names.
+/// Returns the boot number in response metadata.
 pub(super) fn start_in(answer: &MetadataMap) -> Option<u64> {
     answer.get(START)?.to_str().ok()?.parse().ok()
 }
 
-/// The starts of one peer. Clones share them.
+/// The boot numbers of one peer. Clones share state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Starts(Arc<Mutex<Known>>);
 
 #[derive(Debug, Default)]
 struct Known {
-    /// The last one is at the end.
+    /// Boot numbers, with the current one last.
     starts: VecDeque<u64>,
-    /// Probes that earlier starts have answered since the last one has answered anything.
+    /// Probes answered by earlier boots since the current boot last responded.
     probes: u32,
 }
 
-/// The start of a peer that answers a call. None: the peer does not tell.
+/// The boot number of the process answering a call, or `None` if the peer does not report one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Answering(Option<u64>);
 
 impl Starts {
-    /// Notes which start answers.
+    /// Records the boot number of a response.
     pub(super) async fn note<RT: AsyncRuntime>(&self, answer: &MetadataMap) -> Answering {
         let start = start_in(answer);
         if start.is_some_and(|start| self.is_another(start)) {
-            // An answer from before may have been taken for a good one at this moment. It must reach Raft
+            // A response from the previous boot may just have been accepted. It must reach Raft
             // before the first new one.
             RT::sleep(PAUSE).await;
         }
@@ -67,7 +70,7 @@ impl Starts {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Remembers a start. Returns whether the peer was known by another one.
+    /// Records a boot number. Returns `true` if it is new and replaces a previous one.
     fn is_another(&self, start: u64) -> bool {
         let starts = &mut self.known().starts;
         if starts.contains(&start) {
@@ -80,7 +83,7 @@ impl Starts {
         starts.len() > 1
     }
 
-    /// Whether the peer has not started again since.
+    /// Returns `true` unless the peer has restarted since this response stream began.
     pub(super) fn is_last(&self, Answering(start): Answering) -> bool {
         let mut known = self.known();
         let is_last = start.is_none_or(|start| known.starts.back() == Some(&start));
@@ -90,7 +93,7 @@ impl Starts {
         is_last
     }
 
-    /// Notes which start has answered a probe.
+    /// Records which boot answered a probe.
     pub(super) fn probed(&self, start: Option<u64>) {
         if self.is_last(Answering(start)) {
             return;
@@ -120,7 +123,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn answers_from_before_a_start_do_not_count() {
+    async fn responses_from_before_restart_are_ignored() {
         let starts = Starts::default();
         let first = note(&starts, Some(7)).await;
         assert!(starts.is_last(first));
@@ -131,7 +134,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_start_that_is_restored_with_its_memory_counts_again_once_it_alone_answers() {
+    async fn restored_boot_becomes_current_once_it_alone_responds() {
         let starts = Starts::default();
         let (first, second) = (note(&starts, Some(1)).await, note(&starts, Some(2)).await);
         for _ in 0..2 * PROBES_ALONE {
@@ -143,7 +146,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_names_no_start_is_believed() {
+    async fn peer_without_boot_number_is_trusted() {
         let starts = Starts::default();
         let silent = note(&starts, None).await;
         assert!(starts.is_last(silent));

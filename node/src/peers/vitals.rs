@@ -1,5 +1,4 @@
-//! A node's vitals: the room on its disk, the end of its certificate, the records that it lacks, and whether
-//! its disk went back.
+//! A node's vitals: disk space, certificate expiry, missing records and disk rollback status.
 
 use std::sync::Arc;
 
@@ -15,14 +14,14 @@ use crate::storage::records::{Period, RecordStore};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Vitals {
-    /// The room on the disk with its log. None: unknown.
+    /// Space on the log disk, or `None` if unknown.
     pub disk: Option<Room>,
-    /// The end of its certificates, in ms since 1970. None: unknown.
+    /// Certificate expiry in ms since the Unix epoch, or `None` if unknown.
     pub certificate_until_ms: Option<u64>,
-    /// The time of the records that it still has to fetch from others. None: it has all, or does
-    /// not tell.
+    /// The period of records still to be backfilled. `None` if the node has them all or does not
+    /// report this.
     pub records_missing: Option<Period>,
-    /// What became of its disk, if that went back lately.
+    /// The state of a recent disk rollback, if any.
     pub went_back: Option<WentBack>,
 }
 
@@ -32,7 +31,7 @@ impl Vitals {
         let lacks = if answer.lacks_log { WentBack::Lacks } else { WentBack::CaughtUp };
         let missing = answer.records_missing_from_ms.zip(answer.records_missing_to_ms);
         Self {
-            // A disk's free space may be 0, but not its size.
+            // Free space can legitimately be 0, so a size of 0 marks an unreported disk.
             disk: (size > 0).then_some(Room { free, size }),
             certificate_until_ms,
             records_missing: missing
@@ -42,10 +41,10 @@ impl Vitals {
     }
 }
 
-/// Reads a node's vitals. Clones read the same.
+/// The source of this node's vitals. Clones share state.
 #[derive(Clone)]
 pub struct OwnVitals {
-    /// The room on the disk with the log.
+    /// Space on the log disk.
     pub room: LastRoom,
     pub credentials: Credentials,
     /// The HTTPS certificates that gateways have reported to this node.
@@ -55,21 +54,21 @@ pub struct OwnVitals {
 }
 
 impl OwnVitals {
-    /// `disk`: the one with the log. Blocks.
+    /// Creates the vitals source, blocking to measure `disk`, which holds the log.
     pub fn new<RT: AsyncRuntime>(
         disk: Arc<dyn Disk>,
         credentials: Credentials,
         records: Arc<RecordStore>,
         past: Past,
     ) -> Self {
-        // The disk reports its errors elsewhere.
+        // Disk errors are reported elsewhere.
         let room = LastRoom::new::<RT>(move || disk.room().ok());
         Self { room, credentials, https_reports: HttpsReports::default(), records, past }
     }
 
-    /// Reads the vitals without waiting: the room on the disk is as it was some seconds ago.
+    /// Returns the vitals without blocking. The disk space may be a few seconds old.
     pub fn read<RT: AsyncRuntime>(&self) -> Vitals {
-        // Unknown values are left out.
+        // Omit the expiry if it is unknown.
         let expires_s = self.credentials.held().expires_s().ok();
         Vitals {
             disk: self.room.get::<RT>(),

@@ -1,23 +1,25 @@
-//! A disk that went back: a node that starts without entries that it had acknowledged.
+//! Disk rollback detection: handles a node that starts without entries that it had acknowledged.
 //!
-//! A restored machine does this, and so does a disk that loses its last writes in a power cut. Raft cannot
-//! notice it, as such a node believes what its log says: it would vote for a candidate that lacks the same
-//! committed entries, or twice in one term. Only others know what it had. So a node that starts asks them,
-//! and answers Raft after that.
+//! This happens when a machine is restored, or a disk loses its last writes in a power cut. Raft
+//! cannot detect it, because the node trusts its own log: it could vote for a candidate that lacks
+//! the same committed entries, or vote twice in one term. Only its peers know what it held, so a
+//! starting node queries them before it responds to Raft.
 //!
-//! | they say | the node |
+//! | peers report | effect on this node |
 //! |---|---|
-//! | what it had | whose log ends before that has a disk that went back, and counts as lost. Until the log reaches it again, the node does not stand for election, and votes only for candidates that have it |
-//! | what they have applied | does the same with this, without counting as lost: it is committed. Perhaps only this node lacks it, as it was away |
-//! | where the logs of voters end | does the same with this for a few seconds. After a power cut, nobody remembers what others had, but this entry may never have been committed |
-//! | whom they follow, or voted for | takes the latest of these votes for its own, if that is later: it has forgotten it, or was away |
+//! | what this node held | If its log ends earlier, its disk was rolled back and it counts as lost. Until the log catches up, it does not stand for election and votes only for candidates that have the entry. |
+//! | what they have applied | The same restrictions, because the entry is committed, but the node does not count as lost. It may simply have been offline. |
+//! | where the voters' logs end | The same restrictions, for a few seconds only. After a power cut no node remembers what the others held, but the entry may never have been committed. |
+//! | which leader they follow or voted for | It adopts the latest such vote if that is later than its own, which it either forgot or missed. |
 //!
-//! Its acknowledgements count at once: each means that it has everything before.
+//! The node's acknowledgements count immediately, since each implies that it has all earlier
+//! entries.
 //!
-//! A node that went back without a start, or got no answers, [is reminded by the leader](super::acknowledged) of what it had.
+//! A node that was rolled back without restarting, or that got no responses, [is reminded by the
+//! leader](super::acknowledged) of what it held.
 //!
-//! "No votes before it has everything" would be simpler, and wrong: after a power cut in which only this
-//! node and one with the whole log return, nobody could be elected.
+//! Withholding all votes until the node has caught up would be simpler, but wrong: if only this
+//! node and one with the complete log return after a power cut, no leader could be elected.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -38,56 +40,58 @@ use crate::raft::stored::{log_id_from_stored, log_id_to_stored, vote_from_stored
 use crate::raft::{LeaderId, LogId, Member, NodeId, Types, Vote};
 use crate::replica::Raft;
 
-/// The least time that others have for their answers. Those that are lost cost a restart this much.
+/// Minimum time to wait for peers' responses. A peer that is down delays a restart by this long.
 const ANSWERS_WITHIN_MIN: Duration = Duration::from_millis(500);
-/// The same in round trips: a connection takes three, and the question one.
+/// The response timeout in round trips. Connecting takes three and the request one.
 const ANSWERS_WITHIN_ROUND_TRIPS: u32 = 8;
-/// The time for the first answers, if there are too few: the tunnel or the name service of a machine may start
+/// Time to wait while too few peers have responded. The machine's tunnel or name service may start
 /// after the node.
 const NETWORK_WITHIN: Duration = Duration::from_secs(5);
-/// The pause before a node that did not answer is asked again. It may be starting, too.
+/// Retry delay for an unresponsive peer, which may also be starting.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(50);
-/// The interval between looks whether the log has caught up.
+/// Interval for checking whether the log has caught up.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// A disk that went back is told of for this long after the node has caught up. That takes less than a
-/// second, and somebody must know of such a disk.
+/// How long a disk rollback is still reported after the node has caught up. Catching up takes under
+/// a second, and an operator must learn of the rollback.
 const TOLD_FOR: Duration = Duration::from_secs(600);
 
-/// A disk that went back.
+/// The state of a node whose disk was rolled back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WentBack {
-    /// The node lacks entries that it had acknowledged. It counts as lost.
+    /// The node lacks entries that it had acknowledged, and counts as lost.
     Lacks,
-    /// It has them again.
+    /// The node has regained the entries.
     CaughtUp,
 }
 
-/// What this node may have forgotten. Clones share it.
+/// Tracks the entries that this node may have lost in a disk rollback. Clones share state.
 #[derive(Clone, Debug, Default)]
 pub struct Past(Arc<Inner>);
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// Set when the others have been asked.
+    /// Set once the peers have been queried.
     asked: SetOnce<()>,
     known: Mutex<Known>,
-    /// The last entry that a leader reminded of and this node lacked, until `known` has it.
+    /// The last entry from a leader's reminder that this node lacked, until it is merged into
+    /// `known`.
     lost: Mutex<Option<LogId>>,
     is_told: Notify,
 }
 
-/// What this node lacks.
+/// The entries that this node lacks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Known {
-    /// The last entry that is committed, or that this node had. Whoever lacks it must not lead.
+    /// The last entry that is committed or that this node once held. A node without it must not
+    /// lead.
     needed: Option<LogId>,
-    /// The last entry that is perhaps committed. Whoever lacks it must not lead for now.
+    /// The last entry that may be committed. A node without it must not lead for now.
     perhaps: Option<LogId>,
     went_back: Option<WentBack>,
 }
 
 impl Known {
-    /// What is still lacking once the log of this node ends here.
+    /// Returns what is still lacking if this node's log ends at `end`.
     fn at(self, end: Option<LogId>) -> Self {
         let is_lacking = |entry: &LogId| Some(*entry) > end;
         let needed = self.needed.filter(is_lacking);
@@ -99,7 +103,7 @@ impl Known {
         }
     }
 
-    /// The last entry that a leader must have. None: any node may lead.
+    /// Returns the last entry that a leader must have, or `None` if any node may lead.
     fn of_a_leader(&self) -> Option<LogId> {
         self.needed.max(self.perhaps)
     }
@@ -110,32 +114,33 @@ impl Past {
         self.0.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits until the others have been asked, or had their time to answer.
+    /// Waits until the peers have responded or timed out.
     pub async fn asked(&self) {
         self.0.asked.wait().await;
     }
 
-    /// Whether the others have been asked, or had their time to answer.
+    /// Returns whether the peers have responded or timed out.
     pub fn is_asked(&self) -> bool {
         self.0.asked.get().is_some()
     }
 
-    /// Whether a candidate whose log ends here may have this node's vote, as far as the others know.
+    /// Returns whether the peers' reports allow a vote for a candidate whose log ends at `last`.
     pub fn may_vote_for(&self, last: Option<LogId>) -> bool {
         last >= self.known().of_a_leader()
     }
 
-    /// Whether this node has what a leader must have, as far as the others know.
+    /// Returns whether the peers' reports allow this node to stand for election.
     pub fn may_stand(&self) -> bool {
         self.known().of_a_leader().is_none()
     }
 
-    /// What became of the disk, if it went back lately.
+    /// Returns the state of a recent disk rollback, if any.
     pub fn went_back(&self) -> Option<WentBack> {
         self.known().went_back
     }
 
-    /// Compares the log with what a leader says this node had, before it takes that leader's entries.
+    /// Checks the log against a leader's reminder. Call this before accepting that leader's
+    /// entries.
     pub(crate) async fn remind<RT: AsyncRuntime>(&self, raft: &Raft<RT>, reminder: Reminder) {
         let Ok(own) = end_of(raft).await else { return };
         if own.vote.leader_id <= reminder.leader && own.last_log_id < Some(reminder.had) {
@@ -145,7 +150,8 @@ impl Past {
         }
     }
 
-    /// Asks the others, and from then on follows how this node catches up with what they say it had.
+    /// Queries the peers, then keeps tracking this node's progress in catching up with what they
+    /// reported.
     pub(crate) async fn recall<RT: AsyncRuntime>(
         self,
         raft: Raft<RT>,
@@ -156,24 +162,24 @@ impl Past {
         let voters: Vec<NodeId> = raft.voter_ids().collect();
         let node = directory.own().node;
         let told = ask_others(&voters, &directory, &peers, timing).await;
-        // An error means that Raft has stopped, and the node with it.
+        // An error means that Raft, and therefore the node, has stopped.
         let Ok(own) = end_of(&raft).await else { return };
         let mut known = judge(&told, own.last_log_id);
         if let Some(vote) = forgotten_vote(&told, &own, node) {
             let last_log_id = told.iter().filter_map(|told| told.last).max().max(own.last_log_id);
-            // The others know of this vote, so no lease speaks against it.
+            // The peers already know of this vote, so it is safe to bypass the leader lease.
             let request = VoteRequest { vote, last_log_id, leadership_transfer: true };
             let _ = raft.vote(request).await;
         }
         *self.known() = known;
-        // From now on, the clock check switches this.
+        // From here on, the clock check toggles this setting.
         raft.runtime_config().elect(self.may_stand());
         let _ = self.0.asked.set(());
         if known.went_back.is_some() {
             log_loss(known.needed, own.last_log_id, voters == [node]);
         }
-        // As long as the cluster does without leaders with a right clock. The end of a log may be gone for
-        // good, and was perhaps never committed.
+        // As long as the cluster waits for a leader with a correct clock. The wait is bounded
+        // because the tail of a log may be lost for good without ever having been committed.
         let (_, election_max) = timing.election_ms;
         let perhaps_until = RT::Instant::now() + 4 * Duration::from_millis(election_max);
         loop {
@@ -202,7 +208,7 @@ impl Past {
     }
 }
 
-/// Tells the operator that the disk went back. `decides_alone`: this node is the only voter.
+/// Logs a disk rollback for the operator. `decides_alone` is `true` if this node is the only voter.
 fn log_loss(had: Option<LogId>, has: Option<LogId>, decides_alone: bool) {
     let remedy = match decides_alone {
         true => {
@@ -219,14 +225,14 @@ fn log_loss(had: Option<LogId>, has: Option<LogId>, decides_alone: bool) {
     );
 }
 
-/// What another node said.
+/// A peer's response to the startup query.
 #[derive(Clone, Copy, Debug, Default)]
 struct Told {
-    /// The last entry that this node is known to have had.
+    /// The last entry that this node is known to have held.
     had: Option<LogId>,
-    /// The last entry that the other one has applied.
+    /// The peer's last applied entry.
     committed: Option<LogId>,
-    /// The end of the other's log.
+    /// The end of the peer's log.
     last: Option<LogId>,
     vote: Option<Vote>,
 }
@@ -242,19 +248,20 @@ impl Told {
         }
     }
 
-    /// What this means if the other one does not vote. `decides_alone`: this node is the only voter.
+    /// Reinterprets the response as coming from a learner. `decides_alone` is `true` if this node
+    /// is the only voter.
     fn by_a_learner(self, decides_alone: bool) -> Self {
         Self {
-            // Nothing is committed without the only voter.
+            // Every committed entry was on the sole voter's disk.
             had: self.had.max(self.committed.filter(|_| decides_alone)),
-            // It does not lead, so nobody gets the rest of its log.
+            // A learner never leads, so the rest of its log is never replicated.
             last: None,
             ..self
         }
     }
 }
 
-/// Asks all members at once. Returns when all have answered, or after a time.
+/// Queries all members concurrently, until all have responded or a timeout expires.
 async fn ask_others<RT: AsyncRuntime>(
     voters: &[NodeId],
     directory: &Directory,
@@ -262,12 +269,12 @@ async fn ask_others<RT: AsyncRuntime>(
     timing: Timing,
 ) -> Vec<Told> {
     let own = directory.own().node;
-    // A node that founds or joins a cluster does not know who votes.
+    // A bootstrapping or joining node does not know the voters yet.
     let votes = |node| voters.is_empty() || voters.contains(&node);
     let decides_alone = voters == [own];
     let ask = |(node, member): (NodeId, Member)| async move {
         loop {
-            // It may have moved meanwhile.
+            // The peer's address may have changed.
             let member = directory.get(node).unwrap_or_else(|| member.clone());
             let question = v1::ProbeRequest { began: true, ..Default::default() };
             let answer = peers.urgent(node, &member).probe(question).await;
@@ -279,8 +286,8 @@ async fn ask_others<RT: AsyncRuntime>(
     };
     let mut asked: FuturesUnordered<_> = directory.others().into_iter().map(ask).collect();
     let mut told = Vec::new();
-    // With fewer others nobody is elected, so waiting for them costs nothing. Only a voter that decides alone
-    // could go on; it waits for one that may have more than it has.
+    // No leader can be elected with fewer peers, so waiting for them costs nothing. Only a sole
+    // voter could proceed, and it waits for one peer that may have a longer log.
     let mut missing = (voters.len() / 2).max(1);
     let mut until = RT::Instant::now() + NETWORK_WITHIN;
     while let Ok(Some((node, one))) = RT::timeout_at(until, asked.next()).await {
@@ -288,7 +295,7 @@ async fn ask_others<RT: AsyncRuntime>(
         if missing > 0 && (votes(node) || decides_alone) {
             missing -= 1;
             if missing == 0 {
-                // Whoever does not answer in time is lost, and cannot vote either.
+                // A peer that does not respond in time is down, so it cannot vote either.
                 let round_trips = ANSWERS_WITHIN_ROUND_TRIPS * Duration::from_millis(timing.rtt_ms);
                 until = RT::Instant::now() + ANSWERS_WITHIN_MIN.max(round_trips);
             }
@@ -297,7 +304,7 @@ async fn ask_others<RT: AsyncRuntime>(
     told
 }
 
-/// What this node may have forgotten, if its log ends here.
+/// Determines what this node may have lost, given that its log ends at `end`.
 fn judge(told: &[Told], end: Option<LogId>) -> Known {
     let had = told.iter().filter_map(|told| told.had).max();
     let committed = told.iter().filter_map(|told| told.committed).max();
@@ -309,7 +316,7 @@ fn judge(told: &[Told], end: Option<LogId>) -> Known {
     known.at(end)
 }
 
-/// The vote that this node may have given and forgotten: the latest one that others follow.
+/// Returns the vote that this node may have cast and lost: the latest that any peer follows.
 fn forgotten_vote<RT: AsyncRuntime>(
     told: &[Told],
     own: &VoteResponse<Types<RT>>,
@@ -317,12 +324,13 @@ fn forgotten_vote<RT: AsyncRuntime>(
 ) -> Option<Vote> {
     let leaders = told.iter().filter_map(|told| Some(told.vote?.leader_id));
     let LeaderId { term, node_id } = leaders.max().filter(|last| *last > own.vote.leader_id)?;
-    // After its own former term, it must not believe that it leads: it votes for nobody in that term.
+    // The node must not resume leading its own former term, so it votes for a nonexistent node in
+    // that term.
     let node_id = if node_id == node { NodeId::MAX } else { node_id };
     Some(Vote { leader_id: LeaderId { term, node_id }, committed: false })
 }
 
-/// The vote of a node, and the end of its log: a question for a vote that changes nothing.
+/// Returns this node's vote and the end of its log, using a pre-vote that has no side effects.
 async fn end_of<RT: AsyncRuntime>(
     raft: &Raft<RT>,
 ) -> Result<VoteResponse<Types<RT>>, openraft::errors::RaftError<Types<RT>>> {
@@ -330,14 +338,14 @@ async fn end_of<RT: AsyncRuntime>(
     raft.pre_vote(VoteRequest { vote, last_log_id: None, leadership_transfer: false }).await
 }
 
-/// What this node knows that another one, which has just started, may have forgotten. `heard`: the last
-/// entry that the other one said to have.
+/// Returns what this node knows about the state that the newly started peer `of` may have lost.
+/// `heard` is the last entry that the peer reported holding.
 pub(crate) async fn remembered<RT: AsyncRuntime>(
     raft: &Raft<RT>,
     of: NodeId,
     heard: Option<LogId>,
 ) -> Option<v1::Remembered> {
-    // Only a leader has this, and exactly.
+    // Only the leader has this value, and it is exact.
     let acknowledged = {
         let metrics = raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -366,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_others_remember_shows_that_a_disk_went_back() {
+    fn rollback_is_detected_only_from_remembered_entries() {
         let told = |had, last| Told { had, last, ..Told::default() };
         let leader = told(id(2, 90), id(2, 95));
         let lacks = |known: Known| (known.went_back, known.needed, known.perhaps);
@@ -382,7 +390,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_has_caught_up_once_its_log_reaches_what_it_had() {
+    fn node_is_caught_up_once_lost_entries_return() {
         let needed =
             Known { needed: id(2, 90), perhaps: id(2, 95), went_back: Some(WentBack::Lacks) };
         assert_eq!(needed.at(id(2, 89)), needed);
@@ -393,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn a_candidate_needs_what_the_others_had() {
+    fn candidate_needs_entries_reported_by_peers() {
         let past = Past::default();
         assert!(past.may_vote_for(None) && past.may_stand());
         for (needed, perhaps) in [(id(2, 95), None), (id(2, 90), id(2, 95))] {
@@ -405,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_applied_was_on_the_disk_of_the_only_voter() {
+    fn sole_voter_must_have_entries_applied_by_learners() {
         let (committed, last) = (id(2, 90), id(2, 95));
         let told = Told { had: id(2, 80), committed, last, vote: None };
         let judged = judge(&[told.by_a_learner(true)], id(2, 89));
@@ -415,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn a_forgotten_vote_is_given_again_but_never_to_itself() {
+    fn lost_vote_is_restored_but_never_for_self() {
         let told = |vote| Told { vote: Some(vote), ..Told::default() };
         let own = VoteResponse::<Types<TokioRuntime>> {
             vote: vote(4, 2),

@@ -11,10 +11,10 @@ use super::failure::Failure;
 use super::say::say;
 use super::{CheckArguments, Output};
 
-/// The width of the column of names, unless one is longer.
+/// Minimum width of the name column.
 const NAME_WIDTH: usize = 12;
 
-/// Checks a node's folder.
+/// Checks a node's data directory.
 pub fn check(arguments: &CheckArguments) -> ExitCode {
     match try_check(arguments) {
         Ok(report) if report.is_well() => ExitCode::SUCCESS,
@@ -26,24 +26,24 @@ pub fn check(arguments: &CheckArguments) -> ExitCode {
 fn try_check(arguments: &CheckArguments) -> Result<Report, Failure> {
     let language = match arguments.output {
         Output::Table => Language::current(),
-        // Programs read it, and the recovery on another survivor.
+        // JSON is read by scripts and by `recover` on another surviving node.
         Output::Json => Language::English,
     };
     let report = language.within(|| survey(&arguments.data, SystemClock.now_ms()))?.report;
     match arguments.output {
         Output::Table => say(text(&report).trim_end()),
-        // Numbers and texts, which JSON supports.
+        // Cannot fail: the report contains only numbers and strings.
         Output::Json => say(&serde_json::to_string_pretty(&report).unwrap_or_default()),
     }
     Ok(report)
 }
 
-/// Formats a log position in the language of the reader.
+/// Formats a log position in the user's language.
 pub(super) fn place(place: Option<LogPosition>) -> String {
     place.map_or(tr!("nothing").to_owned(), |place| place.to_string())
 }
 
-/// Formats a time for people: UTC, to the second.
+/// Formats a timestamp as human-readable UTC, to the second.
 pub(super) fn moment(ms: u64) -> String {
     let seconds = i64::try_from(ms / 1_000).ok();
     let at = seconds.and_then(|seconds| time::OffsetDateTime::from_unix_timestamp(seconds).ok());
@@ -59,7 +59,7 @@ fn ranges(ranges: &[Range]) -> String {
     words.join(", ")
 }
 
-/// The contents of the folder as rows: a name, and its value.
+/// Returns the report as rows of name and value.
 fn facts(report: &Report) -> Vec<(&'static str, String)> {
     let mut facts = Vec::new();
     let mut fact = |name: &'static str, value: String| facts.push((fixed(name), value));
@@ -150,7 +150,7 @@ mod tests {
 
     use super::*;
 
-    /// A folder about which there is much to say.
+    /// Returns a detailed sample report.
     fn report() -> Report {
         let at = |index| Some(LogPosition { term: 2, node: 1, index });
         let log = LogReport { first: Some(3), last: at(9), committed: at(7), torn: true };
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn scripts_find_the_english_table_as_it_was() {
+    fn english_table_is_stable_for_scripts() {
         assert_eq!(
             Language::English.within(|| text(&report())),
             "\
@@ -228,7 +228,7 @@ all is well
     }
 
     #[test]
-    fn people_read_the_table_in_their_language() {
+    fn table_is_localised() {
         let table = Language::Ukrainian.within(|| text(&report()));
         for line in [
             "тека                /srv/node",

@@ -1,4 +1,5 @@
-//! The list of erased customers for `quorumcall node restore`: a file that is given, or that a person names.
+//! Obtains the list of erased customers for `quorumcall node restore`, from an argument or a
+//! prompt.
 
 use std::path::{Path, PathBuf};
 
@@ -6,7 +7,7 @@ use crate::backup::BackupError;
 use language::{ask_typist, tr};
 use proto::erased::{self, ErasedList};
 
-/// The largest list, in bytes: twice the size of a full one, in which all recordings have long names.
+/// Maximum list size in bytes: twice that of a full list in which every recording has a long name.
 const LIST_BYTES_MAX: u64 = 64 << 20;
 
 pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
@@ -17,7 +18,8 @@ pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
     text.parse().map_err(|what| BackupError::List { path: path.to_owned(), what })
 }
 
-/// Asks the person who has typed the command for the file. None: nobody has, or there is no list.
+/// Prompts for the path of the list. Returns `None` if the command is not interactive or the user
+/// has no list.
 pub(super) fn ask() -> Result<Option<PathBuf>, BackupError> {
     let question =
         tr!("List of erased customers (a file, none if nobody was erased, Enter without a list):");
@@ -31,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_list_of_a_cluster_that_erased_nobody_may_be_empty() {
+    fn empty_erased_list_is_accepted() {
         assert_eq!(read(Path::new("/dev/null")).unwrap(), ErasedList::default());
     }
 }

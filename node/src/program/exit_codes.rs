@@ -1,12 +1,12 @@
-//! The exit codes of errors. The reference of errors shows them, too.
+//! Maps error codes to exit codes. The error reference shows the same mapping.
 
 use crate::panics;
 
-/// The command was refused, or the node ended by itself.
+/// The command was rejected, or the node stopped on its own.
 pub const REFUSED: u8 = 1;
-/// Wrong use or configuration.
+/// Invalid usage or configuration.
 pub const WRONG_USE: u8 = 2;
-/// A resource that it needs is not available.
+/// A required resource is unavailable.
 pub const UNAVAILABLE: u8 = 3;
 
 pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
@@ -87,8 +87,8 @@ pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
     (panics::EXIT_CODE as u8, &["E-FAULT"]),
 ];
 
-/// The exit code of the daemon for an error. None: it depends on the command, or no command ends
-/// with this error.
+/// Returns the daemon's exit code for an error code, or `None` if it depends on the command or no
+/// command exits with this error.
 pub fn exit_code(error: &str) -> Option<u8> {
     EXIT_CODES.iter().find(|(_, errors)| errors.contains(&error)).map(|(exit_code, _)| *exit_code)
 }

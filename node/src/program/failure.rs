@@ -1,4 +1,4 @@
-//! Failures of the daemon and their exit codes.
+//! Daemon failures and their exit codes.
 
 use std::io::{self, ErrorKind};
 use std::process::ExitCode;
@@ -21,27 +21,27 @@ use super::json_output::{self, json_error};
 use super::logging::end_log;
 use super::name::as_called;
 
-/// The reason for the daemon's end, and its exit code.
+/// A fatal error and its exit code.
 pub struct Failure {
     /// The message for the user.
     pub explanation: Explanation,
     pub code: u8,
 }
 
-/// Makes a fault of the program end the process, with an explanation like that of any failure.
+/// Makes any panic exit the process, with an explanation in the same format as other failures.
 pub(super) fn end_at_faults() {
-    // Translated beforehand: whatever does that may be what failed.
+    // Translate now, since the translation code could be what panics.
     panics::end_the_process(end_log, Failure::fault().renderer());
 }
 
 impl Failure {
-    /// `otherwise`: the exit code of an error whose exit code depends on the command.
+    /// Creates a failure. `otherwise` is the exit code to use if the error code has no fixed one.
     fn new(explanation: Explanation, otherwise: u8) -> Self {
         let code = exit_code(explanation.code).unwrap_or(otherwise);
         Self { explanation, code }
     }
 
-    /// The explanation in the language of the reader.
+    /// Returns the explanation in the user's language.
     pub(super) fn text(&self) -> String {
         let Explanation { code, what, why, remedy } = &self.explanation;
         let what = tr!("error {code}: {what}", code, what = received(what));
@@ -68,7 +68,7 @@ impl Failure {
         ExitCode::from(self.code)
     }
 
-    /// A panic, whose message is on standard error.
+    /// Returns the failure for a panic whose message is already on standard error.
     pub(super) fn fault() -> Self {
         Explanation::new(
             "E-FAULT",
@@ -79,7 +79,7 @@ impl Failure {
         .into()
     }
 
-    /// The node cannot listen on the address.
+    /// Returns the failure for being unable to listen on `address`.
     pub fn listen(address: &str, error: &io::Error) -> Self {
         let (code, remedy) = match error.kind() {
             ErrorKind::AddrInUse => (
@@ -102,7 +102,7 @@ impl Failure {
         Explanation::new(code, what, error.to_string(), remedy).into()
     }
 
-    /// The node was running and cannot continue.
+    /// Returns the failure for a running node that cannot continue.
     pub fn ended(why: String) -> Self {
         Explanation::new(
             "E-NODE-ENDED",
@@ -114,7 +114,7 @@ impl Failure {
         .into()
     }
 
-    /// The system refuses threads or signals.
+    /// Returns the failure for an operating system error in setting up threads or signals.
     pub fn system(error: &io::Error) -> Self {
         Explanation::new(
             "E-SYSTEM",
@@ -126,7 +126,7 @@ impl Failure {
     }
 }
 
-/// The exit code where a command uses an identity that it was given.
+/// Returns the exit code for an error in an identity supplied to a command.
 fn of_identity(error: &IdentityError) -> u8 {
     match error {
         IdentityError::File { .. } => UNAVAILABLE,

@@ -20,8 +20,8 @@ pub fn found(arguments: &FoundArguments) -> ExitCode {
 fn try_found(arguments: &FoundArguments) -> Result<(), Failure> {
     let is_dash = proto::files::is_dash(&arguments.plan);
     let plan = Plan::load(if is_dash { "/dev/stdin".as_ref() } else { &arguments.plan })?;
-    // These certificates are not renewed while the authority's key is kept elsewhere. If the
-    // operator brings it to the voters, they renew them in time.
+    // These certificates cannot be renewed while the CA key is kept offline. If the operator
+    // installs the key on the voters, they renew them before expiry.
     let validity = Validity::lasting(SystemClock.now_ms());
     let founded = Founded::from_plan(&plan, validity, &mut rand::rng())?;
     founded.write(&arguments.out)?;

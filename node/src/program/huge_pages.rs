@@ -1,13 +1,14 @@
-//! Turns transparent huge pages off for the daemon: a command that touches new memory would wait
-//! while the kernel finds and clears 2 MiB of it.
+//! Disables transparent huge pages for the daemon. With them, a command that touches new memory
+//! stalls while the kernel allocates and zeroes 2 MiB.
 
-/// mimalloc reads this setting before `main`, so this process cannot set it for itself.
+/// mimalloc reads this variable before `main`, so a process cannot set it for itself.
 #[cfg(target_os = "linux")]
 const SETTING: &str = "MIMALLOC_ALLOW_THP";
 
-/// Replaces this process by the same program with huge pages off, unless the setting exists
-/// already: then the operator chose it, or this is the second start. The process keeps its number,
-/// so its supervisor notices nothing.
+/// Re-executes this binary with huge pages disabled.
+///
+/// Does nothing if the variable is already set, either by the operator or by the first execution.
+/// The PID is unchanged, so the supervisor is unaffected.
 #[cfg(target_os = "linux")]
 pub fn without_huge_pages() {
     use std::env;
@@ -41,6 +42,6 @@ pub fn without_huge_pages() {
     );
 }
 
-/// Other systems have no transparent huge pages.
+/// Does nothing: other systems have no transparent huge pages.
 #[cfg(not(target_os = "linux"))]
 pub fn without_huge_pages() {}

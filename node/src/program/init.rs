@@ -15,7 +15,7 @@ use super::failure::Failure;
 use super::owner::check_owner;
 use super::say::{command, detail, say};
 
-/// Founds a cluster of one node, to which others join.
+/// Bootstraps a single-node cluster that other nodes can join.
 pub fn init(arguments: &InitArguments) -> ExitCode {
     match try_init(arguments) {
         Ok(()) => ExitCode::SUCCESS,
@@ -23,7 +23,7 @@ pub fn init(arguments: &InitArguments) -> ExitCode {
     }
 }
 
-/// The address for other nodes and clients of a node that listens on `listen`.
+/// Returns the address to advertise to peers and clients for a node that listens on `listen`.
 pub(super) fn address(listen: &str, address: Option<&String>) -> Result<String, Failure> {
     match address {
         Some(address) => Ok(address.clone()),
@@ -53,7 +53,7 @@ fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
         nodes: vec![node],
     };
     let now_ms = SystemClock.now_ms();
-    // The node has the authority's key, so it renews its own certificate.
+    // The node holds the CA key, so it renews its own certificate.
     let terms = Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) };
     let founded = Founded::from_plan(&plan, terms, &mut rand::rng())?;
     founded.write_alone(data)?;

@@ -35,7 +35,8 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
     }
     let authority = Authority::load(authority)?;
     if principal.is_some() {
-        // Removing a principal invalidates certificates dated in that second, so a successor's is dated in the next one.
+        // Removing a principal invalidates certificates issued in the same second, so wait for the
+        // next second in case this identity replaces one.
         std::thread::sleep(Duration::from_millis(1_000 - SystemClock.now_ms() % 1_000));
     }
     let (now_ms, rng) = (SystemClock.now_ms(), &mut rand::rng());
@@ -44,7 +45,7 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
         (None, node) => {
             let node = NodeId(node.unwrap_or_default());
             match p256 {
-                // This certificate is not renewed where the authority's key is kept elsewhere.
+                // This certificate cannot be renewed if the CA key is kept offline.
                 true => authority.issue_p256_to_node(node, Validity::lasting(now_ms), rng)?,
                 // The node renews this certificate itself.
                 false => authority.issue_to_node(node, Validity::of_node(now_ms), rng)?,

@@ -27,7 +27,7 @@ use super::progress;
 use super::run::{exit, load, serve, told_to_stop, until_it_ends};
 use super::say::{detail, say};
 
-/// The largest token file or input, in bytes.
+/// Maximum size of a token read from a file or standard input, in bytes.
 const TOKEN_FILE_BYTES_MAX: u64 = 64 * 1024;
 
 /// Joins this machine to a cluster as a node, and runs it.
@@ -35,8 +35,8 @@ pub fn join(arguments: &JoinArguments) -> ExitCode {
     exit(try_join(arguments))
 }
 
-/// Reads the token from the argument, a file, or standard input. All users of a machine can see the
-/// arguments of a running program.
+/// Reads the token from the argument, a file or standard input. The last two keep it out of the
+/// process list, which all local users can read.
 fn read_token(argument: &str) -> Result<Token, JoinError> {
     let text = match argument.strip_prefix('@') {
         Some(path) => {
@@ -58,11 +58,11 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     end_at_faults();
     let JoinArguments { token, listen, data, address: told, no_run, run } = arguments;
     let token = read_token(token)?;
-    // If the node continues an earlier attempt, its configuration may set the number of threads.
+    // When resuming an earlier attempt, the existing configuration may set the thread count.
     let config = NodeConfig::load(&data.join(CONFIG_FILE)).ok();
     until_it_ends(config.and_then(|config| config.threads), async {
         let stop = told_to_stop(run.stop_at_end_of_input).map_err(|e| Failure::system(&e))?;
-        // Comes first, so that an unavailable port does not use up the token.
+        // Bind first, so that an unavailable port does not consume the token.
         let acceptor =
             TcpAcceptor::bind(listen).await.map_err(|error| Failure::listen(listen, &error))?;
         let bound = acceptor.address().map_err(|error| Failure::system(&error))?.to_string();
@@ -164,7 +164,7 @@ fn check_repeat(
     Err(Explanation::new("E-JOIN-FOLDER", what, why, remedy).into())
 }
 
-/// Asks the cluster, and writes the folder of the new node.
+/// Requests membership from the cluster and writes the new node's data directory.
 async fn become_member(
     token: &Token,
     pending: Pending,
@@ -176,8 +176,8 @@ async fn become_member(
     let joined: Joined = match asked {
         Ok(joined) => joined,
         Err(error) => {
-            // Otherwise it may be a member by now, and gets the same answer if it asks again as the
-            // same one.
+            // Otherwise the node may already be a member. Keep the pending state, so that a retry
+            // with the same identity gets the same response.
             if pending.is_unknown_after(&error) {
                 pending.undo()?;
             }

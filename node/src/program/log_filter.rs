@@ -1,12 +1,15 @@
-//! The filter of the log, such as `info,node=debug,openraft=warn`.
+//! Parsing of log filters such as `info,node=debug,openraft=warn`.
 
 use tracing_subscriber::filter::{LevelFilter, LevelParseError, Targets};
 
-/// Reads a filter. It names modules by the beginnings of their paths; the longest one counts. A
-/// module without a level logs everything, and an empty filter nothing. Parts about spans, which are
-/// in brackets, have no effect: only libraries log in spans.
+/// Parses a log filter.
 ///
-/// The parser of [`Targets`] would take spaces for parts of names, and any other text for a name.
+/// Modules are matched by path prefix, and the longest match wins. A module without a level logs
+/// everything, and an empty filter logs nothing. Span directives, which are in brackets, are
+/// ignored because only libraries use spans.
+///
+/// The [`Targets`] parser is not used because it treats spaces as part of a name and accepts any
+/// text as a name.
 pub(super) fn log_filter(text: &str) -> Result<Targets, LevelParseError> {
     let mut filter = Targets::new();
     let is_read = |part: &&str| !part.is_empty() && !part.contains(['[', ']']);
@@ -22,14 +25,14 @@ pub(super) fn log_filter(text: &str) -> Result<Targets, LevelParseError> {
             None if is_module(part) && part.parse::<LevelFilter>().is_err() => {
                 filter.with_target(part, LevelFilter::TRACE)
             }
-            // The level of all other modules, or an error.
+            // The default level, or a parse error.
             _ => filter.with_default(part.parse::<LevelFilter>()?),
         };
     }
     Ok(filter)
 }
 
-/// Splits a filter at its commas, but not at those between the fields of a span.
+/// Splits a filter at commas, except those inside a span directive.
 fn parts(text: &str) -> Vec<&str> {
     let brackets = ['[', ']'];
     let is_in_brackets = |at: usize| {
@@ -45,7 +48,7 @@ fn parts(text: &str) -> Vec<&str> {
     parts
 }
 
-/// Whether a text may name modules.
+/// Returns whether `text` could be a module path.
 fn is_module(text: &str) -> bool {
     text.starts_with(|first: char| first.is_alphanumeric() || "-:_".contains(first))
 }
@@ -55,7 +58,7 @@ mod tests {
     use super::log_filter;
 
     #[test]
-    fn a_filter_has_levels_and_modules_in_any_usual_form() {
+    fn filter_accepts_common_syntax() {
         for (text, read) in [
             ("info,openraft=warn", "openraft=warn,info"),
             ("Info,openraft=OFF", "openraft=off,info"),

@@ -1,7 +1,8 @@
-//! The log on standard error.
+//! Logging to standard error.
 //!
-//! A thread of its own writes the lines, so that a node goes on while nobody reads them: the journal waits for its disk,
-//! and a terminal for its user. Lines without room are left out, and the log says how many.
+//! A dedicated thread writes the lines, so that the node keeps running when the reader blocks, as
+//! the journal does on its disk or a terminal on its user. Lines that overflow the buffer are
+//! dropped, and their number is logged.
 
 use std::io::{self, IsTerminal, Write};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -26,24 +27,24 @@ use super::log_filter::log_filter;
 use super::log_throttle::RaftLogThrottle;
 use super::{LogFormat, RunOptions};
 
-/// Lines that wait for their reader: an incident makes some hundred a second.
+/// Capacity of the buffer, in lines. An incident produces a few hundred lines per second.
 const WAITING_MAX: usize = 8_192;
-/// The message about lines that were left out.
+/// The message that reports dropped lines.
 const MISSING: &str = "lines are missing here: nobody read the log in time";
-/// The longest wait at the end. A file on a busy disk may take a line only after seconds.
+/// Maximum time to wait for the final flush. On a busy disk, writing a line can take seconds.
 const END_WITHIN: Duration = Duration::from_secs(5);
 
-/// The thread that writes the log of this process, until the log ends.
+/// The log writer thread, until logging ends.
 static THREAD: Mutex<Option<Thread>> = Mutex::new(None);
 
 struct Thread {
-    /// Tells the thread to end when it is dropped.
+    /// Stops the thread when dropped.
     guard: WorkerGuard,
-    /// Closed when the thread has written all lines.
+    /// Disconnects once the thread has written all lines.
     written: Receiver<()>,
 }
 
-/// Starts the log of this process. The process must call [`end_log`] before it ends.
+/// Initialises logging. The process must call [`end_log`] before exiting.
 pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
     json_output::select(options.log_format);
     let filter = log_filter(&options.log).map_err(|error| {
@@ -73,22 +74,23 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Waits until all lines are written, or for a moment if nobody reads them. Later ones are lost.
+/// Flushes the log, giving up after a timeout if the reader is blocked. Later lines are lost.
 pub(super) fn end_log() {
-    // Locked until the end, as another thread may be about to end the process, too.
+    // Hold the lock throughout, since another thread may also be about to exit the process.
     let mut running = THREAD.lock().unwrap_or_else(PoisonError::into_inner);
     let Some(Thread { guard, written }) = running.take() else { return };
-    // If nobody reads, the library may say so on standard output, which may stand still as well, or be closed.
+    // If the reader is blocked, dropping the guard may print to standard output, which may itself
+    // be blocked or closed.
     let tell = move || {
         let _ = contain(|| drop(guard));
     };
-    // If the system refuses another thread, this one has done it by now.
+    // If the spawn fails, the closure and its guard are dropped on this thread instead.
     let _ = thread::Builder::new().name("log end".to_owned()).spawn(tell);
-    // Nothing is sent.
+    // Nothing is ever sent: this waits for the disconnect.
     let _ = written.recv_timeout(END_WITHIN);
 }
 
-/// Starts a thread that writes lines. Up to `waiting_max` lines wait for it.
+/// Spawns the writer thread, with a buffer of `waiting_max` lines.
 fn write_elsewhere(
     to: impl Write + Send + 'static,
     format: LogFormat,
@@ -99,20 +101,20 @@ fn write_elsewhere(
     let lines = Lines { to, format, left_out: left_out.clone(), told: 0, _running: running };
     let thread = NonBlockingBuilder::default().buffered_lines_limit(waiting_max).thread_name("log");
     let (writer, guard) = thread.finish(lines);
-    // Nothing else sets it.
+    // Cannot fail: this is the only place that sets it.
     let _ = left_out.set(writer.error_counter());
     (writer, Thread { guard, written })
 }
 
-/// Where the thread writes lines, and how many are missing. Nothing is buffered.
+/// The writer thread's unbuffered output, which also reports dropped lines.
 struct Lines<W> {
     to: W,
     format: LogFormat,
-    /// The number of lines that were left out.
+    /// Total number of dropped lines.
     left_out: Arc<OnceLock<ErrorCounter>>,
-    /// The part of them that the log has told of.
+    /// Number of dropped lines already reported.
     told: usize,
-    /// Dropped when the thread ends.
+    /// Dropped when the thread exits.
     _running: Sender<()>,
 }
 
@@ -121,7 +123,8 @@ impl<W: Write> Write for Lines<W> {
         self.to.write(bytes)
     }
 
-    /// Called when no line waits, and at the end. The thread would have nobody to tell of an error.
+    /// Called when the buffer is empty and at shutdown. Errors are ignored, as there is nowhere to
+    /// report them.
     fn flush(&mut self) -> io::Result<()> {
         let left_out = self.left_out.get().map_or(0, ErrorCounter::dropped_lines);
         if left_out > self.told {
@@ -134,7 +137,8 @@ impl<W: Write> Write for Lines<W> {
     }
 }
 
-/// A line that looks like the others. It cannot go their way, which may be full again, or closed.
+/// Formats the dropped-lines warning like a regular log line. It bypasses the buffer, which may be
+/// full again or closed.
 fn missing(format: LogFormat, lines: usize) -> String {
     let (mut time, target) = (String::new(), module_path!());
     // Writing to a string cannot fail.
@@ -159,11 +163,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_log_says_how_many_lines_nobody_read_in_time() {
+    fn log_reports_number_of_dropped_lines() {
         for format in [LogFormat::Text, LogFormat::Json] {
             let (reader, to) = io::pipe().unwrap();
             let (mut log, _thread) = write_elsewhere(to, format, 2);
-            // More than a pipe takes: the thread waits for a reader in the middle of it.
+            // Exceeds the pipe capacity, so the writer thread blocks mid-line.
             let long = "x".repeat(2 << 20) + "\n";
             log.write_all(long.as_bytes()).unwrap();
             for _ in 0..9 {

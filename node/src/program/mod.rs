@@ -1,7 +1,7 @@
-//! The daemon's command line and its commands.
+//! The daemon's command line and subcommands.
 //!
-//! Exit codes: 0 done; 1 refused, or the node ended by itself; 2 wrong use or configuration; 3 a
-//! resource that it needs is not available; 4 a fault of the program.
+//! Exit codes: 0 success; 1 rejected, or the node stopped on its own; 2 invalid usage or
+//! configuration; 3 required resource unavailable; 4 panic.
 
 mod check;
 mod erased_list;
@@ -50,7 +50,7 @@ pub use run::{end_foreground, in_foreground};
 pub struct Arguments {
     /// The language for people: en, uk or ru. Default: that of the locale at a terminal, and English in
     /// files and pipes
-    // It is chosen by the line as it was typed, because what is wrong with that is for people, too.
+    // The language is read from the raw arguments, so that parse errors are localised too.
     #[arg(long = "lang", global = true, value_name = "CODE", value_parser = parse_language)]
     pub language: Option<Language>,
     /// What to do.
@@ -79,7 +79,7 @@ pub enum Command {
     Restore(RestoreArguments),
 }
 
-/// Runs the daemon's command line. The first argument is the program's name.
+/// Runs the daemon's command line. The first argument is the binary name.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<_> = arguments.into_iter().collect();
     language::choose_by_line(&arguments);

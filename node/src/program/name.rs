@@ -1,21 +1,21 @@
-//! The two names of the daemon: `quorumcall node …`, and `quorumcall-node …` alone.
+//! The daemon's two invocations: `quorumcall node …` and the standalone `quorumcall-node …`.
 
 use std::env;
 use std::path::Path;
 
-/// The name of the daemon as a separate program.
+/// The name of the standalone daemon binary.
 pub const ALONE: &str = "quorumcall-node";
-/// The commands that messages may name.
+/// The subcommands that messages may mention.
 const VERBS: [&str; 8] = ["run", "init", "join", "found", "issue", "check", "recover", "restore"];
 
-/// Whether this process was started under the daemon's own name.
+/// Returns whether this process was invoked as the standalone daemon.
 pub fn is_called_alone() -> bool {
     let name = env::args_os().next().unwrap_or_default();
     Path::new(&name).file_name().is_some_and(|name| name == ALONE)
 }
 
-/// Adapts a message to the program's name. Messages name commands as `quorumcall-node VERB`;
-/// callers of `quorumcall` read `quorumcall node VERB`.
+/// Adapts a message to how the binary was invoked. Messages are written with
+/// `quorumcall-node VERB`, which becomes `quorumcall node VERB` in the combined binary.
 pub(super) fn as_called(text: &str) -> String {
     match is_called_alone() {
         true => text.to_owned(),
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commands_are_named_as_the_program_was_called() {
+    fn commands_in_messages_match_invocation() {
         let text = "  start it: quorumcall-node run --data /srv/quorumcall-node";
         assert_eq!(
             as_one_program(text),

@@ -1,4 +1,4 @@
-//! The check of a folder's owner.
+//! Ownership check for the data directory.
 
 use std::path::Path;
 
@@ -8,7 +8,7 @@ use language::tr;
 
 use super::failure::Failure;
 
-/// Refuses a folder of another user, such as the service's when root calls.
+/// Rejects a directory owned by another user, such as the service's directory when running as root.
 pub fn check_owner(data: &Path) -> Result<(), Failure> {
     if !is_of_another_user(data) {
         return Ok(());

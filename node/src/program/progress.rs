@@ -1,4 +1,4 @@
-//! Progress messages of a joining node on its way to full membership.
+//! Progress messages for a joining node, until it is a full member.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use openraft_rt::watch::WatchReceiver;
 
 use super::say::say;
 
-/// The interval between checks for news.
+/// Polling interval.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// Prints the node's progress to standard output until it has its intended role.
@@ -21,7 +21,7 @@ pub async fn follow(node: Node<TokioRuntime>) {
         let (words, is_done) = look(&node);
         if words != last {
             last.clone_from(&words);
-            // A terminal may stand still, and the node must not. An error means that the node ends.
+            // A blocked terminal must not stall the node. An error means the node is shutting down.
             let _ = tokio::task::spawn_blocking(move || say(&words)).await;
         }
         if is_done {
@@ -31,7 +31,7 @@ pub async fn follow(node: Node<TokioRuntime>) {
     }
 }
 
-/// The progress of a future voter that does not vote yet, with the reason.
+/// Explains why an intended voter is still a learner.
 fn without_vote(node: &Node<TokioRuntime>) -> &'static str {
     let view = node.state().view();
     let members: Vec<_> = view.centre().members().collect();
@@ -50,7 +50,7 @@ fn without_vote(node: &Node<TokioRuntime>) -> &'static str {
     }
 }
 
-/// The node's progress, and whether it is complete.
+/// Returns a progress message, and whether the join is complete.
 fn look(node: &Node<TokioRuntime>) -> (String, bool) {
     let number = node.number();
     let (is_member, voters, is_voter) = {

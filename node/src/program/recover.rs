@@ -16,10 +16,10 @@ use super::owner::check_owner;
 use super::run::runtime;
 use super::say::{command, detail, say};
 
-/// The largest report, in bytes.
+/// Maximum size of a survivor report, in bytes.
 const REPORT_BYTES_MAX: u64 = 8 << 20;
 
-/// Restarts a cluster with one node.
+/// Recovers a cluster from a single node.
 pub fn recover(arguments: &RecoverArguments) -> ExitCode {
     match try_recover(arguments) {
         Ok(()) => ExitCode::SUCCESS,
@@ -50,10 +50,10 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
         say(tr!("nothing was changed; with --yes --reason TEXT it is done"));
         return Ok(());
     };
-    // The state, which exists, decides whether the founding was over.
+    // State exists, so it alone determines whether bootstrap completed.
     founding::close(data).map_err(|error| Failure::system(&error))?;
     let mut rng = rand::rng();
-    // The first epoch of a cluster is a small number.
+    // Set the top bit, because a cluster's first epoch is a small number.
     let chance = (rng.random(), rng.random::<u64>() | 1 << 63);
     let done = runtime(None)?.block_on(recovery::recover(
         survey,
@@ -66,7 +66,7 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The data folder of a node with an unfinished recovery.
+/// Returns the node's data directory if it holds an unfinished recovery.
 fn unfinished(folder: &Path) -> Option<std::path::PathBuf> {
     let config = crate::config::NodeConfig::load(&folder.join(founding::CONFIG_FILE));
     let data = config.map_or_else(|_| folder.to_owned(), |config| config.data);
@@ -88,7 +88,7 @@ fn told(data: &Path, done: &recovery::Recovered) {
     command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
 }
 
-/// The report on another survivor, from its folder or from a report file.
+/// Returns the report for another surviving node, from its directory or a report file.
 fn report(path: &Path, now_ms: u64) -> Result<Report, Failure> {
     let failed = |what: String| RecoveryError::Survivor { path: path.to_owned(), what };
     let report: Report = if path.is_dir() {

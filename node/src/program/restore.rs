@@ -21,7 +21,7 @@ use super::owner::check_owner;
 use super::run::runtime;
 use super::say::{detail, say};
 
-/// Creates a new node's folder from a backup.
+/// Creates a new node's data directory from a backup.
 pub fn restore(arguments: &RestoreArguments) -> ExitCode {
     match try_restore(arguments) {
         Ok(()) => ExitCode::SUCCESS,
@@ -63,7 +63,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         return Err(BackupError::File { path: "-".into(), error }.into());
     }
     let erased = match erased {
-        // Otherwise the passphrase would be the answer.
+        // Prompt only if standard input is unused, or the passphrase could be read as the answer.
         None if from_stdin == 0 => erased_list::ask()?,
         given => given.clone(),
     };
@@ -89,7 +89,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         new_authority: *new_authority,
         admin: admin.clone(),
         terms: Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) },
-        // The first epoch of a cluster is a small number.
+        // Set the top bit, because a cluster's first epoch is a small number.
         chance: (rng.random(), rng.random::<u64>() | 1 << 63, rng.random()),
         reason: reason.clone(),
         erased: erased.as_deref().map(erased_list::read).transpose()?.unwrap_or_default(),

@@ -26,12 +26,12 @@ use super::hangup::{reload_certificates, reopen_log_on_hangup};
 use super::logging::{end_log, start_logging};
 use super::{RunArguments, RunOptions};
 
-/// Runs a node until it gets a signal to stop.
+/// Runs a node until it receives a shutdown signal.
 pub fn run(arguments: &RunArguments) -> ExitCode {
     exit(try_run(arguments))
 }
 
-/// Ends the log of a node, and explains a failure.
+/// Flushes the log, reports any failure and returns the exit code.
 pub(super) fn exit(ended: Result<(), Failure>) -> ExitCode {
     end_foreground(ended.as_ref().err().map(|failure| failure.code));
     match ended {
@@ -40,8 +40,10 @@ pub(super) fn exit(ended: Result<(), Failure>) -> ExitCode {
     }
 }
 
-/// Ends the log of this process. `failed`: the exit code after a failure, which the caller explains next. The process then
-/// ends in a moment even if nobody reads that.
+/// Flushes and ends the log.
+///
+/// After a failure, pass its exit code as `failed` and then print the explanation. The process is
+/// forced to exit after a timeout, even if printing blocks.
 pub fn end_foreground(failed: Option<u8>) {
     if let Some(exit_code) = failed {
         end_soon(exit_code.into());
@@ -63,11 +65,11 @@ fn try_run(arguments: &RunArguments) -> Result<(), Failure> {
     })
 }
 
-/// Reads a node's folder. If its certificate expired while the node was off, and the node has the
-/// authority's key, it renews the certificate first.
+/// Loads a node's data directory. If the certificate expired while the node was down and the node
+/// holds the CA key, renews the certificate first.
 pub(super) fn load(data: &Path) -> Result<Setup, Failure> {
     let now_ms = SystemClock.now_ms();
-    // A folder that is missing is reported below.
+    // A missing directory is reported below.
     if let Err(error) = folder::close(data)
         && error.kind() != io::ErrorKind::NotFound
     {
@@ -82,8 +84,8 @@ pub(super) fn load(data: &Path) -> Result<Setup, Failure> {
     Ok(Setup::load(data, now_ms)?)
 }
 
-/// The runtime of a node, with the configured number of threads. With one thread, all short work
-/// runs on the calling thread; the log, records, snapshots and long answers have their own threads.
+/// Builds a node's runtime with the configured thread count. With one thread, all short tasks run
+/// on the calling thread. The log, records, snapshots and long queries have their own threads.
 pub(super) fn runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
     let mut builder = match config::threads(threads) {
         1 => Builder::new_current_thread(),
@@ -96,7 +98,7 @@ pub(super) fn runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
     builder.enable_all().build().map_err(|error| Failure::system(&error))
 }
 
-/// Runs a node in a runtime of its own. Its end does not wait for long searches of the disk.
+/// Runs a node on its own runtime. Shutdown does not wait for long-running disk searches.
 pub(super) fn until_it_ends(
     threads: Option<usize>,
     node: impl Future<Output = Result<(), Failure>>,
@@ -107,7 +109,7 @@ pub(super) fn until_it_ends(
     ended
 }
 
-/// Runs the node until `stop`, or until it cannot continue. `beside` runs next to it.
+/// Runs the node until `stop` completes or the node fails. `beside` runs concurrently.
 pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
     setup: Setup,
     acceptor: TcpAcceptor,
@@ -148,7 +150,8 @@ pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
     }
 }
 
-/// The threads of other work than a node's: two where there are more cores than the nodes of this machine need.
+/// Returns the thread count for a process that is not a node: two if the machine has more cores
+/// than its nodes need, otherwise one.
 fn threads_beside_nodes() -> usize {
     match std::thread::available_parallelism().map_or(1, usize::from) {
         ..=2 => 1,
@@ -156,12 +159,13 @@ fn threads_beside_nodes() -> usize {
     }
 }
 
-/// Runs other work like a node: with its log on standard error, until it is done or gets a signal
-/// to stop. The caller must then call [`end_foreground`].
+/// Runs `work` in the foreground like a node, logging to standard error, until it completes. `work`
+/// receives a future that resolves on a shutdown signal. The caller must then call
+/// [`end_foreground`].
 ///
 /// # Errors
 ///
-/// The options are invalid, or the system refuses threads.
+/// Fails if the options are invalid or threads cannot be spawned.
 pub fn in_foreground<T, F: Future<Output = T>>(
     options: &RunOptions,
     work: impl FnOnce(Pin<Box<dyn Future<Output = ()> + Send>>) -> F,
@@ -182,9 +186,9 @@ pub fn in_foreground<T, F: Future<Output = T>>(
     })
 }
 
-/// Completes with the reason when the program gets a signal to stop.
+/// Returns a future that resolves with the reason when the process is asked to stop.
 pub(super) fn told_to_stop(end_of_input: bool) -> io::Result<impl Future<Output = &'static str>> {
-    // Registered before the rest starts, so that no early signal is lost.
+    // Register before anything else starts, so that no early signal is lost.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     reopen_log_on_hangup()?;
@@ -209,12 +213,12 @@ pub(super) fn told_to_stop(end_of_input: bool) -> io::Result<impl Future<Output 
     })
 }
 
-/// Completes when standard input ends, because the process at its other end is gone.
+/// Completes when standard input reaches EOF, meaning that the process at the other end has exited.
 async fn end_of_standard_input() {
     let (ended, input) = tokio::sync::oneshot::channel();
-    // A separate thread, as a reading task would keep the runtime from ending.
+    // Use a separate thread, because a blocking read would prevent runtime shutdown.
     let reader = std::thread::Builder::new().name("input".to_owned()).spawn(move || {
-        // The input itself is ignored, and an error counts as its end.
+        // Discard the input, and treat an error as EOF.
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
         let _ = ended.send(());
     });

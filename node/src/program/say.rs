@@ -1,11 +1,11 @@
-//! What commands print for people, a line at a time.
+//! Line-oriented, human-readable command output.
 
 use std::io::{self, Write};
 
 use super::json_output::{self, json_progress};
 use super::name::as_called;
 
-/// Prints a line to standard output. If that is closed, the command continues without it.
+/// Prints a line to standard output, ignoring write errors.
 pub fn say(line: &str) {
     let line = as_called(line);
     let line = if json_output::is_selected() { json_progress(&line) } else { line };
@@ -13,12 +13,12 @@ pub fn say(line: &str) {
     let _ = writeln!(out, "{line}").and_then(|()| out.flush());
 }
 
-/// Prints more about the line before.
+/// Prints an indented detail of the previous line.
 pub fn detail(line: &str) {
     say(&format!("  {line}"));
 }
 
-/// Prints a command to run next.
+/// Prints a suggested next command.
 pub fn command(line: &str) {
     say(&format!("    {line}"));
 }

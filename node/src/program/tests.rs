@@ -1,7 +1,8 @@
-//! Failures are made here as the daemon makes them, by what goes wrong. A part that stays English for readers of another
-//! language is found.
+//! Triggers failures the way the daemon does, and checks that no part of their messages is left
+//! untranslated.
 //!
-//! What can start a node is tested in `tests/all`: from here, all of the daemon would be compiled once more.
+//! Code that can start a node is tested in `tests/all`, since testing it here would compile the
+//! whole daemon a second time.
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
@@ -38,7 +39,7 @@ use crate::seams::{SystemClock, WallClock};
 use crate::setup::Setup;
 use crate::storage::StorageError;
 
-/// Errors whose reason is in the words of a library.
+/// Errors whose cause is a library's own message.
 const OF_OTHERS: [&str; 4] = ["E-CONFIG-SYNTAX", "E-CRYPTO", "E-LOG-FILTER", "E-RAFT-START"];
 
 const NODE: &str = "node = 1\nsite = \"kyiv\"\nlisten = \"0.0.0.0:7400\"\n\
@@ -47,7 +48,7 @@ const PLAN: &str = "cluster = \"Two cities\"\nadmin = \"olena\"\nprofile = \"cit
                     [[nodes]]\nsite = \"kyiv\"\naddress = \"kyiv-1:7400\"\n\
                     [[nodes]]\nsite = \"lviv\"\naddress = \"lviv-1:7400\"\n";
 
-/// The errors of a file in which something was changed.
+/// Returns the errors from parsing `good` with each of `changes` applied.
 fn of_changes<T, E: Explain>(
     good: &str,
     changes: &[(&str, &str)],
@@ -132,7 +133,7 @@ fn joined() -> JoinedRecord {
     JoinedRecord { cluster, node, incarnation: 5, members: vec![(1, member)] }
 }
 
-/// Folders whose files do not belong together.
+/// Returns the errors for data directories with mismatched files.
 fn setups(founded: &Founded) -> Vec<Explanation> {
     let refused = |node: &str, file: &str, text: String| {
         let out = tempfile::tempdir().unwrap();
@@ -291,7 +292,7 @@ fn backups() -> Vec<Explanation> {
     errors.iter().map(Explain::explain).collect()
 }
 
-/// Why a node does not start, or cannot continue.
+/// Returns the errors that prevent a node from starting or continuing.
 fn ends() -> Vec<Explanation> {
     let halts = [
         Halt::Diverged { index: 7, own: 5 },
@@ -313,9 +314,9 @@ fn ends() -> Vec<Explanation> {
     errors.iter().map(Explain::explain).collect()
 }
 
-/// A folder of another user.
+/// Returns a directory owned by another user.
 fn foreign(own: &Path) -> &Path {
-    // Only root can give a folder away, and other users do not own the root folder.
+    // Only root can change a directory's owner. Other users can use `/`, which they do not own.
     match rustix::process::geteuid().is_root() {
         true => {
             chown(own, Some(1), None).unwrap();
@@ -325,7 +326,7 @@ fn foreign(own: &Path) -> &Path {
     }
 }
 
-/// What goes wrong before there is a node.
+/// Returns the errors that occur before a node exists.
 fn commands() -> Vec<Explanation> {
     let own = tempfile::tempdir().unwrap();
     let options = RunOptions {
@@ -359,7 +360,7 @@ fn commands() -> Vec<Explanation> {
     failures.into_iter().map(|failure| failure.explanation).collect()
 }
 
-/// Two words of a text that are English, but for names of commands and settings, which stand in backticks.
+/// Finds two consecutive English words, ignoring commands and settings in backticks.
 fn english(text: &str) -> Option<String> {
     let is_english = |word: &&str| word.len() > 1 && word.bytes().all(|b| b.is_ascii_lowercase());
     text.split('`').step_by(2).find_map(|part| {
@@ -413,7 +414,7 @@ fn assert_all_translated() {
 }
 
 #[test]
-fn a_parser_is_quoted_behind_the_line_that_it_means() {
+fn parser_error_is_quoted_after_its_line_number() {
     let text = NODE.replace("city", "galaxy");
     let failure = || Failure::from(NodeConfig::parse(&text, Path::new("node.toml")).unwrap_err());
     assert_eq!(failure().text(), failure().explanation.to_string());

@@ -1,4 +1,4 @@
-//! The end of a log, by which a node starts: log time, and the members.
+//! Reads the log time and membership that a node starts with from the tail of its log.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -10,20 +10,19 @@ use openraft_rt::AsyncRuntime;
 use super::stored::stamp;
 use super::{Member, NodeId, Payload, Types};
 
-/// Entries that are read together, from the end of the log backwards: 16 MiB if all have the
-/// largest size.
+/// Batch size for reading the log backwards. At most 16 MiB if every entry has the maximum size.
 const LOOK_BACK_ENTRIES: u64 = 64;
 
 #[derive(Default)]
 pub(crate) struct LogEnd {
-    /// The last stamp. 0: there is none.
+    /// The last timestamp, or 0 if there is none.
     pub stamp: LogTime,
-    /// The last membership, whether or not it is committed. None: there is none.
+    /// The last membership, committed or not, if any.
     pub members: Option<BTreeMap<NodeId, Member>>,
 }
 
-/// Reads the log backwards until both are found. Memberships are rare, so this usually reads the
-/// whole log, which is in memory after it was opened.
+/// Reads the log backwards until it finds both a timestamp and a membership. Membership entries are
+/// rare, so this usually reads the whole log, which is in memory once opened.
 pub(crate) async fn look_back<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
     log: &mut L,
 ) -> io::Result<LogEnd> {

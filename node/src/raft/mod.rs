@@ -1,4 +1,4 @@
-//! Raft's types in this program, and their stored form.
+//! The application's Raft types and their stored form.
 
 mod log_end;
 pub mod stored;

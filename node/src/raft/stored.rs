@@ -1,4 +1,4 @@
-//! The stored and sent form of Raft's types: messages of `quorumcall.stored.v1`.
+//! Conversions between Raft types and their storage and wire format, `quorumcall.stored.v1`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use super::types::{
     EntryBytes, LeaderId, LogId, Member, Membership, NodeId, Payload, StoredMembership, Vote,
 };
 
-/// The bytes are not a valid value.
+/// An error returned when bytes do not decode to a valid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a proper {what}")]
 pub struct Malformed {
@@ -98,7 +98,7 @@ pub fn payload_to_bytes(payload: &Payload) -> Vec<u8> {
     v1::LogPayload { payload: Some(payload) }.encode_to_vec()
 }
 
-/// Decodes the payload of an entry. An entry of the state machine shares the memory of `bytes`.
+/// Decodes a log entry's payload. A state machine entry shares the allocation of `bytes`.
 pub fn payload_from_bytes(bytes: Bytes) -> Result<Payload, Malformed> {
     use v1::log_payload as wire;
     let malformed = Malformed { what: "log payload" };
@@ -110,8 +110,8 @@ pub fn payload_from_bytes(bytes: Bytes) -> Result<Payload, Malformed> {
     }
 }
 
-/// The stamp of an entry, in log time, if it is one of the state machine. The rest of the entry is
-/// skipped, not copied.
+/// Returns the log time of a state machine entry, or `None` for other payloads. The rest of the
+/// entry is skipped without copying.
 pub fn stamp(payload: &Payload) -> Option<LogTime> {
     match payload {
         Payload::Normal(entry) => Some(LogTime(v1::EntryStamp::decode(&*entry.0).ok()?.stamp_ms)),
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_stored_is_read_back() {
+    fn stored_values_round_trip() {
         let voters = vec![BTreeSet::from([1, 2, 3]), BTreeSet::from([1, 2, 4])];
         let members: BTreeMap<_, _> = (1..=5).map(|n| (n, member("kyiv"))).collect();
         let membership = Membership::new(voters, members).unwrap();
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn other_bytes_are_refused() {
+    fn malformed_bytes_are_rejected() {
         assert!(payload_from_bytes(Bytes::from_static(b"\xff\xff")).is_err());
         assert!(payload_from_bytes(Bytes::new()).is_err());
         let wrong = v1::Member { incarnation: Bytes::from_static(b"short"), ..Default::default() };

@@ -1,4 +1,4 @@
-//! The type parameters of Raft.
+//! The Raft type configuration.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -11,10 +11,10 @@ use openraft::RaftTypeConfig;
 use openraft::impls::leader_id_adv;
 use openraft_rt::AsyncRuntime;
 
-/// The number of a node; see [`acd::ids::NodeId`].
+/// A node id. See [`acd::ids::NodeId`].
 pub type NodeId = u64;
-/// Term and node of a leader. The greater one wins, so that two candidates of a term do not block
-/// each other.
+/// A leader's term and node id. The greater value wins, so two candidates in one term do not split
+/// the vote.
 pub type LeaderId = leader_id_adv::LeaderId<u64, NodeId>;
 /// The position of an entry in the log.
 pub type LogId = openraft::LogId<LeaderId>;
@@ -25,21 +25,21 @@ pub type Membership = openraft::Membership<NodeId, Member>;
 pub type StoredMembership = openraft::StoredMembership<LeaderId, NodeId, Member>;
 pub type Payload = openraft::EntryPayload<EntryBytes, NodeId, Member>;
 pub type Entry = openraft::impls::Entry<LeaderId, Payload>;
-/// The last entry of a snapshot, and the members at that point.
+/// A snapshot's last entry and the membership at that point.
 pub type SnapshotMeta = openraft::storage::SnapshotMeta<LeaderId, NodeId, Member>;
 
-/// A node's address, site and disk, for its peers.
+/// A node's address, site and disk incarnation, as known to its peers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Member {
-    /// The address for other nodes and clients: host:port.
+    /// The address advertised to peers and clients, as `host:port`.
     pub address: String,
     pub site: String,
-    /// The incarnation of its disk.
+    /// The incarnation of the node's disk.
     pub incarnation: u128,
 }
 
-/// An encoded entry of the state machine ([`acd::codec::encode_entry`]). Log, network and disk do
-/// not read it; it is decoded once, when it is applied.
+/// An encoded state machine entry ([`acd::codec::encode_entry`]). It is opaque to the log, network
+/// and disk, and is decoded once, when applied.
 #[derive(Clone, PartialEq, Eq)]
 pub struct EntryBytes(pub Bytes);
 
@@ -55,11 +55,11 @@ impl fmt::Display for EntryBytes {
     }
 }
 
-/// The outcomes of an entry's commands, in order. Empty for entries without commands.
+/// The results of an entry's commands, in order. Empty for entries without commands.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Answers(pub Vec<Result<Reply, Rejection>>);
 
-/// The types of Raft for a runtime: tokio's, or a simulated one.
+/// The Raft type configuration for a runtime, either tokio or the simulator.
 pub struct Types<RT>(PhantomData<fn() -> RT>);
 
 impl<RT: AsyncRuntime> RaftTypeConfig for Types<RT> {
@@ -84,8 +84,7 @@ impl<RT: AsyncRuntime> RaftTypeConfig for Types<RT> {
     type ErrorSource = openraft::impls::BoxedErrorSource;
 }
 
-// The trait requires these of a type without values. Derived, they would have the same bounds on
-// `RT`.
+// `RaftTypeConfig` requires these traits. Deriving them would impose the same bounds on `RT`.
 
 impl<RT> fmt::Debug for Types<RT> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

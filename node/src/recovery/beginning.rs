@@ -1,5 +1,5 @@
-//! A new beginning: the content of a node's disk when a cluster restarts with that node alone, or when a city that is cut off
-//! goes on by itself.
+//! Writes the initial disk contents of a new epoch, for a cluster recovered from a single node or a
+//! partitioned site entering island mode.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -25,21 +25,21 @@ use crate::raft::{
 use crate::seams::{Disk, RealDisk};
 use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageError};
 
-/// The first version of the rules in which the state knows the erased customers.
+/// The first feature level at which the state tracks erased customers.
 const ERASES_SINCE: u32 = 3;
 
-/// A log that begins behind a state, with one node.
+/// A single-node log that continues from an existing state.
 pub(crate) struct FirstLog<'a> {
-    /// The last entry in the state.
+    /// The last entry applied to the state.
     pub at: LogId,
-    /// A term after all known terms.
+    /// A term greater than all known terms.
     pub term: u64,
     pub marker: &'a DiskIdentity,
     pub address: &'a str,
 }
 
 impl FirstLog<'_> {
-    /// What a snapshot of the state says of the log. The node is the only member.
+    /// Returns the metadata for a snapshot of the state, with this node as the only member.
     pub fn meta(&self) -> Result<SnapshotMeta, RecoveryError> {
         let DiskIdentity { node, incarnation, ref site, .. } = *self.marker;
         let member = Member { address: self.address.to_owned(), site: site.clone(), incarnation };
@@ -52,7 +52,8 @@ impl FirstLog<'_> {
         })
     }
 
-    /// Writes an empty log as if this node had led a term alone, and had written and committed one entry.
+    /// Initialises an empty log as if this node had been sole leader for a term and had committed
+    /// one entry.
     pub async fn write<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
         &self,
         log: &mut L,
@@ -66,36 +67,37 @@ impl FirstLog<'_> {
         let (tell, told) = Types::<RT>::oneshot();
         log.append([Entry { log_id: committed, payload }], IOFlushed::signal(tell)).await?;
         told.await.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe))??;
-        // Becomes durable with the next write. Without it, the only voter commits the entry again.
+        // This becomes durable with the next write. If it is lost, the sole voter commits the entry
+        // again.
         log.save_committed(Some(committed)).await
     }
 }
 
-/// A new beginning with one node.
+/// The start of a new epoch with a single node.
 pub(crate) struct Beginning<'a> {
     pub centre: &'a mut Centre,
-    /// The last entry in the state.
+    /// The last entry applied to the state.
     pub at: LogId,
-    /// A term after all known terms.
+    /// A term greater than all known terms.
     pub term: u64,
-    /// The node, with a new incarnation of its disk.
+    /// The node's identity, with a new disk incarnation.
     pub marker: DiskIdentity,
     pub address: String,
-    /// The new epoch of the cluster: a random number.
+    /// The cluster's new epoch, chosen at random.
     pub epoch: u64,
-    /// Whether the cluster has a new authority from now on.
+    /// Whether the cluster switches to a new CA.
     pub new_authority: bool,
     pub reason: Label,
-    /// Customers that were erased after the last entry.
+    /// Customers erased after the last entry.
     pub erased: ErasedList,
 }
 
 impl Beginning<'_> {
-    /// Writes marker, log and snapshot into a folder without any, the marker last.
+    /// Writes the snapshot, the log and finally the marker to a directory that has none of them.
     ///
     /// # Errors
     ///
-    /// [`RecoveryError::Storage`], or an invalid name.
+    /// Returns [`RecoveryError::Storage`] if writing fails, or `Unsuitable` if a name is invalid.
     pub async fn write(self, disk: &RealDisk) -> Result<(), RecoveryError> {
         let commands = self.first_commands()?;
         self.centre.leave_out_numbers();
@@ -115,7 +117,7 @@ impl Beginning<'_> {
         let (marker, disk) = (self.marker, disk.clone());
         blocking(move || {
             log.mark()?;
-            // Dropping the log closes it, so that it may be moved.
+            // Close the log so that it can be moved.
             drop(log);
             marker.create(&disk)
         })
@@ -123,7 +125,7 @@ impl Beginning<'_> {
         Ok(())
     }
 
-    /// The encoded first entry.
+    /// Encodes the first entry.
     fn first_commands(&self) -> Result<Vec<u8>, RecoveryError> {
         let DiskIdentity { node, incarnation, ref site, .. } = self.marker;
         let unsuitable = |refusal: acd::rejection::Rejection| RecoveryError::Unsuitable {
@@ -150,7 +152,8 @@ impl Beginning<'_> {
             let recordings = new.map(|reference| Label::new(reference));
             let recordings = recordings.collect::<Result<Vec<_>, _>>().map_err(unsuitable)?;
             let all = customers.chunks(ERASED_AT_ONCE_MAX).map(|some| (some.to_vec(), Vec::new()));
-            // Connectors delete all that are named. The hash belongs to no customer.
+            // Connectors delete every listed recording. The hash is a placeholder that matches no
+            // customer.
             let named = recordings.chunks(ERASED_RECORDINGS_MAX).map(|some| {
                 let first = some.first().map_or("", Label::as_str);
                 (vec![hashed(key, &format!("\0{first}"))], some.to_vec())
@@ -162,12 +165,12 @@ impl Beginning<'_> {
                 submissions.push(encode_submission(&submission));
             }
         }
-        // Log time does not advance: the next leader counts the pause as time without a leader.
+        // Log time does not advance: the next leader counts the outage as leaderless time.
         Ok(encode_entry(self.centre.now(), submissions))
     }
 }
 
-/// Writes a state durably.
+/// Durably writes a snapshot of the state.
 pub(crate) fn write_snapshot(
     disk: Arc<dyn Disk>,
     frozen: &acd::snapshot::Snapshot,

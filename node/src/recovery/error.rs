@@ -1,4 +1,4 @@
-//! Errors of recoveries.
+//! Recovery errors.
 
 use std::io;
 use std::path::PathBuf;
@@ -9,46 +9,46 @@ use crate::identity::IdentityError;
 use crate::storage::StorageError;
 use language::tr;
 
-/// The reason why a cluster cannot restart.
+/// An error that prevents a cluster from being recovered.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]
 pub enum RecoveryError {
     Storage(#[from] StorageError),
     Identity(#[from] IdentityError),
-    /// A folder or file cannot be used.
+    /// A directory or file is inaccessible.
     Folder {
         path: PathBuf,
         error: io::Error,
     },
-    /// An earlier recovery of this folder is not finished.
+    /// An earlier recovery of this directory is unfinished.
     Unfinished {
         folder: PathBuf,
     },
-    /// The data is not reliable.
+    /// The data is unreliable.
     Doubtful {
         folder: String,
         finding: Box<Finding>,
     },
-    /// The folder lacks data that the recovery needs.
+    /// The directory lacks data that recovery needs.
     Nothing {
         what: String,
     },
-    /// An argument or a finding does not fit the cluster.
+    /// An argument or the data found is inconsistent with the cluster.
     Unsuitable {
         what: String,
     },
-    /// Another survivor has more entries.
+    /// Another survivor has a more recent log.
     Behind {
         own: Option<LogPosition>,
         node: u64,
         other: LogPosition,
     },
-    /// The survivors are a quorum: no recovery is needed.
+    /// The survivors form a quorum, so no recovery is needed.
     Quorum {
         nodes: Vec<u64>,
         voters: usize,
     },
-    /// A report of another survivor is malformed.
+    /// Another survivor's report is malformed.
     Survivor {
         path: PathBuf,
         what: String,
@@ -56,7 +56,7 @@ pub enum RecoveryError {
 }
 
 impl RecoveryError {
-    /// Whether the cause is a resource that may be available later.
+    /// Returns whether the cause is a resource that may become available later.
     pub fn is_unavailable(&self) -> bool {
         matches!(
             self,

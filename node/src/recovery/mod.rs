@@ -1,27 +1,27 @@
-//! Disaster recovery: restarts a cluster from one survivor when its majority is gone for good.
+//! Disaster recovery: restarts a cluster from one survivor after a permanent loss of quorum.
 //!
 //! ```text
-//! check    a folder ──▶ survey ──▶ report, as text or JSON; nothing is changed
-//! recover  a folder ──▶ survey ─┬▶ plan: what is there, what may be lost, who goes
-//!          reports of others ───┘    │ confirmed
-//!                                    ▼
-//!                          a new beginning, beside what is there ──▶ swap ──▶ `run`
-//! restore  a backup ──▶ a new beginning in a new folder ──▶ `run`          (crate::backup)
+//! check    directory ──▶ survey ──▶ report, as text or JSON; read-only
+//! recover  directory ──▶ survey ─┬▶ plan: what remains, what may be lost, dropped members
+//!          survivor reports ─────┘    │ confirmed
+//!                                     ▼
+//!                          new epoch, staged beside the old data ──▶ swap ──▶ `run`
+//! restore  backup ──▶ new epoch in a new directory ──▶ `run`          (crate::backup)
 //! ```
 //!
-//! **A new beginning** is the state at a log position, followed by a cluster with one voter. It has
-//! a snapshot whose only member is that node, a vote after all known votes, and one entry behind
-//! the snapshot, [`Recovered`](acd::command::ClusterCommand::Recovered), which updates the state.
-//! The node's disk gets a new incarnation, so that surviving members of the former epoch and the
-//! new cluster refuse each other.
+//! **A new epoch** continues the state at some log position as a single-voter cluster. It consists
+//! of a snapshot whose only member is that node, a vote later than all known votes, and one entry
+//! after the snapshot, [`Recovered`](acd::command::ClusterCommand::Recovered), which updates the
+//! state. The node's disk gets a new incarnation, so the new cluster and any surviving members of
+//! the old epoch reject each other.
 //!
-//! **The whole log is kept**, including entries that may not have been committed, as clients may
-//! have got their acknowledgements. Data that only the lost nodes had is lost.
+//! **The whole log is kept**, including entries not known to be committed, because they may have
+//! been acknowledged to clients. Data held only by the lost nodes is lost.
 //!
-//! **Crash-safe.** The new parts of the folder are written to a separate place, and become valid
-//! with one rename. Then old and new parts are swapped one by one, the marker first and last, and
-//! nothing is deleted. No node starts on a folder without a marker; the next `recover` finishes the
-//! swap.
+//! **Recovery is crash-safe.** The new files are staged separately and take effect with a single
+//! rename. Old and new files are then swapped one at a time, removing the marker first and
+//! installing it last. Nothing is deleted. A node does not start without a marker, and the next
+//! `recover` completes the swap.
 
 mod beginning;
 mod error;

@@ -1,11 +1,11 @@
-//! The plan of a recovery, with its possible losses.
+//! Plans a recovery and determines its potential data loss.
 
 use super::RecoveryError;
 use super::report::{Finding, LogPosition, MemberReport, Range, Report};
 use super::survey::Survey;
 use language::tr;
 
-/// A survivor other than the node with which the cluster restarts.
+/// A surviving node other than the one being recovered from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Survivor {
     pub node: u64,
@@ -14,40 +14,39 @@ pub struct Survivor {
 
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The node with which the cluster restarts.
+    /// The node from which the cluster is recovered.
     pub node: u64,
     pub site: String,
     pub last: LogPosition,
-    /// The last entry that is certainly committed.
+    /// The last entry known to be committed.
     pub committed: Option<LogPosition>,
-    /// The number of later entries, which may have been acknowledged or not. They count from now
-    /// on.
+    /// Number of later entries, which may or may not have been acknowledged. Recovery commits them.
     pub undecided: u64,
     /// Log time at the end of the log.
     pub log_time_ms: u64,
     /// The other survivors that were compared.
     pub others: Vec<Survivor>,
-    /// The members that are dropped, with their sites.
+    /// The members to be dropped, with their sites.
     pub dropped: Vec<MemberReport>,
     /// The number of voters in the membership.
     pub voters: usize,
-    /// The number of voters of which nothing is known. They may have acknowledged later entries.
+    /// Number of voters whose state is unknown. They may have acknowledged later entries.
     pub silent: usize,
-    /// Whether this node has the authority's key; otherwise no node can join.
+    /// Whether this node holds the CA key, without which no node can join.
     pub authority: bool,
-    /// A term after all known terms.
+    /// A term greater than all known terms.
     pub term: u64,
     /// Findings that do not affect the state.
     pub remarks: Vec<String>,
 }
 
 impl Plan {
-    /// Compares this node's data with that of the others.
+    /// Creates a plan by comparing this node's data with the other survivors' reports.
     ///
     /// # Errors
     ///
-    /// [`RecoveryError::Doubtful`], [`RecoveryError::Nothing`], [`RecoveryError::Behind`],
-    /// [`RecoveryError::Quorum`], [`RecoveryError::Unsuitable`].
+    /// Returns [`RecoveryError::Doubtful`], [`RecoveryError::Nothing`], [`RecoveryError::Behind`],
+    /// [`RecoveryError::Quorum`] or [`RecoveryError::Unsuitable`].
     pub fn make(survey: &Survey, others: &[Report]) -> Result<Self, RecoveryError> {
         let own = &survey.report;
         if let Some(doubt) = own.doubt() {
@@ -82,8 +81,7 @@ impl Plan {
             }
             terms.extend(other.vote.map(|vote| vote.term));
             terms.extend(standing.last.map(|last| last.term));
-            // An entry that one survivor knows to be committed is committed, and is in the longest
-            // log.
+            // An entry that any survivor knows to be committed is also in the longest log.
             committed = committed.max(other.committed());
             survivors.push(standing.node);
             standings.push(standing);
@@ -95,7 +93,7 @@ impl Plan {
             return Err(RecoveryError::Quorum { nodes: alive, voters: voters.len() });
         }
         let known = committed.map_or(0, |committed| committed.index + 1);
-        // No peer is left that could have them.
+        // No peer remains that could supply the missing records.
         let missing = own.records.iter().flat_map(|records| &records.missing);
         let lost = missing.map(|Range { from, to }| {
             tr!(

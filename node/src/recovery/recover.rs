@@ -1,4 +1,4 @@
-//! The execution of a recovery.
+//! Executes a recovery plan.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -16,20 +16,21 @@ use crate::storage::records::{MemoryIndex, RecordStore};
 /// The result of a recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recovered {
-    /// The folder with the old parts.
+    /// The directory holding the replaced files.
     pub aside: PathBuf,
 }
 
-/// Restarts a cluster with the node whose folder was surveyed. `chance`: two random numbers, for
-/// the disk's new incarnation and the cluster's new epoch. `stamp`: part of the name of the folder
-/// for the replaced parts.
+/// Recovers the cluster from the surveyed node.
 ///
-/// An interruption is safe at any point: either nothing has changed, or [`finish`] completes the
-/// rest.
+/// `chance` holds two random numbers: the new disk incarnation and the new epoch. `stamp` becomes
+/// part of the name of the directory for the replaced files.
+///
+/// Recovery can be interrupted at any point: either nothing has changed, or [`finish`] completes
+/// it.
 ///
 /// # Errors
 ///
-/// [`RecoveryError`].
+/// Returns a [`RecoveryError`] if the data is incomplete or cannot be written.
 pub async fn recover(
     mut survey: Survey,
     plan: &Plan,
@@ -64,25 +65,26 @@ pub async fn recover(
     finish(&data)
 }
 
-/// Writes the records whose log is about to be deleted, as records must be durable before that.
-/// They move to the data folder with the other new parts. If the recovery is abandoned, the log may
-/// still be cut, and other entries may take these positions.
+/// Persists the records of log entries that are about to be discarded.
+///
+/// They are staged with the other new files rather than written in place. If the recovery is
+/// abandoned, the log may still be truncated and other entries may take these positions.
 pub(super) fn write_records(
     replay: &mut Replay,
     data: &Path,
     new: &RealDisk,
 ) -> Result<(), RecoveryError> {
     let there = RecordStore::look(Arc::new(RealDisk::new(data)))?;
-    // The node's own index includes them when it starts.
+    // The node adds them to its own index at startup.
     let beside = RecordStore::open(Arc::new(new.clone()), Box::new(MemoryIndex::default()))?;
     Ok(replay.write_records(&there, &beside)?)
 }
 
-/// Finishes an interrupted recovery of a data folder.
+/// Completes an interrupted recovery of a data directory.
 ///
 /// # Errors
 ///
-/// [`RecoveryError::Folder`]; the caller may try again.
+/// Returns [`RecoveryError::Folder`] on an I/O error. The caller may retry.
 pub fn finish(data: &Path) -> Result<Recovered, RecoveryError> {
     Ok(Recovered { aside: swap::finish(data)? })
 }

@@ -1,4 +1,4 @@
-//! The report of a check of a node's folder, in a portable form.
+//! The portable report produced by checking a node's data directory.
 
 use std::fmt;
 
@@ -9,17 +9,17 @@ use serde::{Deserialize, Serialize};
 use crate::explain::Explanation;
 use crate::raft::{LogId, Vote};
 
-/// The report on a node's folder. Numbers of 128 bits, and the epoch, are hexadecimal digits.
+/// A report on a node's data directory. The epoch and 128-bit numbers are in hexadecimal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub folder: String,
-    /// The cluster in the marker.
+    /// The cluster id from the marker.
     pub cluster: Option<String>,
-    /// The node in the marker.
+    /// The node id from the marker.
     pub node: Option<u64>,
-    /// The site in the marker.
+    /// The site from the marker.
     pub site: Option<String>,
-    /// The disk's incarnation in the marker.
+    /// The disk incarnation from the marker.
     pub incarnation: Option<String>,
     pub name: Option<String>,
     /// The cluster's epoch.
@@ -31,29 +31,30 @@ pub struct Report {
     /// The last entry that can be applied.
     pub applied: Option<u64>,
     pub state_hash: Option<String>,
-    /// Log time at that entry, in milliseconds since 1970.
+    /// Log time at the `applied` entry, in milliseconds since the Unix epoch.
     pub log_time_ms: Option<u64>,
     pub rules_version: Option<u32>,
     pub members: Vec<MemberReport>,
     pub records: Option<RecordReport>,
-    /// The end of the node's certificate, in seconds since 1970.
+    /// Expiry of the node's certificate, in seconds since the Unix epoch.
     pub certificate_expires_s: Option<u64>,
-    /// Whether this node has the authority's key.
+    /// Whether this node holds the CA key.
     pub authority: bool,
-    /// The epochs of the islands in the folder. Their calls may not be merged into the cluster yet.
+    /// The epochs of the islands in the directory. Their calls may not have been merged into the
+    /// cluster yet.
     #[serde(default)]
     pub islands: Vec<String>,
-    /// The most serious first.
+    /// The problems found, most serious first.
     pub findings: Vec<Finding>,
 }
 
-/// The last vote of a node.
+/// A node's last vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteReport {
     pub term: u64,
-    /// The candidate's or leader's node.
+    /// The node id of the candidate or leader.
     pub node: u64,
-    /// Whether a quorum granted it.
+    /// Whether a quorum granted the vote.
     pub committed: bool,
 }
 
@@ -62,19 +63,19 @@ pub struct VoteReport {
 pub struct LogPosition {
     /// The term of the leader that wrote the entry.
     pub term: u64,
-    /// The leader's node.
+    /// The leader's node id.
     pub node: u64,
     pub index: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogReport {
-    /// The index of the first entry. None: the log has no entries.
+    /// The index of the first entry, or `None` if the log is empty.
     pub first: Option<u64>,
     pub last: Option<LogPosition>,
     /// The last entry that this node knew to be committed.
     pub committed: Option<LogPosition>,
-    /// Whether a crash left an incomplete record at the end, which does not count.
+    /// Whether a crash left a torn record at the end, which is ignored.
     pub torn: bool,
 }
 
@@ -92,15 +93,15 @@ pub struct RecordReport {
     pub segments: u64,
     /// The number of records in the readable files.
     pub records: u64,
-    /// The first and the last log entry that they cover. None: there are no records.
+    /// The range of log entries covered, or `None` if there are no records.
     pub covers: Option<Range>,
-    /// Entries without their records, between those two or from the last one to the snapshot.
+    /// Log ranges without records, either within `covers` or between its end and the snapshot.
     pub missing: Vec<Range>,
-    /// Whether the records have an index. A node rebuilds an index that does not fit.
+    /// Whether the records have an index. The node rebuilds an index that is out of date.
     pub indexed: bool,
 }
 
-/// A range of log entries, including both ends.
+/// An inclusive range of log entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Range {
     pub from: u64,
@@ -109,13 +110,14 @@ pub struct Range {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
-    /// The part: marker, log, snapshots, state, records, identity, authority, config, recovery.
+    /// The affected component: marker, log, snapshots, state, records, identity, authority, config
+    /// or recovery.
     pub part: String,
-    /// A code with an entry in `docs/errors.md`.
+    /// An error code listed in `docs/errors.md`.
     pub code: String,
     pub why: String,
     pub remedy: String,
-    /// Whether the state in this folder is not reliable, so that no cluster is recovered from it.
+    /// Whether this finding makes the state too unreliable to recover a cluster from.
     pub state_in_doubt: bool,
 }
 
@@ -140,7 +142,7 @@ impl From<Vote> for VoteReport {
     }
 }
 
-/// For people, in their language.
+/// Formats the position in the user's language.
 impl fmt::Display for LogPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { index, term, node: _ } = self;
@@ -153,7 +155,7 @@ impl Report {
         self.findings.is_empty()
     }
 
-    /// The finding that makes the state unreliable.
+    /// Returns the first finding that makes the state unreliable, if any.
     pub fn doubt(&self) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.state_in_doubt)
     }
@@ -163,12 +165,12 @@ impl Report {
         self.log.and_then(|log| log.last).max(self.snapshot)
     }
 
-    /// The last entry that is certainly committed. Snapshots contain only committed entries.
+    /// Returns the last entry known to be committed. Snapshots contain only committed entries.
     pub fn committed(&self) -> Option<LogPosition> {
         self.log.and_then(|log| log.committed).max(self.snapshot)
     }
 
-    /// The voters, by number.
+    /// Returns the voters, ordered by node id.
     pub fn voters(&self) -> impl Iterator<Item = &MemberReport> {
         self.members.iter().filter(|member| member.voter)
     }

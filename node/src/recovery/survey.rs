@@ -1,4 +1,4 @@
-//! A check of a node's folder that changes nothing.
+//! Read-only inspection of a node's data directory.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -17,30 +17,31 @@ use crate::storage::log::{Contents, Held};
 use crate::storage::records::{OLD_INDEX_FOLDER, RecordStore, SORTED_FOLDER};
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
-/// The least time that a certificate must still be valid without being a finding: 7 days, in
-/// seconds.
+/// A certificate that expires within this many seconds (7 days) is reported as a finding.
 const CERTIFICATE_LEFT_MIN_S: u64 = 7 * 86_400;
 
-/// A node's folder with its report. No node can start on it while this value exists.
+/// An inspected data directory and its report. No node can start on the directory while this value
+/// exists.
 pub struct Survey {
     pub report: Report,
     pub data: PathBuf,
-    /// Its `node.toml`, if it is readable.
+    /// The node's `node.toml`, if readable.
     pub config: Option<NodeConfig>,
-    /// None: it is not readable.
+    /// The disk marker, if readable.
     pub marker: Option<DiskIdentity>,
     /// The state at the end of the log, if the whole log is readable.
     pub(crate) replay: Option<Replay>,
-    /// The last field, as it keeps others from opening the log until it is dropped.
+    /// The log lock. Declared last so that it is dropped last.
     _held: Option<Held<TokioRuntime>>,
 }
 
-/// Checks a node's folder at a time, in milliseconds since 1970. Blocks, as it reads all of it.
+/// Inspects a node's data directory, blocking while it reads every file. `now_ms` is the current
+/// time in milliseconds since the Unix epoch.
 ///
 /// # Errors
 ///
-/// [`StorageError::LogInUse`]: a node runs on it. [`StorageError::Io`]: the folder cannot be read.
-/// All other problems are in the report.
+/// Returns `StorageError::LogInUse` if a node is running on the directory, or `StorageError::Io` if
+/// it cannot be read. All other problems appear in the report.
 pub fn survey(folder: &Path, now_ms: u64) -> Result<Survey, StorageError> {
     let mut findings = Findings::default();
     let config = findings.take("config", NodeConfig::load(&folder.join(CONFIG_FILE)));
@@ -96,9 +97,10 @@ pub fn survey(folder: &Path, now_ms: u64) -> Result<Survey, StorageError> {
     Ok(Survey { report, data, config, marker, replay, _held: held })
 }
 
-/// The epochs of the islands in a data folder, in hexadecimal.
+/// Returns the hexadecimal epochs of the islands in a data directory.
 fn island_epochs(data: &Path) -> Vec<String> {
-    // Most nodes have no such folder, and a node reports an unreadable one when it starts.
+    // Ignore errors: most nodes have no island directory, and an unreadable one is reported at
+    // startup.
     let entries = std::fs::read_dir(data.join(crate::folder::ISLANDS)).into_iter().flatten();
     let mut epochs: Vec<_> = entries
         .flatten()
@@ -114,7 +116,7 @@ fn island_epochs(data: &Path) -> Vec<String> {
 struct Findings(Vec<Finding>);
 
 impl Findings {
-    /// Returns the value, or notes the error as a finding.
+    /// Returns the value, or records the error as a finding.
     fn take<T, E: Explain>(&mut self, part: &str, found: Result<T, E>) -> Option<T> {
         match found {
             Ok(there) => Some(there),
@@ -125,8 +127,8 @@ impl Findings {
         }
     }
 
-    /// Like [`take`](Self::take), but for the disk. A missing file is no finding; a log in use and
-    /// a failed read end the survey.
+    /// Like [`take`](Self::take), for storage errors. A missing file is not a finding. A locked log
+    /// or an I/O error aborts the survey.
     fn storage<T>(
         &mut self,
         part: &str,
@@ -147,7 +149,7 @@ impl Findings {
     }
 }
 
-/// Reads the snapshots, and applies the log to the latest.
+/// Verifies the snapshots and replays the log on top of the latest.
 fn replay(
     disk: &RealDisk,
     log: Option<&Contents>,
@@ -160,7 +162,7 @@ fn replay(
     let mut latest = None;
     for (at, snapshot) in checked.into_iter().enumerate() {
         let is_latest = at + 1 == count;
-        // An older snapshot is not used any more.
+        // Older snapshots are unused, so damage to them does not put the state in doubt.
         let snapshot = findings.storage("snapshots", is_latest, snapshot)?;
         if is_latest {
             let Some(snapshot) = snapshot else { return Ok(None) };
@@ -232,7 +234,8 @@ fn look_at_records(
     let range =
         |range: &std::ops::RangeInclusive<u64>| Range { from: *range.start(), to: *range.end() };
     let (first, last) = (looked.segments.first(), looked.segments.last());
-    // The node writes a snapshot after the records of its entries, so these records existed.
+    // Records are written before the snapshot that covers their entries, so these must have
+    // existed.
     let next = last.map_or(0, |last| last.to.saturating_add(1));
     let behind = report.snapshot.map(|end| end.index).filter(|end| next <= *end);
     let behind = behind.map(|end| Range { from: next, to: end });

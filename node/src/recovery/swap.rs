@@ -1,16 +1,16 @@
-//! Crash-safe replacement of parts of a data folder.
+//! Crash-safe replacement of parts of a data directory.
 //!
 //! ```text
-//! recovery/new/…                      the new parts, being made
-//! recovery/ready                      they are whole; names the folder for the old ones
+//! recovery/new/…                      the staged new parts
+//! recovery/ready                      marks them complete; names the directory for the old parts
 //! before-recovery-…/…                 the old parts
-//! records/…                           stay, and get the files under recovery/new/records
+//! records/…                           kept, and extended with recovery/new/records
 //! ```
 //!
-//! Before `ready` exists, nothing has changed, and the new parts may be deleted. After that, the
-//! places of the parts determine the next step, so that any interruption can be continued: a part
-//! that is still under `new` has not been swapped. The old marker goes first and the new one comes
-//! last; without a marker no node starts.
+//! Until `ready` exists, nothing has changed and the staged parts may be deleted. Afterwards, the
+//! location of each part determines the next step, so an interrupted swap can always resume: a part
+//! still under `new` has not been swapped. The old marker is removed first and the new one
+//! installed last, since a node does not start without a marker.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -26,17 +26,16 @@ use crate::storage::records::RECORD_FOLDER;
 use crate::storage::snapshots::SNAPSHOT_FOLDER;
 use language::tr;
 
-/// The subfolder of the data folder for an unfinished recovery.
+/// The subdirectory that holds an unfinished recovery.
 const RECOVERY: &str = "recovery";
 const NEW: &str = "new";
 const READY: &str = "ready";
-/// The parts that are replaced between the removal of the old marker and the arrival of the new
-/// one.
+/// The parts replaced between removing the old marker and installing the new one.
 const PARTS: [&str; 3] = [LOG_FOLDER, MARK, SNAPSHOT_FOLDER];
-/// The longest name of a folder, in bytes.
+/// Maximum length of a directory name, in bytes.
 const NAME_BYTES_MAX: usize = 255;
 
-/// Whether a swap of old and new parts in a data folder is unfinished.
+/// Returns whether the data directory has an unfinished swap.
 pub fn is_unfinished(data: &Path) -> bool {
     data.join(RECOVERY).join(READY).exists()
 }
@@ -50,8 +49,8 @@ fn failed(path: &Path) -> impl FnOnce(io::Error) -> RecoveryError {
     move |error| RecoveryError::Folder { path, error }
 }
 
-/// Checks that parts can be swapped by renaming. That fails across file systems, and would move a
-/// link, but not its target.
+/// Checks that the parts can be swapped by renaming. A rename fails across file systems, and would
+/// move a symlink instead of its target.
 fn check_places(data: &Path) -> Result<(), RecoveryError> {
     let here = fs::metadata(data).map_err(failed(data))?.dev();
     for part in PARTS.into_iter().chain([MARKER, RECORD_FOLDER, RECOVERY]) {
@@ -77,8 +76,8 @@ fn check_places(data: &Path) -> Result<(), RecoveryError> {
     Ok(())
 }
 
-/// Deletes the remains of an earlier attempt, and returns a disk for the new parts. Refused if they
-/// could not be swapped with the old ones.
+/// Removes leftovers of an earlier attempt and returns a disk for staging the new parts. Fails if
+/// they could not be swapped with the old ones.
 pub(super) fn begin(data: &Path) -> Result<RealDisk, RecoveryError> {
     check_places(data)?;
     let folder = data.join(RECOVERY);
@@ -91,8 +90,8 @@ pub(super) fn begin(data: &Path) -> Result<RealDisk, RecoveryError> {
     Ok(RealDisk::new(new))
 }
 
-/// Marks the new parts as complete, which makes them valid. `aside`: the name of the folder for the
-/// old ones.
+/// Commits the recovery by marking the staged parts as complete. `aside` names the directory for
+/// the old parts.
 pub(super) fn ready(data: &Path, aside: &str) -> Result<(), RecoveryError> {
     check_places(data)?;
     let new = data.join(RECOVERY).join(NEW);
@@ -102,7 +101,7 @@ pub(super) fn ready(data: &Path, aside: &str) -> Result<(), RecoveryError> {
     Ok(write_private(&data.join(RECOVERY).join(READY), aside.as_bytes())?)
 }
 
-/// Swaps the parts, or continues an interrupted swap. Returns the folder of the old ones.
+/// Swaps the parts, or resumes an interrupted swap. Returns the directory holding the old parts.
 pub(super) fn finish(data: &Path) -> Result<PathBuf, RecoveryError> {
     let mut change = Change::of(data)?;
     while change.step()? {}
@@ -133,7 +132,7 @@ impl Change {
         self.data.join(RECOVERY).join(NEW).join(part)
     }
 
-    /// Does the next step, durably. False: no step is left.
+    /// Durably performs the next step. Returns `false` if no step is left.
     pub(super) fn step(&mut self) -> Result<bool, RecoveryError> {
         if !self.aside.is_dir() {
             fs::create_dir(&self.aside).map_err(failed(&self.aside))?;
@@ -172,7 +171,8 @@ impl Change {
         self.done(&[])
     }
 
-    /// Moves the old part aside, if it still exists. The new one takes its place only after that.
+    /// Moves the old part aside, which must happen before the new part is placed. Returns `false`
+    /// if it is already gone.
     fn move_aside(&self, part: &str) -> Result<bool, RecoveryError> {
         let (old, to) = (self.data.join(part), self.aside.join(part));
         if !old.exists() {
@@ -188,7 +188,8 @@ impl Change {
         self.done(&[&self.data.join(RECOVERY).join(NEW)])
     }
 
-    /// Moves the next new file of records to the existing ones. False: no file is left.
+    /// Moves the next staged record file into the records directory. Returns `false` if none is
+    /// left.
     fn place_records(&self) -> Result<bool, RecoveryError> {
         let new = self.new_part(RECORD_FOLDER);
         let mut files = match fs::read_dir(&new) {

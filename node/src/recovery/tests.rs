@@ -1,4 +1,4 @@
-//! Folders of three nodes, of which two are lost.
+//! Recovery tests on a three-node cluster that has lost two nodes.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -34,7 +34,7 @@ use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore};
 const NOW_MS: u64 = 1_790_000_000_000;
 const MORNING: u64 = 1_780_000_000_000;
 
-/// Folders of the nodes 1, 2, 3 of a cluster.
+/// The data directories of nodes 1, 2 and 3 of a cluster.
 struct World {
     _folder: tempfile::TempDir,
     root: PathBuf,
@@ -50,7 +50,7 @@ impl World {
         Self::drawn(7)
     }
 
-    /// A cluster with its own number.
+    /// Creates a cluster whose id is derived from `seed`.
     fn drawn(seed: u64) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let root = folder.path().join("cluster");
@@ -81,7 +81,8 @@ impl World {
         self.founded.founding.raft_members()
     }
 
-    /// The entry at an index: the membership, the founding, then the advance of time.
+    /// Returns the entry at `index`. The log has the membership, then the bootstrap, then time
+    /// ticks.
     fn entry(&self, term: u64, index: u64) -> Entry {
         let log_id = LogId::new(LeaderId { term, node_id: 1 }, index);
         let payload = match index {
@@ -110,8 +111,7 @@ impl World {
         Entry { log_id, payload }
     }
 
-    /// Gives a node a disk with the log up to `last`. The node knows that the entries up to
-    /// `committed` are committed.
+    /// Writes a node's log up to `last`, with entries up to `committed` marked as committed.
     async fn live(&self, node: u64, last: u64, committed: u64) {
         let disk = RealDisk::new(self.node(node));
         let mut log: FileLog<TokioRuntime> =
@@ -136,7 +136,7 @@ impl World {
         crate::founding::close(&self.node(node)).unwrap();
     }
 
-    /// The state after an entry.
+    /// Returns the state after entry `last`.
     fn state(&self, last: u64) -> Centre {
         let mut centre = Centre::new();
         for index in 0..=last {
@@ -153,7 +153,7 @@ impl World {
         centre
     }
 
-    /// A snapshot and the records of a node up to an entry.
+    /// Writes a node's snapshot and records up to entry `at`.
     fn snapshot(&self, node: u64, at: u64) {
         let disk = Arc::new(RealDisk::new(self.node(node)));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
@@ -185,7 +185,7 @@ impl World {
     }
 }
 
-/// Every file of a folder with its bytes.
+/// Returns the contents of every file under a directory.
 fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut found = BTreeMap::new();
     for entry in fs::read_dir(folder).unwrap() {
@@ -216,7 +216,7 @@ fn flip(file: &Path, from_end: u64) {
 }
 
 #[tokio::test]
-async fn a_look_says_what_is_there_and_changes_nothing() {
+async fn survey_reports_contents_without_modifying_them() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.snapshot(1, 20);
@@ -234,13 +234,13 @@ async fn a_look_says_what_is_there_and_changes_nothing() {
     assert_eq!(report.voters().count(), 3);
     assert_eq!(report.vote, Some(VoteReport { term: 3, node: 1, committed: true }));
     assert_eq!(report.records.as_ref().unwrap().covers, Some(Range { from: 0, to: 20 }));
-    // A report must survive the transport to another machine.
+    // A report must survive serialisation for transfer to another machine.
     let carried: Report = serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
     assert_eq!(carried, report);
 }
 
 #[tokio::test]
-async fn each_kind_of_damage_is_found_and_named() {
+async fn survey_identifies_each_kind_of_corruption() {
     type Harm = fn(&Path);
     let cases: [(&str, &str, bool, Harm); 11] = [
         ("marker", "E-NO-MARKER", true, |node| fs::remove_file(node.join("marker")).unwrap()),
@@ -277,7 +277,7 @@ async fn each_kind_of_damage_is_found_and_named() {
 }
 
 #[tokio::test]
-async fn a_running_node_is_left_alone() {
+async fn survey_of_running_node_is_rejected() {
     let world = World::new();
     world.live(1, 5, 5).await;
     let disk = RealDisk::new(world.node(1));
@@ -287,7 +287,7 @@ async fn a_running_node_is_left_alone() {
 }
 
 #[tokio::test]
-async fn one_of_three_begins_anew_alone_with_everything_it_has() {
+async fn sole_survivor_recovers_with_its_whole_log() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.snapshot(1, 20);
@@ -314,11 +314,11 @@ async fn one_of_three_begins_anew_alone_with_everything_it_has() {
 }
 
 #[tokio::test]
-async fn the_same_state_goes_on_except_for_what_the_beginning_says() {
+async fn recovery_snapshot_preserves_state() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.recover(1).await.unwrap();
-    // The snapshot, without the entry behind it.
+    // Load only the snapshot, without the entry that follows it.
     let store = SnapshotStore::look(Arc::new(RealDisk::new(world.node(1))));
     let replay = crate::replica::Replay::begin(store.latest().unwrap().as_ref()).unwrap();
     let mut before = world.state(40);
@@ -327,11 +327,11 @@ async fn the_same_state_goes_on_except_for_what_the_beginning_says() {
 }
 
 #[tokio::test]
-async fn whoever_is_behind_another_survivor_is_refused() {
+async fn survivor_with_older_log_is_rejected() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.live(2, 41, 30).await;
-    // Two of five voters are no majority.
+    // Two of five voters are not a quorum.
     let five = |mut survey: Survey| {
         for node in [4, 5] {
             let more = MemberReport { node, ..survey.report.members[0].clone() };
@@ -346,7 +346,7 @@ async fn whoever_is_behind_another_survivor_is_refused() {
 }
 
 #[tokio::test]
-async fn a_learner_that_survived_does_not_stand_for_a_voter_that_was_lost() {
+async fn surviving_learner_does_not_count_as_voter() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.live(3, 40, 30).await;
@@ -357,7 +357,7 @@ async fn a_learner_that_survived_does_not_stand_for_a_voter_that_was_lost() {
 }
 
 #[tokio::test]
-async fn who_can_still_decide_must() {
+async fn recovery_is_rejected_if_survivors_have_quorum() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.live(2, 40, 30).await;
@@ -366,7 +366,7 @@ async fn who_can_still_decide_must() {
 }
 
 #[tokio::test]
-async fn strangers_and_empty_disks_are_refused() {
+async fn foreign_and_empty_disks_are_rejected() {
     let (world, other) = (World::new(), World::drawn(8));
     world.live(1, 40, 30).await;
     other.live(2, 40, 30).await;
@@ -383,15 +383,15 @@ async fn strangers_and_empty_disks_are_refused() {
     assert!(matches!(refused, RecoveryError::Doubtful { .. }), "{refused}");
 }
 
-/// Whether the recovery's new disk is in place.
+/// Returns whether the recovered disk marker is in place.
 fn is_new(world: &World) -> bool {
     world.look(1).report.incarnation.as_deref() == Some("0000000000000000000000000000feed")
 }
 
 #[tokio::test]
-async fn a_recovery_that_is_killed_is_finished_by_the_next_one_or_never_was() {
-    // An interruption before the new parts are valid: the old ones are unchanged, and the next
-    // attempt starts from the beginning.
+async fn interrupted_recovery_resumes_or_has_no_effect() {
+    // Interrupted before the commit point: the old parts are unchanged and the next attempt starts
+    // over.
     let world = World::new();
     world.live(1, 40, 30).await;
     let before = files(&world.node(1));
@@ -403,7 +403,7 @@ async fn a_recovery_that_is_killed_is_finished_by_the_next_one_or_never_was() {
     assert!(is_new(&world) && !world.node(1).join("recovery").exists());
     assert!(before.contains_key(&world.node(1).join("marker")));
 
-    // An interruption after that: any number of steps, then the rest.
+    // Interrupted after the commit point, following any number of steps.
     for steps in 0.. {
         let world = World::new();
         world.live(1, 40, 30).await;
@@ -451,19 +451,19 @@ async fn a_recovery_that_is_killed_is_finished_by_the_next_one_or_never_was() {
 }
 
 #[tokio::test]
-async fn records_of_entries_that_go_with_the_log_are_kept() {
+async fn records_of_discarded_log_entries_are_kept() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.recover(1).await.unwrap();
     let disk = Arc::new(RealDisk::new(world.node(1)));
     let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     let kept = records.records(0..=40).unwrap();
-    // The founding, two sites and their nodes.
+    // The bootstrap, two sites and their nodes.
     assert_eq!(kept.len(), 5, "{kept:?}");
 }
 
 #[tokio::test]
-async fn records_of_entries_that_may_be_cut_come_only_with_the_new_log() {
+async fn abandoned_recovery_leaves_records_unchanged() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.snapshot(1, 20);
@@ -479,7 +479,7 @@ async fn records_of_entries_that_may_be_cut_come_only_with_the_new_log() {
 }
 
 #[tokio::test]
-async fn records_that_are_lost_are_told_before_a_recovery() {
+async fn plan_reports_lost_records() {
     let world = World::new();
     world.live(1, 40, 30).await;
     world.snapshot(1, 20);
@@ -492,7 +492,7 @@ async fn records_that_are_lost_are_told_before_a_recovery() {
 }
 
 #[tokio::test]
-async fn parts_that_are_linked_from_elsewhere_do_not_change_places() {
+async fn symlinked_parts_are_rejected() {
     let world = World::new();
     world.live(1, 40, 30).await;
     let (log, elsewhere) = (world.node(1).join("log"), world.root.join("elsewhere"));

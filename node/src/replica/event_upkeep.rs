@@ -1,5 +1,5 @@
-//! The upkeep of events. Each node for itself writes them, deletes expired ones, and removes those
-//! of erased customers.
+//! Event store maintenance. Each node independently flushes its events, expires old ones and purges
+//! those of erased customers.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -14,12 +14,12 @@ use crate::storage::StorageError;
 use crate::storage::events::EventStore;
 use crate::storage::records::{Forgotten, LoggedRecord, RecordStore};
 
-/// The interval between checks for expired events and erased customers.
+/// Interval between checks for expired events and erased customers.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// The pause after a failed write, as on a full disk.
+/// Retry delay after a failed write, for example on a full disk.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
-/// Writes events when there are many, and deletes expired ones, for as long as it is polled.
+/// Flushes accumulated events and deletes expired ones, until the runtime shuts down.
 pub(crate) async fn keep_events<RT: AsyncRuntime>(state: State, events: Arc<EventStore>) {
     loop {
         let now = state.view().centre().now();
@@ -35,20 +35,20 @@ pub(crate) async fn keep_events<RT: AsyncRuntime>(state: State, events: Arc<Even
                 tracing::warn!(%error, "events cannot be written now; they wait in memory");
                 RT::sleep(RETRY_AFTER).await;
             }
-            // The runtime is ending.
+            // The runtime is shutting down.
             Err(_) => return,
         }
     }
 }
 
-/// Removes the events of erased customers, for as long as it is polled. It takes at most half of a
-/// core.
+/// Purges the events of erased customers until the runtime shuts down, using at most half a core.
 pub(crate) async fn forget_events<RT: AsyncRuntime>(
     state: State,
     events: Arc<EventStore>,
     records: Arc<RecordStore>,
 ) {
-    // Whether contacts without a record were kept because records were missing.
+    // Whether a rescan is owed because contacts without a record were kept while records were
+    // incomplete.
     let mut is_owed = false;
     loop {
         let whom = Forgotten::by(state.view().centre());
@@ -73,14 +73,14 @@ pub(crate) async fn forget_events<RT: AsyncRuntime>(
                 tracing::warn!(%error, "erased customers cannot be taken out of the events now");
                 LOOK_EVERY
             }
-            // The runtime is ending.
+            // The runtime is shutting down.
             Err(_) => return,
         };
         RT::sleep(pause).await;
     }
 }
 
-/// Whether a contact is live, or has a record that stays.
+/// Returns whether a contact is live or has a record that is not being erased.
 fn is_known(
     contact: &ContactId,
     state: &State,
@@ -94,13 +94,13 @@ fn is_known(
         Record::Contact(record) => !whom.has(logged.index, record),
         _ => false,
     };
-    // Comes first, as the last records move into files.
+    // Check memory first, because recent records move from memory to disk.
     if state.recent_of_contact(contact).iter().any(stays) {
         return Ok(true);
     }
     match records.contact(contact) {
         Ok(found) => Ok(found.iter().any(stays)),
-        // Nobody can tell.
+        // Undecidable, so keep the events.
         Err(StorageError::SegmentDamaged { .. }) => Ok(true),
         Err(error) => Err(error),
     }

@@ -1,5 +1,4 @@
-//! The upkeep of the index over the records while the node runs: it adds missing records and merges
-//! files.
+//! Background maintenance of the record index: indexes missing records and merges files.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -9,16 +8,16 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::storage::records::RecordStore;
 
-/// The pause after a failed attempt, as on a full disk.
+/// Retry delay after a failure, for example on a full disk.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
-/// The time without another segment after which files are merged. A busy day writes one every few
-/// minutes.
+/// Time without a new segment after which index files are merged. On a busy day, a segment is
+/// written every few minutes.
 const QUIET_AFTER: Duration = Duration::from_secs(5);
 
-/// Maintains the index, for as long as it is polled. It takes at most half of a core, a few
-/// milliseconds at a time.
+/// Maintains the index until the runtime shuts down, using at most half a core in slices of a few
+/// milliseconds.
 pub(crate) async fn tend_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
-    // A start needs the processor, too.
+    // Do not compete with startup for CPU.
     wait_for_quiet::<RT>(&records).await;
     loop {
         let begun = RT::Instant::now();
@@ -35,14 +34,14 @@ pub(crate) async fn tend_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
                 tracing::warn!(%error, "the record index cannot be tended now");
                 RT::sleep(RETRY_AFTER).await;
             }
-            // The runtime is ending.
+            // The runtime is shutting down.
             Err(_) => return,
         }
     }
 }
 
-/// Returns when there is work that cannot wait, or when no segment has come for [`QUIET_AFTER`].
-/// Until then, commands need the processor more.
+/// Waits until maintenance is urgent or no segment has been written for [`QUIET_AFTER`]. Until
+/// then, commands take priority for CPU.
 async fn wait_for_quiet<RT: AsyncRuntime>(records: &RecordStore) {
     while !records.must_tend() {
         if RT::timeout(QUIET_AFTER, pin!(records.work())).await.is_err() {
@@ -63,7 +62,7 @@ mod tests {
     use crate::storage::records::{LoggedRecord, SORTED_FOLDER, SortedIndex};
 
     #[tokio::test(start_paused = true)]
-    async fn files_are_merged_when_no_more_records_come_also_after_a_start() {
+    async fn index_files_are_merged_when_idle_including_after_startup() {
         let folder = tempfile::tempdir().unwrap();
         let disk = RealDisk::new(folder.path());
         let index = Box::new(SortedIndex::open(disk.clone()).unwrap());
@@ -74,7 +73,7 @@ mod tests {
             records.write_segment(index..=index, vec![logged]).unwrap();
         };
         let count_files = || disk.list(SORTED_FOLDER).unwrap().len() as u64;
-        // As many as are merged at once.
+        // Enough files for one merge.
         (0..8).for_each(write);
         let mut tending = pin!(tend_index::<TokioRuntime>(records.clone()));
         for next in 8..10 {
@@ -84,7 +83,7 @@ mod tests {
             write(next);
         }
         assert!(TokioRuntime::timeout(QUIET_AFTER * 2, tending.as_mut()).await.is_err());
-        // It has begun by now, and takes a moment that no clock can skip.
+        // The merge has started and takes real time, which the paused clock cannot skip.
         tokio::time::resume();
         let begun = TokioInstant::now();
         while count_files() != 3 {

@@ -1,4 +1,4 @@
-//! The state machine that Raft applies entries to.
+//! The Raft state machine.
 
 use std::io;
 use std::sync::Arc;
@@ -25,38 +25,40 @@ use crate::raft::{
 use crate::storage::events::{EntryEvents, EventStore};
 use crate::storage::{Snapshot, SnapshotStore, StorageError};
 
-/// The bytes of entries that are applied before other tasks get a turn. A replica that was away has
-/// megabytes to apply, and a node with one thread must answer heartbeats meanwhile. Clients get the
-/// answers to one entry before the next one is applied, too. 32 KiB are some 180 commands, 0.6 ms.
+/// Bytes of entries to apply before yielding to other tasks.
+///
+/// A lagging replica has megabytes to apply, and a single-threaded node must keep answering
+/// heartbeats. Yielding also lets clients get one entry's responses before the next is applied. 32
+/// KiB is about 180 commands, or 0.6 ms.
 const TURN_BYTES: u64 = 32 << 10;
 
 pub struct Parts {
     pub snapshots: Arc<SnapshotStore>,
     pub segments: SegmentWriter,
-    /// Receives all events, without waiting for a disk.
+    /// Receives every event, without blocking on disk I/O.
     pub events: Arc<EventStore>,
-    /// The number of events that are kept for watches.
+    /// Number of events buffered for watches.
     pub watch_events_max: usize,
-    /// The latest version of the rules that this software supports.
+    /// The highest feature level that this binary supports.
     pub rules: u32,
-    /// The bytes of applied log after which a snapshot is due. It is also due when records could not be
+    /// Bytes of applied log after which a snapshot is due. One is also due if records could not be
     /// written.
     pub snapshot_after_bytes: u64,
     pub snapshot_due: Arc<Notify>,
-    /// Receives news about time from entries.
+    /// Called when an entry affects log time.
     pub time_news: Box<dyn Fn(TimeNews) + Send + Sync>,
-    /// Receives news about drills, before any later entry is applied.
+    /// Called when an entry affects a drill, before any later entry is applied.
     pub drill_news: Box<dyn Fn(DrillNews) + Send + Sync>,
-    /// Observes everything under test.
+    /// Test hook that observes every state change.
     pub observer: Option<Arc<dyn Observer>>,
 }
 
-/// News about log time, from an entry.
+/// A notification about log time, derived from an entry.
 #[derive(Clone, Copy, Debug)]
 pub enum TimeNews {
     Set(LogTime),
-    /// The first entry of this leader on this node. The gap before its term is in the log, as a
-    /// leader writes it before all others.
+    /// This node has applied its first entry from this leader. The gap before the leader's term is
+    /// already in the log, because a leader writes it first.
     Led(LeaderId),
 }
 
@@ -67,21 +69,20 @@ pub struct Machine {
     state: State,
     parts: Parts,
     pending: PendingRecords,
-    /// Bytes that were applied since the start of the last snapshot.
+    /// Bytes applied since the last snapshot started.
     log_bytes: u64,
-    /// Bytes that were applied since the last turn of other tasks.
+    /// Bytes applied since the last yield.
     turn_bytes: u64,
-    /// The leader that wrote the last applied entry with commands since the start.
+    /// The leader that wrote the last command entry applied since startup.
     leader: Option<LeaderId>,
 }
 
 impl Machine {
-    /// Begins with the latest snapshot. Raft applies the later entries of the log.
+    /// Opens the state machine from the latest snapshot. Raft then applies the later log entries.
     ///
     /// # Errors
     ///
-    /// Errors of the snapshot's file; an unreadable snapshot, or one of a cluster whose rules this
-    /// software does not support.
+    /// Fails if the snapshot cannot be read or decoded, or needs an unsupported feature level.
     pub fn open(parts: Parts) -> Result<Self, StorageError> {
         let inner = match parts.snapshots.latest()? {
             Some(snapshot) => read(&snapshot, parts.rules)?,
@@ -163,13 +164,13 @@ impl Machine {
                 centre: &inner.centre,
             });
         }
-        // Most entries have only events of contacts and agents, and thousands of them.
+        // Filter once: most entries have only contact and agent events, often thousands.
         let is_other =
             |event: &&Event| !matches!(event, Event::Contact { .. } | Event::Agent { .. });
         let others: Vec<&Event> = events.iter().filter(is_other).collect();
         let halt = others.iter().find_map(|event| must_halt(event));
         if let Some(halt) = halt.or_else(|| unknown_rules(&inner.centre, self.parts.rules)) {
-            // The events of a faulty replica must not be shown.
+            // A faulty replica must not publish its events.
             return Err(halt);
         }
         let leader = *log_id.committed_leader_id();
@@ -193,23 +194,23 @@ impl Machine {
         if ends_admission {
             self.state.tell_admissions();
         }
-        // Comes before the state is readable at this index, so that a watch that begins there
+        // Publish before the state becomes readable at this index, so that a watch starting there
         // misses nothing.
         let entry = EntryEvents::of(log_id.index, inner.centre.now(), events);
         if let Some(entry) = &entry {
-            // Comes first, as watchers that fall out of the ring continue there.
+            // Update the store first, because watchers that fall off the ring continue from it.
             self.parts.events.note(entry);
         }
         match inner.centre.epoch() == epoch {
             true => self.state.ring().push(log_id.index, entry),
-            // A new epoch of the cluster began: watchers of the former one list again.
+            // A new epoch has begun, so watchers of the old one must relist.
             false => self.state.ring().restart(log_id.index),
         }
         Ok(answers)
     }
 
-    /// Collects the data for a snapshot of the present state. Takes well under a millisecond;
-    /// another thread writes the snapshot.
+    /// Captures the current state for a snapshot. Takes well under a millisecond, as another thread
+    /// does the writing.
     fn builder<RT: AsyncRuntime>(&mut self) -> Builder<RT> {
         self.log_bytes = 0;
         let records = self.pending.take(self.state.last_applied());
@@ -228,7 +229,8 @@ impl Machine {
     }
 }
 
-/// Whether a caller may have lost the right to be connected, if only for a drill.
+/// Returns whether the event may revoke a caller's right to stay connected, even if only during a
+/// drill.
 fn ends_admission(event: &Event) -> bool {
     matches!(
         event,
@@ -244,25 +246,25 @@ pub(super) fn carry_out(
     index: u64,
     entry: &StoredEntry,
 ) -> (Answers, Vec<Event>) {
-    // The most frequent commands cause two events each.
+    // The most frequent commands emit two events each.
     let mut events = Vec::with_capacity(2 * entry.submissions.len());
     let mut answers = Vec::with_capacity(entry.submissions.len());
     centre.begin(index, entry.stamp);
     for submission in &entry.submissions {
-        // An unreadable command is refused alone, with the same message on every replica.
+        // An undecodable command is rejected individually, with the same message on every replica.
         answers.push(centre.execute_encoded(submission, &mut events));
     }
     centre.end(&mut events);
     (Answers(answers), events)
 }
 
-/// Halts software that supports the rules only up to this version, if the state has later ones.
+/// Returns a halt reason if the state's feature level exceeds `known`.
 pub(super) fn unknown_rules(centre: &Centre, known: u32) -> Option<Halt> {
     let version = centre.version();
     (version > known).then_some(Halt::VersionUnknown { version, known })
 }
 
-/// Halts a replica that must not continue after this event.
+/// Returns a halt reason if the replica must not continue after this event.
 pub(super) fn must_halt(event: &Event) -> Option<Halt> {
     match event {
         Event::Diverged { index, own, .. } => Some(Halt::Diverged { index: *index, own: *own }),
@@ -270,14 +272,14 @@ pub(super) fn must_halt(event: &Event) -> Option<Halt> {
     }
 }
 
-/// The state with a bug put in on purpose, if the observer asks for one.
+/// Injects the bug that the observer requests, if any, for mutation tests.
 #[cfg(any(debug_assertions, feature = "mutations"))]
 fn mutated(mut inner: Inner, parts: &Parts) -> Inner {
     inner.centre.mutate(parts.observer.as_ref().and_then(|observer| observer.mutation()));
     inner
 }
 
-/// Reads a snapshot into a state.
+/// Restores the state from a snapshot.
 pub(super) fn read(snapshot: &Snapshot, rules: u32) -> Result<Inner, StorageError> {
     let mut restorer = Some(Restorer::new());
     let mut refusal = None;
@@ -297,7 +299,7 @@ pub(super) fn read(snapshot: &Snapshot, rules: u32) -> Result<Inner, StorageErro
     };
     let unknown = |version, known| StorageError::RulesUnknown { version, known };
     let centre = restored.map_err(|why| match why {
-        // The file itself is valid.
+        // The file itself is not corrupt.
         Rejection::RulesUnknown { version, known } => unknown(version, known),
         why => snapshot.damaged(&why.to_string()),
     })?;
@@ -340,8 +342,8 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
             }
             if self.turn_bytes >= TURN_BYTES {
                 self.turn_bytes = 0;
-                // tokio's own yield, which lets it check sockets and timers, too, and not only
-                // ready tasks.
+                // tokio's yield also lets the runtime poll sockets and timers, not just ready
+                // tasks.
                 tokio::task::yield_now().await;
             }
         }
@@ -358,7 +360,7 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         snapshot: Snapshot,
     ) -> io::Result<()> {
         debug_assert_eq!(&snapshot.meta, meta);
-        // The log will not repeat these records either.
+        // Flush pending records, since the log will not reproduce them after the install.
         let records = self.pending.take(self.state.last_applied());
         self.parts.segments.write_and_wait(records).await?;
         let store = self.parts.snapshots.clone();
@@ -371,7 +373,7 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         })
         .await?;
         if let Err(StorageError::RulesUnknown { version, known }) = &installed {
-            // Raft itself would only report that it cannot continue.
+            // Record the cause, as Raft would only report that it cannot continue.
             self.state.halt(Halt::VersionUnknown { version: *version, known: *known });
         }
         let inner = installed.map_err(io::Error::other)?;
@@ -390,11 +392,10 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         }
         let applied = index(inner.applied);
         let mut present = self.state.change();
-        // Comes before the new state is visible, as this node does not have the events that led to
+        // Do this before the new state is visible, because this node lacks the events that led to
         // it.
         self.parts.events.restart(applied);
-        // Likewise, so that no answer looks complete without the records that peers have yet to
-        // send.
+        // Likewise, so that no query result appears complete while records still await backfill.
         self.parts.segments.restart(applied, inner.centre.now());
         *present = inner;
         drop(present);
@@ -462,9 +463,9 @@ mod tests {
         .unwrap()
     }
 
-    /// A node with one thread answers heartbeats during a long apply.
+    /// A single-threaded node must answer heartbeats during a long apply.
     #[tokio::test]
-    async fn sockets_are_read_while_a_long_log_is_applied() {
+    async fn sockets_are_polled_while_applying_long_log() {
         const ENTRIES_MAX: u64 = 1_000;
         let folder = tempfile::tempdir().unwrap();
         let mut machine = machine(folder.path());
@@ -476,7 +477,7 @@ mod tests {
             here.read_u8().await.unwrap();
             hears.store(true, Ordering::Relaxed);
         }));
-        // There is no time limit. An unreadable command is refused alone.
+        // The test needs no time limit. Each undecodable command is rejected individually.
         let entries = futures::stream::iter(0..ENTRIES_MAX).map(|index| {
             let bytes = encode_entry(LogTime(1_000 + index), [vec![0xFF; TURN_BYTES as usize]]);
             let log_id = LogId::new(LeaderId { term: 1, node_id: 1 }, index);
@@ -489,7 +490,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_cannot_write_records_takes_the_snapshot_that_stops_it() {
+    async fn record_write_failure_triggers_snapshot() {
         let folder = tempfile::tempdir().unwrap();
         let mut machine = machine(folder.path());
         std::fs::write(folder.path().join(RECORD_FOLDER), "in the way").unwrap();
@@ -501,7 +502,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn watches_of_another_life_of_the_cluster_list_anew() {
+    async fn watches_relist_after_epoch_change() {
         let folder = tempfile::tempdir().unwrap();
         let mut machine = machine(folder.path());
         let site = SiteId::new("kyiv").unwrap();

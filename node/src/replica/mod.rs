@@ -1,10 +1,10 @@
-//! This node's copy of the contact centre. Raft applies entries to it, and all other parts only
-//! read it.
+//! This node's replica of the contact centre. Raft applies entries to it, and everything else only
+//! reads it.
 //!
 //! ```text
-//!   Raft ──entries──▶ Machine::apply ──▶ Centre ──▶ events ─┬─▶ watches (a ring of entries, and files behind it)
-//!                          │                                ├─▶ records (kept until a segment)
-//!                          └─▶ answers to who submitted     └─▶ the observer, under test
+//!   Raft ──entries──▶ Machine::apply ──▶ Centre ──▶ events ─┬─▶ watches (ring buffer, backed by files)
+//!                          │                                ├─▶ records (buffered until a segment is written)
+//!                          └─▶ responses to submitters      └─▶ observer (tests only)
 //! ```
 
 mod event_upkeep;

@@ -1,4 +1,4 @@
-//! A hook for tests that check a replica from outside. A production node has none.
+//! A test hook for inspecting a replica. Production nodes have no observer.
 
 use acd::Centre;
 use acd::event::Event;
@@ -7,45 +7,45 @@ use bytes::Bytes;
 
 use crate::raft::{Answers, LogId, Membership};
 
-/// Receives all changes of a replica's state, in order.
+/// Receives every change to a replica's state, in order.
 pub trait Observer: Send + Sync + 'static {
-    /// An entry with commands is about to be applied.
+    /// Called before an entry with commands is applied.
     fn applying(&self, _at: LogId) {}
-    /// An entry with commands was applied.
+    /// Called after an entry with commands is applied.
     fn applied(&self, entry: Applied<'_>);
-    /// The state was replaced by that of a snapshot, or read from one at the start.
+    /// Called when the state is loaded at startup or replaced by a snapshot.
     fn restored(&self, at: Option<LogId>, hash: u128);
-    /// An entry with Raft's members and voters was applied.
+    /// Called when a Raft membership entry is applied.
     fn members_changed(&self, _at: LogId, _membership: &Membership) {}
-    /// A bug put in on purpose: the one in this replica's state.
+    /// Returns the bug to inject into this replica's state, if any.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutation(&self) -> Option<acd::Mutation> {
         None
     }
-    /// A bug put in on purpose: whether this node, when it leads, hides the gap before its term.
+    /// Injected bug: as leader, omit the gap before this node's term.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn hides_gaps(&self) -> bool {
         false
     }
-    /// A bug put in on purpose: whether this node believes a former leader what a later one has committed.
+    /// Injected bug: accept from a former leader a commit index that a later leader set.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn takes_later_commits(&self) -> bool {
         false
     }
-    /// A bug put in on purpose: the wrong way in which this node, when it leads, chooses voters.
+    /// Injected bug: as leader, choose voters incorrectly.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn wrong_voters(&self) -> Option<WrongVoters> {
         None
     }
 }
 
-/// Wrong ways to choose voters.
+/// Injected bugs in voter selection.
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WrongVoters {
-    /// Learners get their vote before they have caught up.
+    /// Learners are promoted before they have caught up.
     Early,
-    /// A voter that does not answer loses its vote without a command.
+    /// An unresponsive voter is demoted without a command.
     Fewer,
 }
 
@@ -57,7 +57,7 @@ pub struct Applied<'a> {
     pub submissions: &'a [Bytes],
     pub answers: &'a Answers,
     pub events: &'a [Event],
-    /// The state after the entry. Its hash takes longer than most entries, so only observers that
-    /// compare it compute it.
+    /// The state after the entry. Hashing it takes longer than applying most entries, so this is
+    /// left to observers that need the hash.
     pub centre: &'a Centre,
 }

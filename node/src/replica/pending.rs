@@ -1,9 +1,9 @@
-//! Records between the entry that created them and their segment on disk.
+//! Buffers records from the entry that creates them until their segment is on disk.
 //!
-//! The log protects them: after a crash, the entries since the last snapshot are applied again and
-//! give the same records. A segment is written when there are many records, with each snapshot, and after customers were
-//! erased, as records are deleted only from segments.
-//! One task writes these segments, in order. They do not wait for those that come from peers.
+//! The log makes them durable: after a crash, replaying the entries since the last snapshot
+//! reproduces the same records. A segment is written when enough records have accumulated, with
+//! every snapshot, and after a customer erasure, because records can only be deleted from segments.
+//! A single task writes these segments in order, without waiting for backfill from peers.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -20,34 +20,35 @@ use tokio::sync::{mpsc, oneshot};
 use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::storage::{StorageError, urgently};
 
-/// The number of records after which a segment is written. Some 5 MB.
+/// Number of records that triggers a segment write, about 5 MB.
 pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
-/// The time after an erasure until a segment is written for it. Later erasures of this time share the segment.
+/// Delay between an erasure and the segment write that it triggers. Further erasures within this
+/// time share the segment.
 const WRITTEN_AFTER: Millis = Millis::minutes(1);
-/// The pauses before a write that failed is repeated: a disk may be full for a moment. Meanwhile,
-/// readers have the records from memory.
+/// Retry delays for a failed write, since a disk may be only briefly full. Meanwhile, readers get
+/// the records from memory.
 const AGAIN_AFTER: [Duration; 3] =
     [Duration::from_secs(1), Duration::from_secs(2), Duration::from_secs(4)];
 
-/// The records of the entries after the last segment that is written or about to be.
+/// The records of entries after the last written or queued segment.
 #[derive(Debug, Default)]
 pub(super) struct PendingRecords {
-    /// The first entry whose records are in this list.
+    /// The first log index covered by this buffer.
     from: u64,
-    /// Shared with the [state](super::State), whose readers need the last ones.
+    /// Shared with the [state](super::State), whose readers need the most recent records.
     records: Vec<Arc<LoggedRecord>>,
-    /// Time by which they must be written for an erasure. None: nobody was erased.
+    /// The write deadline set by an erasure, if any.
     due: Option<LogTime>,
 }
 
 impl PendingRecords {
-    /// Begins after a state with all entries up to this index.
+    /// Creates an empty buffer that starts after log index `index`.
     pub(super) fn after(index: Option<u64>) -> Self {
         Self { from: index.map_or(0, |index| index + 1), ..Self::default() }
     }
 
-    /// Keeps the records of an entry's events, and returns the new ones. `centre`: the state after
-    /// the entry.
+    /// Buffers the records produced by an entry's events and returns them. `centre` is the state
+    /// after the entry.
     pub(super) fn note(
         &mut self,
         index: u64,
@@ -65,12 +66,12 @@ impl PendingRecords {
         new
     }
 
-    /// Whether a segment must be written now.
+    /// Returns whether a segment must be written now.
     pub(super) fn are_due(&self, now: LogTime) -> bool {
         self.records.len() >= RECORDS_PER_SEGMENT || self.due.is_some_and(|due| now >= due)
     }
 
-    /// Takes all records, for a segment up to the last applied entry.
+    /// Takes all records for a segment ending at `to`, the last applied index.
     pub(super) fn take(&mut self, to: u64) -> Batch {
         self.due = None;
         let from = std::mem::replace(&mut self.from, to + 1);
@@ -78,7 +79,7 @@ impl PendingRecords {
     }
 }
 
-/// Whether a record is of an act by which customers were erased.
+/// Returns whether the record is the audit entry of a successful erasure.
 fn erases(logged: &LoggedRecord) -> bool {
     let Record::Audit(act) = &logged.record else { return false };
     act.refused.is_none() && matches!(act.command, Command::Cluster(ClusterCommand::Erase { .. }))
@@ -92,7 +93,7 @@ pub(super) struct Batch {
     pub(super) records: Vec<Arc<LoggedRecord>>,
 }
 
-/// Writes segments, one after the other. Clones share the task.
+/// A handle to the task that writes segments sequentially. Clones share the task.
 #[derive(Clone)]
 pub struct SegmentWriter {
     jobs: mpsc::UnboundedSender<Job>,
@@ -102,7 +103,7 @@ pub struct SegmentWriter {
 
 #[derive(Default)]
 struct Progress {
-    /// The last entry whose records are in a segment and in the index.
+    /// The last entry whose records are both in a segment and indexed.
     written: AtomicU64,
     has_failed: AtomicBool,
 }
@@ -113,7 +114,7 @@ struct Job {
 }
 
 impl SegmentWriter {
-    /// Starts the task, which ends with the last clone.
+    /// Spawns the writer task, which exits when the last clone is dropped.
     pub fn start<RT: AsyncRuntime>(store: Arc<RecordStore>) -> Self {
         let (jobs, waiting) = mpsc::unbounded_channel();
         let progress = Arc::<Progress>::default();
@@ -121,30 +122,32 @@ impl SegmentWriter {
         Self { jobs, store, progress }
     }
 
-    /// The last entry whose records readers find on the disk. Later ones must stay in memory.
+    /// Returns the last entry whose records are readable from disk. Later records must stay in
+    /// memory.
     pub(super) fn written(&self) -> u64 {
         self.progress.written.load(Ordering::Acquire)
     }
 
-    /// Whether records could not be written. All later ones stay in memory, so the node must stop: by a
-    /// snapshot, which fails.
+    /// Returns whether a write has failed for good. Later records would accumulate in memory, so
+    /// the node must stop, which it does by attempting a snapshot that fails.
     pub(super) fn has_failed(&self) -> bool {
         self.progress.has_failed.load(Ordering::Relaxed)
     }
 
-    /// The state starts after an entry of this log time. Earlier records are in segments, or come
-    /// from peers.
+    /// Records that the state was restored at index `applied` and log time `now`. Earlier records
+    /// are in segments or will be backfilled.
     pub(super) fn restart(&self, applied: u64, now: LogTime) {
         self.store.restored(applied, now);
     }
 
-    /// Queues a segment. If it fails, the next caller that waits gets the error, which stops Raft.
+    /// Queues a segment. If the write fails, the next caller that waits gets the error, which stops
+    /// Raft.
     pub(super) fn write(&self, batch: Batch) {
-        // The task ends with this sender, or with the runtime.
+        // The task outlives this sender unless the runtime is shutting down.
         let _ = self.jobs.send(Job { batch, written: None });
     }
 
-    /// Writes a segment. Completes when it and all earlier ones are durable.
+    /// Writes a segment and waits until it and all earlier segments are durable.
     pub(super) async fn write_and_wait(&self, batch: Batch) -> Result<(), StorageError> {
         let (written, outcome) = oneshot::channel();
         let _ = self.jobs.send(Job { batch, written: Some(written) });
@@ -165,7 +168,8 @@ async fn work<RT: AsyncRuntime>(
     mut jobs: mpsc::UnboundedReceiver<Job>,
     progress: Arc<Progress>,
 ) {
-    // After a failure, all later jobs fail, too: their segments would seem complete.
+    // After a failure, fail all later jobs too, or their segments would make the records appear
+    // complete.
     let mut failed: Option<StorageError> = None;
     while let Some(Job { batch, written }) = jobs.recv().await {
         if failed.is_none() {
@@ -180,7 +184,7 @@ async fn work<RT: AsyncRuntime>(
             }
         }
         if let Some(written) = written {
-            // The caller may be gone with its snapshot.
+            // The caller's snapshot may have been cancelled.
             let _ = written.send(match &failed {
                 None => Ok(()),
                 Some(error) => Err(failure(std::io::Error::other(error.to_string()))),
@@ -189,7 +193,8 @@ async fn work<RT: AsyncRuntime>(
     }
 }
 
-/// Writes a segment. A write that fails is repeated a few times. `is_behind`: others wait already.
+/// Writes a segment, retrying a few times on failure. `is_behind` is `true` if more jobs are
+/// queued.
 async fn write<RT: AsyncRuntime>(
     store: &Arc<RecordStore>,
     batch: Batch,
@@ -233,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn a_minute_after_an_erasure_the_records_are_written() {
+    fn records_are_flushed_one_minute_after_erasure() {
         let (mut centre, mut pending) = (Centre::new(), PendingRecords::after(None));
         let mut are_due = |second: u64, command: ClusterCommand| {
             let olena = PrincipalId::new("olena").unwrap();
@@ -258,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn records_stay_in_memory_until_they_are_written_however_many_there_are() {
+    fn unwritten_records_are_never_evicted() {
         let state = State::alone(1);
         let segments_after = |entry: u64, written: u64| {
             let record = Record::Contact(Box::new(contact(entry)));
@@ -273,11 +278,11 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_failed_leaves_no_file() {
+    fn failed_write_leaves_no_file() {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(FailingDisk::new(folder.path()));
         let store = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
-        // The file can be created, but not written.
+        // Creating the file succeeds, but writing it fails.
         disk.fail_changes(1..2);
         assert!(store.write_segment(1..=9, Vec::new()).is_err());
         assert!(disk.list(RECORD_FOLDER).unwrap().is_empty());
@@ -285,10 +290,10 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn records_are_written_as_soon_as_a_full_disk_has_room_again() {
+    async fn write_succeeds_once_disk_has_space_again() {
         let folder = tempfile::tempdir().unwrap();
         let disk = FailingDisk::new(folder.path());
-        // Three times, a file can neither be created nor removed.
+        // Three attempts fail to create the file and to remove it.
         disk.fail_changes(0..6);
         let index = Box::new(MemoryIndex::default());
         let store = Arc::new(RecordStore::open(Arc::new(disk), index).unwrap());
@@ -300,13 +305,13 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn after_a_write_that_failed_nobody_waits_for_what_follows() {
+    async fn later_writes_fail_after_permanent_failure() {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
         let store = Arc::new(RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap());
         let writer = SegmentWriter::start::<TokioRuntime>(store.clone());
         writer.write_and_wait(batch(0, 9)).await.unwrap();
-        // A disk on which no write succeeds any more.
+        // Make every further write fail.
         std::fs::remove_dir_all(folder.path().join(RECORD_FOLDER)).unwrap();
         std::fs::write(folder.path().join(RECORD_FOLDER), "in the way").unwrap();
         writer.write(batch(10, 19));
@@ -316,7 +321,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn records_after_a_snapshot_do_not_wait_for_those_before_it() {
+    async fn records_after_snapshot_do_not_wait_for_backfill() {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
         let store = Arc::new(RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap());
@@ -325,7 +330,7 @@ mod tests {
         writer.restart(29, LogTime(1));
         writer.write_and_wait(batch(30, 39)).await.unwrap();
         assert_eq!(store.missing(), [10..=29]);
-        // Peers fill the gap, and the log repeats entries after a restart.
+        // Peers fill the gap, and the log replays entries after a restart.
         store.write_segment(20..=29, Vec::new()).unwrap();
         writer.write_and_wait(batch(30, 49)).await.unwrap();
         let ranges: Vec<_> = store.segments().iter().map(|s| (s.from, s.to)).collect();

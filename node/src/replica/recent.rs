@@ -1,7 +1,7 @@
-//! The last records, for readers: some of them are in no segment yet.
+//! In-memory cache of the most recent records, some of which are not yet in a segment.
 //!
-//! An index finds those of a contact or a customer. It has 32 bytes a record, and a search reads all of it. Each search first
-//! adds what was recorded since the last one, so that entries are applied without this work.
+//! An index of 32 bytes per record, scanned linearly, supports lookup by contact or customer. It is
+//! updated lazily by each search, which keeps this work off the apply path.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,25 +13,25 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::pending::RECORDS_PER_SEGMENT;
 use crate::storage::records::{Expiry, LoggedRecord};
 
-/// The last records that are kept for readers: those without a segment yet, and as many that are
-/// being written. There are more while the disk is behind.
+/// Number of recent records kept for readers: one segment being filled and one being written. The
+/// cache grows beyond this while the disk lags.
 const RECENT_RECORDS: usize = 2 * RECORDS_PER_SEGMENT;
 
 #[derive(Default)]
 pub(super) struct RecentRecords {
-    /// In the order of the log. No entries are applied while this is locked.
+    /// In log order. Holding this lock blocks the application of entries.
     records: Mutex<VecDeque<Arc<LoggedRecord>>>,
-    /// In the same order. Locked before the records.
+    /// In log order. Must be locked before `records`.
     index: Mutex<VecDeque<Indexed>>,
 }
 
-/// A record in the index. Names are hashed, so a search must check what it finds.
+/// An index entry. Keys are hashed, so a search must verify its matches.
 struct Indexed {
-    /// The log index, and the position among the records of the entry.
+    /// The log index and the record's ordinal within that entry.
     place: (u64, u32),
-    /// 0: it is of no contact.
+    /// Hash of the contact id, or 0 if there is none.
     contact: u64,
-    /// 0: it names no customer.
+    /// Hash of the customer, or 0 if there is none.
     customer: u64,
 }
 
@@ -58,12 +58,12 @@ fn place(logged: &LoggedRecord) -> (u64, u32) {
 }
 
 fn lock<T>(records: &Mutex<VecDeque<T>>) -> MutexGuard<'_, VecDeque<T>> {
-    // Each change leaves them in order.
+    // Poisoning is harmless: every change preserves the order.
     records.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl RecentRecords {
-    /// Keeps records at least until they are in a segment, as those up to the entry `written` are.
+    /// Adds records, evicting only those already in a segment, that is, up to entry `written`.
     pub fn note(&self, new: &[Arc<LoggedRecord>], written: u64) {
         if !new.is_empty() {
             let mut records = lock(&self.records);
@@ -84,13 +84,13 @@ impl RecentRecords {
         lock(&self.records).iter().cloned().collect()
     }
 
-    /// The record of a contact, and what is kept beside it.
+    /// Returns a contact's record and its associated records.
     pub fn of_contact(&self, id: &ContactId) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| record.contact() == Some(id);
         self.find(id.as_str(), |indexed| indexed.contact, &is_wanted)
     }
 
-    /// The contacts of a [customer](acd::record::ContactRecord::customer).
+    /// Returns the contact records of a [customer](acd::record::ContactRecord::customer).
     pub fn of_customer(&self, name: &str) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| customer(record).as_deref() == Some(name);
         self.find(name, |indexed| indexed.customer, &is_wanted)
@@ -111,7 +111,7 @@ impl RecentRecords {
         };
         let mut found: Vec<_> = {
             let records = lock(&self.records);
-            // Those that are gone meanwhile are in a segment, or have expired.
+            // Records evicted in the meantime are in a segment or have expired.
             let at = |wanted| records.binary_search_by_key(wanted, |logged| place(logged)).ok();
             places.iter().filter_map(at).map(|at| records[at].clone()).collect()
         };
@@ -119,7 +119,7 @@ impl RecentRecords {
         found
     }
 
-    /// Adds what was recorded since the last search, and removes what is gone.
+    /// Indexes the records added since the last search and drops evicted ones.
     fn update(&self, index: &mut VecDeque<Indexed>) {
         let new: Vec<_> = {
             let records = lock(&self.records);
@@ -128,7 +128,7 @@ impl RecentRecords {
             index.drain(..gone);
             let last = index.back().map(|indexed| indexed.place);
             let known = records.partition_point(|logged| Some(place(logged)) <= last);
-            // Some in between have expired: all are indexed anew.
+            // Records in the middle have expired, so rebuild the index.
             if known != index.len() {
                 index.clear();
             }
@@ -161,7 +161,7 @@ mod tests {
         logged(index, Record::Contact(Box::new(ContactRecord { attributes, ..contact(index) })))
     }
 
-    /// What a customer thought of the call with this index.
+    /// Returns a CSAT amendment for the contact created at index `call`.
     fn score(index: u64, call: u64) -> Arc<LoggedRecord> {
         let (contact, what) = (contact(call).contact, Amended::Csat(90));
         logged(index, Record::Amendment(Box::new(Amendment { contact, what })))
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_finds_what_is_there_whatever_has_come_and_gone_since_the_last_one() {
+    fn search_reflects_additions_and_evictions() {
         let recent = RecentRecords::default();
         let places = |found: Vec<Arc<LoggedRecord>>| -> Vec<u64> {
             found.iter().map(|logged| logged.index).collect()
@@ -189,7 +189,7 @@ mod tests {
         recent.note(&[call(4, OLENA), score(5, 2)], 0);
         assert_eq!((of_customer(OLENA), of_call(2)), (vec![1, 4], vec![2, 5]));
 
-        // The act before them stays.
+        // The audit entry that precedes them is kept.
         recent.drop_expired(&Expiry { contacts: LogTime(3), ..Expiry::default() });
         assert_eq!((of_customer(OLENA), of_customer(PETRO)), (vec![4], vec![]));
         recent.note(&[call(6, PETRO)], 0);

@@ -1,4 +1,4 @@
-//! Replays a replica's state from its disk without Raft, for checks of a folder and for recoveries.
+//! Replays a replica's state from disk without Raft, for directory checks and recovery.
 
 use acd::Centre;
 use acd::codec::decode_entry;
@@ -11,18 +11,18 @@ use crate::raft::{Entry, LogId, Payload, StoredMembership};
 use crate::storage::records::{Looked, RecordStore};
 use crate::storage::{Snapshot, StorageError};
 
-/// A state, with the records that are not in a segment yet.
+/// A replayed state and the records not yet in a segment.
 pub(crate) struct Replay {
     inner: Inner,
     pending: PendingRecords,
 }
 
 impl Replay {
-    /// Begins with a snapshot, or with an empty state.
+    /// Starts from a snapshot, or from an empty state.
     ///
     /// # Errors
     ///
-    /// Errors of the snapshot's file; an unreadable snapshot.
+    /// Fails if the snapshot cannot be read or decoded.
     pub fn begin(snapshot: Option<&Snapshot>) -> Result<Self, StorageError> {
         let inner = match snapshot {
             Some(snapshot) => read(snapshot, CLUSTER_VERSION_MAX)?,
@@ -36,12 +36,12 @@ impl Replay {
         Ok(Self { inner, pending })
     }
 
-    /// Applies the next entry. Ignores entries that are applied already.
+    /// Applies the next entry, ignoring entries that are already applied.
     ///
     /// # Errors
     ///
-    /// The reason why the replay cannot continue: [`Halt::OutOfOrder`], [`Halt::Unreadable`],
-    /// [`Halt::Diverged`], [`Halt::VersionUnknown`].
+    /// Returns [`Halt::OutOfOrder`], [`Halt::Unreadable`], [`Halt::Diverged`] or
+    /// [`Halt::VersionUnknown`] if the replay cannot continue.
     pub fn apply(&mut self, entry: &Entry) -> Result<(), Halt> {
         let Inner { centre, applied, membership } = &mut self.inner;
         let (log_id, index) = (entry.log_id, entry.log_id.index);
@@ -76,7 +76,7 @@ impl Replay {
         &self.inner.centre
     }
 
-    /// The state, for a new beginning.
+    /// Returns the state mutably, for starting a new epoch.
     pub fn centre_mut(&mut self) -> &mut Centre {
         &mut self.inner.centre
     }
@@ -89,12 +89,12 @@ impl Replay {
         &self.inner.membership
     }
 
-    /// Durably writes the records that no existing segment has into an empty store beside the old
-    /// one.
+    /// Durably writes the records not covered by the segments in `there` to the empty store
+    /// `beside`.
     ///
     /// # Errors
     ///
-    /// As for [`RecordStore::write_next`].
+    /// See [`RecordStore::write_next`].
     pub fn write_records(
         &mut self,
         there: &Looked,

@@ -1,5 +1,4 @@
-//! The retention of records. Each node for itself removes expired ones and those of erased
-//! customers.
+//! Record retention. Each node independently removes expired records and those of erased customers.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -11,18 +10,18 @@ use super::State;
 use crate::storage::StorageError;
 use crate::storage::records::{Expiry, Forgotten, RecordStore};
 
-/// The interval between checks for expired records and changed rules.
+/// Interval between checks for expired records and changed retention rules.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// The time without records from peers after which customers are erased although some are missing.
-/// What comes later is searched when all of it is here.
+/// Time without backfill progress after which erasure proceeds despite missing records. Records
+/// that arrive later are scanned once backfill is complete.
 const SETTLED_AFTER: Duration = Duration::from_secs(60 * 60);
 
-/// Removes expired records and those of erased customers, for as long as it is polled. It takes at
-/// most half of a core.
+/// Removes expired records and those of erased customers until the runtime shuts down, using at
+/// most half a core.
 pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<RecordStore>) {
     let (mut missing, mut changed) = (Vec::new(), RT::Instant::now());
     loop {
-        // A node that was away learns the time and new rules by a snapshot.
+        // A node that fell behind gets the current time and retention rules from a snapshot.
         let replaced = pin!(state.replaced());
         let (expiry, forgotten) = {
             let view = state.view();
@@ -34,13 +33,13 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
         if still_missing != missing {
             (missing, changed) = (still_missing, begun);
         }
-        // Each file from a peer makes the search begin anew, as the peer may not have erased all
-        // customers yet. Answers leave erased customers out in any case.
+        // Every backfilled file restarts the scan, because the peer may not have finished erasing.
+        // Queries filter out erased customers regardless.
         let has_settled =
             missing.is_empty() || begun.saturating_duration_since(changed) >= SETTLED_AFTER;
         let (there, known) = (records.clone(), state.clone());
         let step = move || take_out(&there, expiry, has_settled.then_some(&forgotten), &known);
-        // The runtime is ending.
+        // The runtime is shutting down.
         let Ok(done) = RT::spawn_blocking(step).await else { return };
         let pause = match done.iter().any(|done| matches!(done, Ok(true))) {
             true => RT::Instant::now().saturating_duration_since(begun),
@@ -55,8 +54,8 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
     }
 }
 
-/// Does the next step of each kind, and returns whether there is more. Expired records that cannot be read do not keep
-/// erased customers there.
+/// Runs one step each of expiry and erasure, and returns whether each has more work. Unreadable
+/// expired records do not block erasure.
 fn take_out(
     records: &RecordStore,
     expiry: Expiry,
@@ -88,7 +87,7 @@ mod tests {
     use crate::storage::records::{LoggedRecord, MemoryIndex, segment_file};
 
     #[test]
-    fn customers_are_erased_although_expired_records_cannot_be_read() {
+    fn unreadable_expired_records_do_not_block_erasure() {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
         let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
@@ -113,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_kept_is_in_no_answer_although_it_was_recorded_since_the_start() {
+    fn expired_records_are_dropped_from_recent_cache() {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
         let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();

@@ -1,4 +1,4 @@
-//! Writes snapshots.
+//! Snapshot scheduling and creation.
 
 use std::io;
 use std::marker::PhantomData;
@@ -16,9 +16,9 @@ use crate::raft::{SnapshotMeta, Types};
 use crate::storage::events::EventStore;
 use crate::storage::{Snapshot, SnapshotStore, StorageError, give_way};
 
-/// Tells when to take a snapshot.
+/// Signals when to take a snapshot.
 pub struct SnapshotDue {
-    /// Notified when enough log was applied, with each entry until there is a snapshot.
+    /// Notified on every entry once enough log has been applied, until a snapshot is taken.
     pub due: Arc<Notify>,
     pub state: State,
     pub segments: SegmentWriter,
@@ -26,12 +26,12 @@ pub struct SnapshotDue {
 }
 
 impl SnapshotDue {
-    /// Returns when a snapshot should be taken.
+    /// Waits until a snapshot should be taken.
     pub async fn next<RT: AsyncRuntime>(&self) {
         loop {
             self.due.notified().await;
             if !self.must_wait::<RT>().await {
-                // What was applied meanwhile is in this snapshot, too.
+                // This snapshot also covers the entries applied in the meantime.
                 _ = self.due.notified().now_or_never();
                 return;
             }
@@ -39,11 +39,11 @@ impl SnapshotDue {
     }
 
     async fn must_wait<RT: AsyncRuntime>(&self) -> bool {
-        // A node that cannot write records must take the snapshot that stops it.
+        // A node that cannot write records must attempt the snapshot, whose failure stops it.
         if self.segments.has_failed() || !is_alone(&self.state) {
             return false;
         }
-        // Once the disk has refused events, their upkeep tries again.
+        // After a failed event write, the maintenance task is responsible for retrying.
         let events = self.events.clone();
         let needs_log = RT::spawn_blocking(move || events.needs_log()).await.unwrap_or(false);
         needs_log || loses_events::<RT>(&self.state, &self.events).await
@@ -54,7 +54,8 @@ fn is_alone(state: &State) -> bool {
     state.view().membership().nodes().count() <= 1
 }
 
-/// Whether events would be lost with the log after a snapshot: the disk does not take them, and there is no other node.
+/// Returns whether purging the log after a snapshot would lose events, because they cannot be
+/// written to disk and no other node has them.
 pub(crate) async fn loses_events<RT: AsyncRuntime>(
     state: &State,
     events: &Arc<EventStore>,
@@ -69,13 +70,15 @@ pub(crate) async fn loses_events<RT: AsyncRuntime>(
         }
         events.needs_log()
     });
-    // An error means that the node ends.
+    // An error means the node is shutting down.
     loses.await.unwrap_or(false)
 }
 
-/// Writes the state of one moment, and the records up to it, while commands continue.
+/// Writes a point-in-time snapshot, and the records up to that point, while commands continue to be
+/// applied.
 ///
-/// The records come first: once the snapshot exists, the log that could repeat them may be deleted.
+/// The records are written first, because the log that could reproduce them may be purged once the
+/// snapshot exists.
 pub struct Builder<RT> {
     work: Option<Work>,
     runtime: PhantomData<fn() -> RT>,
@@ -120,13 +123,14 @@ fn write(
     Ok(snapshot)
 }
 
-/// Makes the events up to an entry durable, as the log no longer repeats them after the snapshot.
+/// Makes the events up to entry `last` durable, since the log cannot reproduce them after the
+/// snapshot.
 async fn sync_events<RT: AsyncRuntime>(events: &Arc<EventStore>, last: u64) {
     loop {
         let begun = RT::Instant::now();
         let there = events.clone();
         match RT::spawn_blocking(move || there.sync_next(last)).await {
-            // The log has the disk for as long as these events had it.
+            // Leave the disk to the log for as long as this sync took.
             Ok(Ok(true)) => {
                 RT::sleep(RT::Instant::now().saturating_duration_since(begun)).await;
             }
@@ -135,7 +139,7 @@ async fn sync_events<RT: AsyncRuntime>(events: &Arc<EventStore>, last: u64) {
                 tracing::warn!(%error, "events may not be on the disk yet; peers have them, too");
                 return;
             }
-            // The runtime is ending.
+            // The runtime is shutting down.
             Err(_) => return,
         }
     }
@@ -169,7 +173,7 @@ mod tests {
     use crate::storage::records::{MemoryIndex, RecordStore};
 
     #[tokio::test]
-    async fn a_node_alone_keeps_its_log_until_the_disk_takes_its_events() {
+    async fn single_node_keeps_log_until_events_are_written() {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
@@ -186,7 +190,7 @@ mod tests {
             assert!(snapshots.must_wait::<TokioRuntime>().await);
         }
         std::fs::remove_file(in_the_way).unwrap();
-        // As its upkeep does.
+        // Stand in for the maintenance task.
         snapshots.events.write_many().unwrap();
         assert!(!snapshots.must_wait::<TokioRuntime>().await);
     }

@@ -1,4 +1,4 @@
-//! The replicated state, for readers.
+//! Read access to the replicated state.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -17,13 +17,13 @@ use crate::raft::{LeaderId, LogId, StoredMembership};
 use crate::storage::events::EntryEvents;
 use crate::storage::records::{Expiry, LoggedRecord, Unrecorded};
 
-/// The number of leaders that are remembered because an entry of theirs was applied.
+/// Number of recent leaders, identified from applied entries, to remember.
 const LEADERS_KEPT: usize = 32;
 
 /// The reason why this replica must stop.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Halt {
-    /// Its state differs from the majority's.
+    /// The replica's state has diverged from the quorum's.
     #[error(
         "this node's state differs from the majority's since the checkpoint at log index {index} \
          (own hash {own:032x}): it stops before it does harm. Keep its data folder for an \
@@ -34,7 +34,7 @@ pub enum Halt {
         /// This replica's hash at that index.
         own: u128,
     },
-    /// The cluster has rules that this software does not support.
+    /// The cluster's feature level is not supported by this binary.
     #[error(
         "the cluster goes by version {version} of the rules, this program knows version {known}: \
          install the newer program on this node and start it again; it goes on from here"
@@ -46,25 +46,25 @@ pub enum Halt {
          used again: to bring this machine back, join anew with an empty folder"
     )]
     Removed,
-    /// An entry of the log is missing.
+    /// A log entry is missing.
     #[error(
         "the log gave entry {index} where entry {expected} should be: it has lost something. Keep \
          its data folder for an analysis, and join the node anew with an empty one"
     )]
     OutOfOrder {
         index: u64,
-        /// The entry after the last applied one.
+        /// The index following the last applied entry.
         expected: u64,
     },
-    /// A task ended that must run as long as the node.
+    /// A task that must run for the node's lifetime has exited.
     #[error("{task} has ended although the node goes on: this is a bug. Start the node again")]
     TaskEnded { task: &'static str },
-    /// An entry of the log is not readable.
+    /// A log entry cannot be decoded.
     #[error("log entry {index} cannot be read: {why}. Install the program that wrote it")]
     Unreadable { index: u64, why: String },
 }
 
-/// The state and its last applied entry. Clones share it.
+/// The replicated state and its last applied entry. Clones share state.
 #[derive(Clone)]
 pub struct State {
     shared: Arc<Shared>,
@@ -87,7 +87,8 @@ pub(super) struct Inner {
     pub(super) membership: StoredMembership,
 }
 
-/// The state at one index. No entries are applied while this exists, so hold it only briefly.
+/// A read guard on the state at one index. It blocks the application of entries, so hold it only
+/// briefly.
 pub struct View<'a>(RwLockReadGuard<'a, Inner>);
 
 impl View<'_> {
@@ -105,7 +106,7 @@ impl View<'_> {
 }
 
 impl State {
-    /// `events_max`: the number of events that are kept for watches.
+    /// Creates a state that buffers up to `events_max` events for watches.
     pub(super) fn new(inner: Inner, events_max: usize) -> Self {
         let ring = Arc::new(Ring::new(events_max, index(inner.applied)));
         let leaders = inner.applied.iter().map(|last| last.leader_id).collect();
@@ -130,7 +131,7 @@ impl State {
         self.shared.inner.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes that an entry of this leader is committed and applied next.
+    /// Records that a committed entry from `leader` is about to be applied.
     pub(super) fn note_leader(&self, leader: LeaderId) {
         let mut leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         if leaders.back() != Some(&leader) {
@@ -140,42 +141,45 @@ impl State {
         }
     }
 
-    /// Whether the log has an entry of this leader, as far as this node remembers: the last leaders
-    /// since its start, and the one that wrote the last entry before it.
+    /// Returns whether the log is known to have an entry from `leader`. Only the most recent
+    /// leaders since startup, and the author of the last entry before startup, are remembered.
     pub fn has_followed(&self, leader: LeaderId) -> bool {
         let leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         leaders.contains(&leader)
     }
 
-    /// Keeps new records for readers, as [`RecentRecords::note`] does.
+    /// Caches new records for readers. See [`RecentRecords::note`].
     pub(super) fn note_records(&self, new: &[Arc<LoggedRecord>], written: u64) {
         self.shared.records.note(new, written);
     }
 
-    /// Drops the recent records that are not kept any longer.
+    /// Drops expired records from the recent-record cache.
     pub(super) fn drop_expired(&self, expiry: &Expiry) {
         self.shared.records.drop_expired(expiry);
     }
 
-    /// The last records in log order, at least back to the last segment. Readers of segments call
-    /// this first, so that a record that moves to a segment meanwhile is in both, not in neither.
+    /// Returns the most recent records in log order, reaching back at least to the last segment.
+    ///
+    /// Call this before reading segments, so that a record being flushed concurrently is seen twice
+    /// rather than missed.
     pub fn recent_records(&self) -> Vec<Arc<LoggedRecord>> {
         self.shared.records.all()
     }
 
-    /// Those of the [last records](Self::recent_records) that are of a contact.
+    /// Returns the [recent records](Self::recent_records) of a contact.
     pub fn recent_of_contact(&self, id: &ContactId) -> Vec<LoggedRecord> {
         let records = self.shared.records.of_contact(id).into_iter();
         records.map(Arc::unwrap_or_clone).collect()
     }
 
-    /// Those of the [last records](Self::recent_records) that are of contacts of a
-    /// [customer](acd::record::ContactRecord::customer).
+    /// Returns the [recent records](Self::recent_records) of a
+    /// [customer](acd::record::ContactRecord::customer)'s contacts.
     pub fn recent_of_customer(&self, name: &str) -> Vec<Arc<LoggedRecord>> {
         self.shared.records.of_customer(name)
     }
 
-    /// The contacts whose records may be in no segment yet: live ones, and those of the last records.
+    /// Returns the contacts whose records may not be in a segment yet: live contacts and those in
+    /// the recent records.
     pub fn unrecorded(&self) -> Unrecorded {
         let (index, board) = {
             let view = self.view();
@@ -183,7 +187,8 @@ impl State {
         };
         let mut contacts: BTreeSet<_> =
             board.contacts().map(|contact| contact.id.clone()).collect();
-        // Comes second, so that a contact that is closed meanwhile is in one of the two.
+        // Read the records second, so that a contact closed in between appears in at least one
+        // source.
         for logged in self.recent_records() {
             if let Record::Contact(record) = &logged.record {
                 contacts.insert(record.contact.clone());
@@ -192,7 +197,8 @@ impl State {
         Unrecorded { index, contacts }
     }
 
-    /// Completes when a caller may have lost its admission since this call.
+    /// Returns a future that completes once any caller's access may have been revoked after this
+    /// call.
     pub fn admissions_changed(&self) -> BoxFuture<'static, ()> {
         Box::pin(self.shared.admissions.clone().notified_owned())
     }
@@ -201,7 +207,8 @@ impl State {
         self.shared.admissions.notify_waiters();
     }
 
-    /// Completes when a snapshot has replaced the state since this call. Log time has leapt then.
+    /// Returns a future that completes once a snapshot replaces the state, which makes log time
+    /// jump.
     pub fn replaced(&self) -> tokio::sync::futures::Notified<'_> {
         self.shared.replaced.notified()
     }
@@ -218,21 +225,21 @@ impl State {
         self.shared.ring.last_applied()
     }
 
-    /// Waits until an index is applied.
+    /// Waits until `index` has been applied.
     ///
     /// # Errors
     ///
-    /// [`Ended::Closed`] when the node ends first.
+    /// Returns [`Ended::Closed`] if the node shuts down first.
     pub async fn wait_applied(&self, index: u64) -> Result<(), Ended> {
         self.shared.ring.wait_applied(index).await
     }
 
-    /// Completes when an entry was applied since this call.
+    /// Returns a future that completes when the next entry is applied.
     pub fn next_applied(&self) -> tokio::sync::futures::Notified<'_> {
         self.shared.ring.applied.notified()
     }
 
-    /// Reads a list from the state, and returns a watch from that point on.
+    /// Runs `list` on the state and returns its result with a watch starting at the same index.
     pub fn watch<T>(&self, list: impl FnOnce(&Centre) -> T) -> (T, Watch) {
         let view = self.view();
         let listed = list(view.centre());
@@ -240,39 +247,41 @@ impl State {
         (listed, Watch::at(ring, view.centre().epoch(), index(view.applied())))
     }
 
-    /// The token of a watch for all changes after a view.
+    /// Returns the token for watching all changes after `view`.
     pub fn token(&self, view: &View<'_>) -> Token {
         Token { epoch: view.centre().epoch(), index: index(view.applied()) }
     }
 
-    /// Returns a watch from a token on.
+    /// Resumes a watch from `token`.
     ///
     /// # Errors
     ///
-    /// [`Ended::Compacted`]: list again. [`Ended::Behind`]: this replica was behind the token for a
-    /// second.
+    /// Returns `Ended::Compacted` if the watcher must relist, or `Ended::Behind` if this replica
+    /// does not reach the token within a second.
     pub async fn resume<RT: AsyncRuntime>(&self, token: Token) -> Result<Watch, Ended> {
         let epoch = self.view().centre().epoch();
         Watch::resume::<RT>(self.shared.ring.clone(), epoch, token).await
     }
 
-    /// Returns a watch from an old token on, from before the start of the ring. The watcher must
-    /// read the older events elsewhere before it asks for the [next](Watch::next) entry. None: the
-    /// token is from another epoch of the cluster.
+    /// Returns a watch for a token older than the ring, or `None` if the token is from another
+    /// epoch.
+    ///
+    /// The watcher must read the older events from elsewhere before requesting the
+    /// [next](Watch::next) entry.
     pub fn watch_behind(&self, token: Token) -> Option<Watch> {
         let epoch = self.view().centre().epoch();
         (token.epoch == epoch).then(|| Watch::at(self.shared.ring.clone(), epoch, token.index))
     }
 
-    /// The reason for this replica's stop, if it has stopped.
+    /// Returns why this replica halted, if it has.
     pub fn halted(&self) -> Option<&Halt> {
         self.shared.halt.get()
     }
 
-    /// Completes when this replica must stop.
+    /// Waits until this replica halts.
     pub async fn until_halted(&self) -> &Halt {
         loop {
-            // Registered before the check, so that no later halt is missed.
+            // Register before checking, so that a concurrent halt is not missed.
             let halting = self.shared.halting.notified();
             if let Some(halt) = self.halted() {
                 return halt;
@@ -281,17 +290,16 @@ impl State {
         }
     }
 
-    /// Stops this replica. Watches end; the node's last state remains readable for those who look
-    /// for the cause.
+    /// Halts this replica and ends all watches. The last state remains readable for diagnosis.
     pub(crate) fn halt(&self, why: Halt) {
         tracing::error!(%why, "this node must not go on");
-        // Only the first reason counts.
+        // Keep only the first reason.
         let _ = self.shared.halt.set(why);
         self.shared.halting.notify_waiters();
         self.close();
     }
 
-    /// Whether watches have ended, because the node is ending or must stop.
+    /// Returns whether watches have ended because the node is shutting down or has halted.
     pub fn is_closed(&self) -> bool {
         self.shared.ring.is_closed()
     }
@@ -306,10 +314,10 @@ pub(super) fn index(applied: Option<LogId>) -> u64 {
     applied.map_or(0, |id| id.index)
 }
 
-/// A state without Raft, for tests of its readers.
+/// Helpers for testing readers of the state without Raft.
 #[cfg(test)]
 impl State {
-    /// Begins with an empty centre.
+    /// Creates a state with an empty centre.
     pub(crate) fn alone(events_max: usize) -> Self {
         let membership = StoredMembership::default();
         Self::new(Inner { centre: Centre::new(), applied: None, membership }, events_max)
@@ -330,7 +338,7 @@ impl State {
         (next, outcome)
     }
 
-    /// Drops all events, as after the installation of a snapshot.
+    /// Drops all events, as installing a snapshot does.
     pub(crate) fn forget_events(&self) {
         let inner = self.change();
         self.ring().restart(index(inner.applied));

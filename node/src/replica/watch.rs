@@ -1,10 +1,10 @@
-//! A ring buffer of events, and watches that read it in order, entry by entry.
+//! A ring buffer of events, and watches that read it in log order.
 //!
-//! The ring has the events of the last entries, up to a maximum number of events. Events follow
-//! from the log, so all replicas have the same ones for an index. So a token of one node is valid
-//! at any other that still has the later events. A watcher that falls behind the ring gets an
-//! error, and lists again or reads on in the [files](crate::storage::events); the ring waits for no
-//! watcher.
+//! The ring holds the events of the latest entries, up to a maximum event count. Events are derived
+//! from the log, so every replica has the same events for a given index, and a token from one node
+//! is valid on any other that still has the subsequent events. The ring never waits for a watcher.
+//! One that falls behind gets an error and either relists or continues from the
+//! [files](crate::storage::events).
 
 use std::collections::VecDeque;
 use std::pin::pin;
@@ -16,20 +16,19 @@ use tokio::sync::Notify;
 
 use crate::storage::events::EntryEvents;
 
-/// The position of a watcher.
+/// A watcher's cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Token {
-    /// The cluster's epoch, which changes when it is restored from a backup.
+    /// The cluster epoch, which changes on recovery or restore.
     pub epoch: u64,
-    /// The last log index whose events the watcher has.
+    /// The last log index whose events the watcher has received.
     pub index: u64,
 }
 
-/// The end of a watch. The watcher lists again, or asks another node.
+/// The reason why a watch ended. The watcher should relist or try another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Ended {
-    /// The events after the token are no longer kept here, or the token is from another epoch of
-    /// the cluster.
+    /// The events after the token are no longer retained here, or the token is from another epoch.
     #[error("compacted: what came after the token is gone; list again")]
     Compacted,
     /// The token is ahead of this replica, which did not catch up in time.
@@ -39,13 +38,13 @@ pub enum Ended {
     Closed,
 }
 
-/// The time for this replica to catch up with a token that is ahead of it.
+/// How long to wait for this replica to catch up with a token that is ahead of it.
 const CATCH_UP: Duration = Duration::from_secs(1);
 
-/// The number of entries that are looked at before a search.
+/// Number of newest entries to check linearly before using a binary search.
 const NEWEST: usize = 4;
 
-/// The events of the last entries, with the watchers that wait for more.
+/// The events of the latest entries, and a notifier for waiting watchers.
 #[derive(Debug)]
 pub(super) struct Ring {
     entries: Mutex<Entries>,
@@ -79,11 +78,11 @@ impl Ring {
     }
 
     fn entries(&self) -> std::sync::MutexGuard<'_, Entries> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes an applied entry, with its events if it has any.
+    /// Records an applied entry and its events, if any.
     pub(super) fn push(&self, index: u64, entry: Option<Arc<EntryEvents>>) {
         let mut entries = self.entries();
         entries.applied = index;
@@ -101,7 +100,7 @@ impl Ring {
         self.applied.notify_waiters();
     }
 
-    /// Notes a replaced state, whose earlier events this node does not have.
+    /// Resets the ring after the state was replaced, since this node lacks the preceding events.
     pub(super) fn restart(&self, applied: u64) {
         let mut entries = self.entries();
         entries.kept.clear();
@@ -125,13 +124,15 @@ impl Ring {
         self.entries().closed
     }
 
-    /// The next entry with events after an index, if there is one yet. An error if it is gone.
+    /// Returns the first entry with events after `index`, if there is one yet. Fails if it has been
+    /// evicted.
     fn after(&self, index: u64) -> Result<Option<Arc<EntryEvents>>, Ended> {
         let entries = self.entries();
         if index < entries.floor {
             return Err(Ended::Compacted);
         }
-        // Most watchers lack one entry at most. A search would read memory all over the ring.
+        // Most watchers are at most one entry behind, and a binary search would touch memory across
+        // the whole ring.
         let newest = entries.kept.iter().rev().take(NEWEST);
         let newer = newest.take_while(|entry| entry.index > index).count();
         let at = match newer < NEWEST {
@@ -145,7 +146,7 @@ impl Ring {
         }
     }
 
-    /// Waits until an index is applied.
+    /// Waits until `index` has been applied.
     pub(super) async fn wait_applied(&self, index: u64) -> Result<(), Ended> {
         loop {
             let mut changed = pin!(self.applied.notified());
@@ -161,8 +162,8 @@ impl Ring {
     }
 }
 
-/// The position of a watcher. Watchers cost nothing while there are no events, and a slow one does
-/// not affect the others.
+/// A watcher's position in the event stream. Idle watches cost nothing, and a slow watcher does not
+/// affect others.
 #[derive(Clone, Debug)]
 pub struct Watch {
     ring: Arc<Ring>,
@@ -191,22 +192,22 @@ impl Watch {
         Ok(Self::at(ring, epoch, token.index))
     }
 
-    /// The token for a watch that continues after the received events.
+    /// Returns the token for resuming after the events received so far.
     pub fn token(&self) -> Token {
         Token { epoch: self.epoch, index: self.position }
     }
 
-    /// Continues after an entry, as the watcher has read the earlier events elsewhere.
+    /// Skips to after entry `index`, for a watcher that has read the earlier events elsewhere.
     pub fn go_on_after(&mut self, index: u64) {
         self.position = self.position.max(index);
     }
 
-    /// The events of the next entry that has any.
+    /// Waits for the next entry that has events, and returns them.
     ///
     /// # Errors
     ///
-    /// [`Ended::Compacted`] if this watcher fell behind the ring or a snapshot replaced the state;
-    /// [`Ended::Closed`] when the node ends.
+    /// Returns [`Ended::Compacted`] if this watcher fell behind the ring or a snapshot replaced the
+    /// state, or [`Ended::Closed`] if the node is shutting down.
     pub async fn next(&mut self) -> Result<Arc<EntryEvents>, Ended> {
         loop {
             let ring = self.ring.clone();
@@ -241,7 +242,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn entries_come_in_order_and_whole() {
+    async fn entries_are_delivered_whole_and_in_order() {
         let ring = ring(100);
         let mut watch = Watch::at(ring.clone(), 1, 10);
         assert!(watch.next().now_or_never().is_none());
@@ -255,7 +256,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_watcher_finds_its_next_entry_wherever_that_is() {
+    async fn watcher_finds_next_entry_anywhere_in_ring() {
         let ring = ring(100);
         for index in 11..=30 {
             push(&ring, index, 0, 1);
@@ -268,7 +269,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn whoever_falls_behind_is_told_so() {
+    async fn lagging_watcher_gets_compacted() {
         let ring = ring(3);
         let mut watch = Watch::at(ring.clone(), 1, 10);
         for index in 11..=13 {
@@ -284,7 +285,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_token_ahead_is_waited_for_and_then_sent_elsewhere() {
+    async fn token_ahead_of_replica_waits_then_fails() {
         let ring = ring(3);
         let resume =
             |index| Watch::resume::<TokioRuntime>(ring.clone(), 1, Token { epoch: 1, index });

@@ -1,4 +1,4 @@
-//! Who calls, and the gate that decides whether they may.
+//! Caller identity and the authorisation gate.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -13,33 +13,34 @@ use tonic::metadata::MetadataValue;
 
 use crate::identity::Signed;
 
-/// The principal at the other end of a connection. All its requests have it as an extension.
+/// The principal at the other end of a connection, attached to each of its requests as an
+/// extension.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
     pub principal: PrincipalId,
     pub proof: Proof,
-    /// From where the calls come, for the audit trail: `from 10.0.0.7`, `by web-kyiv from 10.0.0.8`, or `from 10.1.0.9 by
-    /// web-kyiv from 10.0.0.8`. Empty: from this machine.
+    /// The origin of the calls, for the audit log: `from 10.0.0.7`, `by web-kyiv from 10.0.0.8` or
+    /// `from 10.1.0.9 by web-kyiv from 10.0.0.8`. Empty for local callers.
     pub from: Arc<str>,
 }
 
 impl Caller {
-    /// A caller on this machine.
+    /// Creates a local caller.
     pub fn new(principal: PrincipalId, proof: Proof) -> Self {
         Self { principal, proof, from: Arc::default() }
     }
 }
 
-/// The proof of a caller's identity.
+/// The credential that authenticated a caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Proof {
     Certificate(Signed),
-    /// A key that OpenSSH has verified, or one whose secret came with the call.
+    /// A key verified by OpenSSH, or one whose secret was sent with the call.
     Key(PublicKey),
-    /// A certificate of OpenSSH, with the time from which it is valid.
+    /// An OpenSSH certificate, with the start of its validity.
     SshCertificate(LogTime),
-    /// A proof that OpenSSH verified while there was no majority, and its session. Until the session is in the log, the
-    /// caller can only read.
+    /// A credential that OpenSSH verified while there was no quorum, with its session. The caller
+    /// is read-only until the session is in the log.
     Unrecorded {
         verified: Box<Proof>,
         session: PublicKey,
@@ -47,31 +48,32 @@ pub enum Proof {
 }
 
 impl Proof {
-    /// Whether it is the key of a program.
+    /// Returns whether the credential is an API key.
     pub fn is_program(&self) -> bool {
         matches!(self, Self::Key(key) if key.is_program())
     }
 }
 
-/// Decides who may connect, and which calls they may make, before any service sees a call.
+/// Authorises connections and calls before they reach any service.
 pub trait Gate: Send + Sync + 'static {
-    /// Whether a caller may have a connection, and for how long unless something changes. None: as
-    /// long as it wants.
+    /// Checks whether a caller may be connected. Returns how long the permission lasts unless
+    /// something changes, or `None` if it does not expire.
     ///
     /// # Errors
     ///
-    /// The reason for the refusal.
+    /// Returns the reason if the caller is rejected.
     fn admits(&self, caller: &Caller) -> Result<Option<Duration>, String>;
 
-    /// Whether a caller, or one without an identity, may call the method with this path.
+    /// Checks whether a caller may invoke the method at `path`. `caller` is `None` if
+    /// unauthenticated.
     ///
     /// # Errors
     ///
-    /// The status for the caller.
+    /// Returns the status to send to the caller.
     fn allows(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status>;
 
-    /// The owner of a call with the secret of a program or a session. It is not the carrier, whose
-    /// connection the call uses. [`Gate::allows`] decides on the owner's rights.
+    /// Resolves an API key or session secret to its owner, as distinct from the `carrier` whose
+    /// connection the call uses. The owner is then authorised with [`Gate::allows`].
     fn owner(
         &self,
         carrier: Option<&Caller>,
@@ -79,22 +81,25 @@ pub trait Gate: Send + Sync + 'static {
         path: &str,
     ) -> BoxFuture<'static, Result<Caller, Status>>;
 
-    /// The person whose log-in by SSH has this secret.
+    /// Resolves the secret of an SSH login to its user.
     fn visitor(&self, _secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
         Box::pin(ready(Err(not_done("log-ins by SSH are not known here"))))
     }
 
-    /// Whether a carrier is a gateway, which is believed from where the programs come that call by it.
+    /// Returns whether `carrier` is a gateway, which is trusted to report the addresses of the
+    /// clients that it proxies.
     fn is_gateway(&self, carrier: &Caller) -> bool;
 
-    /// Completes when a caller may have lost its admission since this call.
+    /// Returns a future that completes once any caller's access may have been revoked after this
+    /// call.
     fn changed(&self) -> BoxFuture<'static, ()>;
 
-    /// Completes when all open connections must be cut without a message, from this call on.
+    /// Returns a future that completes when all open connections must be dropped without notice.
     fn cut(&self) -> BoxFuture<'static, ()>;
 }
 
-/// The status of a call that this node has not begun: the client may ask another one.
+/// Returns the status for a call that this node has not started, which the client may safely retry
+/// on another node.
 pub fn not_done(why: &str) -> Status {
     let mut status = Status::unavailable(why);
     status.metadata_mut().insert(proto::NOT_DONE, MetadataValue::from_static("1"));

@@ -1,5 +1,5 @@
-//! A lazy gRPC channel to another node. It connects at the first call, and again after the loss of
-//! the connection.
+//! A lazy gRPC channel to another node. It connects on the first call and reconnects after a
+//! connection loss.
 
 use std::io;
 use std::pin::pin;
@@ -24,31 +24,32 @@ use crate::drill::Fence;
 use crate::identity::Credentials;
 use crate::seams::Connector;
 
-/// The most cancelled calls per connection whose late answers are still recognised: some 100 KiB.
-/// An answer to a forgotten call is a connection error.
+/// Maximum number of cancelled calls per connection whose late responses are still recognised
+/// (about 100 KiB). A response to a forgotten call is a connection error.
 const GIVEN_UP_MAX: usize = 1_024;
-/// The time for which they are remembered, by the machine's clock, which is not the node's. Longer
-/// than any answer is late, and than any simulation takes on a busy machine.
+/// How long cancelled calls are remembered. This is measured by the system clock, not the
+/// runtime's, so it must exceed both any response delay and the duration of any simulation on a
+/// busy machine.
 const GIVEN_UP_KEPT: Duration = Duration::from_secs(3_600);
 
-/// Longer than a live connection needs for the answer to a ping.
+/// Longer than any live connection takes to answer a ping.
 const PONG_TIMEOUT: Duration = Duration::from_secs(3_600);
 
-/// The target of a channel, and its connection settings.
+/// A channel's target and connection settings.
 #[derive(Clone)]
 pub struct Dial {
     pub connector: Arc<dyn Connector>,
-    /// host:port
+    /// The address, as `host:port`.
     pub address: String,
-    /// The name that the other end's certificate must have.
+    /// The name that the server's certificate must have.
     pub server_name: ServerName<'static>,
     pub tls: ClientTls,
-    /// Headers of every call.
+    /// Headers added to every call.
     pub headers: Vec<(HeaderName, HeaderValue)>,
-    /// The time limit for connecting, including TLS and HTTP/2.
+    /// Timeout for connecting, including the TLS and HTTP/2 handshakes.
     pub connect_timeout: Duration,
-    /// The silence after which a connection gets a ping. After the same time without any traffic
-    /// again, it counts as lost.
+    /// Idle time before a ping is sent. After the same time again without traffic, the connection
+    /// is considered lost.
     pub keep_alive: Duration,
 }
 
@@ -56,7 +57,7 @@ pub struct Dial {
 pub enum ClientTls {
     /// A fixed configuration.
     Fixed(Arc<rustls::ClientConfig>),
-    /// The node's identity at the time of connecting.
+    /// The node's credentials at the time of connecting.
     Current(Credentials),
 }
 
@@ -77,16 +78,16 @@ impl From<Arc<rustls::ClientConfig>> for ClientTls {
 
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum RpcError {
-    /// The connection failed.
+    /// The connection could not be established.
     #[error("{address} cannot be reached: {source}")]
     Connect { address: String, source: Arc<io::Error> },
-    /// The other side does not speak HTTP/2, or no longer does.
+    /// The HTTP/2 handshake or connection failed.
     #[error("the connection to {address} is lost: {source}")]
     Http { address: String, source: Arc<hyper::Error> },
 }
 
 impl RpcError {
-    /// The connection error in the status of a failed call, if that was the cause.
+    /// Returns the transport error that caused `status`, if any.
     pub fn of(status: &tonic::Status) -> Option<&Self> {
         let mut source = std::error::Error::source(status);
         while let Some(error) = source {
@@ -99,7 +100,7 @@ impl RpcError {
     }
 }
 
-/// A connection to one node. Clones share it, and calls are multiplexed.
+/// A connection to one node. Clones share it and multiplex their calls.
 pub struct Channel<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -115,8 +116,8 @@ type Dialled = Result<SendRequest<Body>, RpcError>;
 
 enum Connection {
     Closed,
-    /// Connecting. This continues after its first call is cancelled, as a call may have less time
-    /// than connecting takes.
+    /// A connection attempt. It outlives the call that started it, whose timeout may be shorter
+    /// than the time to connect.
     Dialling(future::Shared<BoxFuture<'static, Dialled>>),
     Open(SendRequest<Body>),
 }
@@ -128,13 +129,13 @@ impl<RT: AsyncRuntime> Clone for Channel<RT> {
 }
 
 impl<RT: AsyncRuntime> Channel<RT> {
-    /// A channel that connects with its first call.
+    /// Creates a channel that connects on its first call.
     pub fn new(dial: Dial, timer: Timer<RT>) -> Self {
         Self::with(dial, timer, None)
     }
 
-    /// Like [`new`](Self::new), but the fence cuts the connection when it goes up, and prevents new
-    /// ones while it is up.
+    /// Like [`new`](Self::new), but raising `fence` drops the connection and blocks new ones until
+    /// it is lifted.
     pub fn behind(fence: Fence, dial: Dial, timer: Timer<RT>) -> Self {
         Self::with(dial, timer, Some(fence))
     }
@@ -144,19 +145,19 @@ impl<RT: AsyncRuntime> Channel<RT> {
         Self { shared: Arc::new(Shared { dial, timer, fence, connection }) }
     }
 
-    /// Connects if necessary, without waiting, so that a later call need not wait for the round
-    /// trips of TCP, TLS and HTTP/2.
+    /// Connects in the background if necessary, sparing a later call the TCP, TLS and HTTP/2 round
+    /// trips.
     pub fn connect_ahead(&self) {
         let shared = self.shared.clone();
         drop(RT::spawn(async move {
-            // The call that needs the connection reports its errors.
+            // Errors are reported by the call that needs the connection.
             let _ = shared.connection().await;
         }));
     }
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    /// Refuses calls while the fence is up.
+    /// Fails while the fence is raised.
     fn check_fence(&self) -> Result<(), RpcError> {
         let Some(up) = self.fence.as_ref().and_then(Fence::standing) else { return Ok(()) };
         let source = Arc::new(io::Error::other(up.to_string()));
@@ -185,7 +186,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         let Dial { connector, address, server_name, tls, keep_alive, .. } = &self.dial;
         let failed =
             |source| RpcError::Connect { address: address.clone(), source: Arc::new(source) };
-        // Registered before the connection opens, so that no raised fence is missed.
+        // Register before connecting, so that a concurrently raised fence is not missed.
         let cut = self.fence.as_ref().map(Fence::raised);
         self.check_fence()?;
         let stream = connector.connect(address).await.map_err(failed)?;
@@ -196,7 +197,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
             .initial_stream_window_size(WINDOW_BYTES)
             .initial_connection_window_size(WINDOW_BYTES)
             .keep_alive_interval(*keep_alive)
-            // `Watched` decides whether the connection is lost.
+            // Failure detection is left to `Watched`.
             .keep_alive_timeout(PONG_TIMEOUT)
             .keep_alive_while_idle(true)
             .max_header_list_size(HEADERS_BYTES_MAX)
@@ -213,7 +214,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
                     None => future::pending().await,
                 }
             };
-            // Its calls fail with it; this only logs the reason.
+            // Calls fail on their own when the connection does. This only logs the reason.
             match RT::select2(pin!(cut), pin!(connection)).await {
                 Select2::First(()) => tracing::debug!(%address, "connection cut for a drill"),
                 Select2::Second(Err(error)) => {
@@ -230,7 +231,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 }
 
-/// Connects within the time limit, and notes the outcome.
+/// Connects with a timeout and stores the outcome.
 async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> Dialled {
     let timeout = shared.dial.connect_timeout;
     let outcome = match RT::timeout(timeout, shared.connect()).await {
@@ -249,10 +250,10 @@ async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> Dialled {
     outcome
 }
 
-/// The most bytes in flight on a stream and on a connection: 100 Mbit/s over 80 ms is 1 MB; this is
-/// eight times that.
+/// Flow-control window per stream and per connection: eight times the 1 MB bandwidth-delay product
+/// of 100 Mbit/s at 80 ms.
 pub(super) const WINDOW_BYTES: u32 = 8 << 20;
-/// The most bytes of a call's headers. A node's calls have about 300.
+/// Maximum size of a call's headers in bytes. Peer calls use about 300.
 pub(super) const HEADERS_BYTES_MAX: u32 = 16 << 10;
 
 impl<RT: AsyncRuntime> tower_service::Service<Request<Body>> for Channel<RT> {

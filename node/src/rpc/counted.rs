@@ -1,4 +1,4 @@
-//! Counts a call by its outcome, which gRPC puts into the trailers of the answer.
+//! Counts a call by its status, which gRPC sends in the response trailers.
 
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
@@ -7,7 +7,7 @@ use hyper::body::{Body, Frame, SizeHint};
 
 use super::tally::Call;
 
-/// An answer's body, with its call.
+/// A response body that records its call's status.
 pub(super) struct Counted<B> {
     body: B,
     call: Call,
@@ -35,7 +35,7 @@ impl<B: Body + Unpin> Body for Counted<B> {
                     self.call.read(trailers);
                 }
             }
-            // Later frames tell the status, or none does.
+            // The status, if any, comes in a later frame.
             Some(Err(_)) => {}
         }
         Poll::Ready(frame)

@@ -1,4 +1,5 @@
-//! The door of islands. Their calls come to the server of the node beside them, and name the island in their HTTP/2 authority.
+//! The island router. Calls for an island arrive at its host node's server and name the island in
+//! the HTTP/2 `:authority`.
 
 use std::collections::BTreeMap;
 use std::future::{pending, ready};
@@ -12,32 +13,32 @@ use tonic::Status;
 use super::caller::{Caller, Gate, not_done};
 use super::routes::Routes;
 
-/// Who decides about calls, and who answers them.
+/// The gate that authorises calls and the services that handle them.
 #[derive(Clone)]
 pub struct Side {
     pub gate: Arc<dyn Gate>,
     pub routes: Routes,
 }
 
-/// The islands that a server passes calls on to, by epoch: the one that serves, and those that are only handed back. Clones share
-/// them.
+/// Routes calls to islands by epoch, both the active island and those that are only being merged.
+/// Clones share state.
 #[derive(Clone, Default)]
 pub struct Door(Arc<RwLock<BTreeMap<u64, Side>>>);
 
 impl Door {
-    /// From now on, calls to this island go there.
+    /// Starts routing calls for the island with this epoch to `side`.
     pub fn open(&self, epoch: u64, side: Side) {
         self.0.write().unwrap_or_else(PoisonError::into_inner).insert(epoch, side);
     }
 
-    /// Passes nothing more on to this island.
+    /// Stops routing calls to the island with this epoch.
     pub fn close(&self, epoch: u64) {
         let closed = self.0.write().unwrap_or_else(PoisonError::into_inner).remove(&epoch);
-        // It may be much: not under the lock.
+        // Drop outside the lock, as this may be expensive.
         drop(closed);
     }
 
-    /// The island that a call is for. None: it is for the node itself.
+    /// Returns the island that a call addresses, or `None` if the call is for the node itself.
     pub(super) fn side_of(&self, uri: &Uri) -> Option<Side> {
         let epoch = proto::island_of(uri.authority()?.as_str())?;
         let open = self.0.read().unwrap_or_else(PoisonError::into_inner);
@@ -45,7 +46,7 @@ impl Door {
     }
 }
 
-/// An island that does not run here.
+/// Returns a stand-in that rejects calls for an island not running here.
 fn not_here() -> Side {
     Side { gate: Arc::new(NotHere), routes: Routes::default() }
 }
@@ -95,7 +96,7 @@ mod tests {
 
     use super::*;
 
-    /// What a call to this authority is answered, if it is for an island.
+    /// Returns the status code for a call to `authority`, if it addresses an island.
     fn refused(door: &Door, authority: &str) -> Option<Code> {
         let uri =
             format!("https://{authority}/quorumcall.api.v1.Reads/GetCluster").parse().unwrap();
@@ -137,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn calls_go_to_the_island_that_they_name_and_to_no_other() {
+    fn calls_are_routed_to_the_named_island_only() {
         let (door, [first, second]) = (Door::default(), [7, 8].map(proto::island_authority));
         assert_eq!(refused(&door, "kyiv-1.example:7400"), None, "it is for the node itself");
         assert_eq!(refused(&door, &first), Some(Code::Unavailable), "there is none");
@@ -146,10 +147,10 @@ mod tests {
         assert_eq!(refused(&door, &first), Some(Code::Ok));
         assert_eq!(refused(&door, &second), Some(Code::Unavailable));
         door.open(8, side());
-        // The end of one that has given way.
+        // Closing a superseded island leaves the active one open.
         door.close(7);
         assert_eq!(refused(&door, &second), Some(Code::Ok));
-        // After a restart, it may be opened later than the one that serves.
+        // After a restart, the superseded island may be opened after the active one.
         door.open(7, side());
         door.close(7);
         assert_eq!(refused(&door, &second), Some(Code::Ok));

@@ -1,4 +1,4 @@
-//! The tasks and timers of a runtime, for HTTP/2.
+//! Adapts a runtime's tasks and timers to hyper.
 
 use std::future::Future;
 use std::marker::PhantomData;
@@ -31,14 +31,15 @@ where
     F::Output: Send + 'static,
 {
     fn execute(&self, task: F) {
-        // Dropping the handle leaves the task running.
+        // Dropping the handle detaches the task.
         drop(RT::spawn(task));
     }
 }
 
-/// Gives hyper the time.
+/// A hyper timer backed by the runtime's clock.
 ///
-/// hyper counts in [`Instant`], a runtime in its own instants; both start at the timer's creation.
+/// hyper uses [`Instant`] and the runtime has its own instant type. The two are aligned when the
+/// timer is created.
 pub struct Timer<RT: AsyncRuntime> {
     start: Instant,
     start_there: RT::Instant,
@@ -71,8 +72,7 @@ impl<RT: AsyncRuntime> hyper::rt::Timer for Timer<RT> {
     }
 }
 
-/// A timer's future. hyper needs it to be `Sync`, which the mutex provides; its lock is never
-/// contended.
+/// A sleep future. The mutex makes it `Sync`, as hyper requires, and is never contended.
 struct Sleep(Mutex<Pin<Box<dyn Future<Output = ()> + Send>>>);
 
 impl hyper::rt::Sleep for Sleep {}

@@ -1,5 +1,5 @@
-//! gRPC over any byte stream and any runtime. It replaces tonic's transport, which needs TCP and
-//! tokio, so that the same code runs on machines and under simulation.
+//! gRPC over any byte stream and runtime. This replaces tonic's transport, which requires TCP and
+//! tokio, so that the same code runs in production and in simulation.
 
 mod caller;
 mod channel;

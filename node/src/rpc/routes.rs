@@ -1,5 +1,5 @@
-//! Routes calls to services by the first part of their path. tonic's own `Routes` need axum, which
-//! takes longer to compile than the rest of a node's HTTP code.
+//! Routes calls to services by their first path segment. tonic's own `Routes` requires axum, which
+//! takes longer to compile than the rest of the node's HTTP code.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -18,7 +18,7 @@ type Answer = BoxFuture<'static, Result<Response<Body>, Infallible>>;
 #[derive(Clone, Default)]
 pub struct Routes(Arc<BTreeMap<&'static str, Box<dyn Answers>>>);
 
-/// A service of any type.
+/// A type-erased service.
 trait Answers: Send + Sync {
     fn answer(&self, request: Request<Body>) -> Answer;
 }
@@ -31,7 +31,7 @@ where
         + Sync,
 {
     fn answer(&self, request: Request<Body>) -> Answer {
-        // Services that are generated from a contract are always ready.
+        // Generated services are always ready.
         self.clone().call(request)
     }
 }
@@ -41,7 +41,7 @@ impl Routes {
     ///
     /// # Panics
     ///
-    /// If the routes are already shared.
+    /// Panics if the routes are already shared.
     #[must_use]
     pub fn add_service<S>(mut self, service: S) -> Self
     where
@@ -58,7 +58,7 @@ impl Routes {
         self
     }
 
-    /// Passes a call to its service. Answers `UNIMPLEMENTED` if there is none.
+    /// Dispatches a call to its service, or responds with `UNIMPLEMENTED` if there is none.
     pub async fn call(&self, request: Request<Body>) -> Response<Body> {
         let service = service_of(request.uri().path()).and_then(|name| self.0.get(name));
         match service {
@@ -71,7 +71,7 @@ impl Routes {
     }
 }
 
-/// The service in a path: `/package.Service/Method`.
+/// Returns the service name from a path of the form `/package.Service/Method`.
 fn service_of(path: &str) -> Option<&str> {
     let (service, method) = path.strip_prefix('/')?.split_once('/')?;
     (!method.is_empty()).then_some(service)
@@ -82,7 +82,7 @@ mod tests {
     use super::service_of;
 
     #[test]
-    fn a_path_names_service_and_method() {
+    fn service_is_parsed_from_path() {
         assert_eq!(service_of("/grpc.health.v1.Health/Check"), Some("grpc.health.v1.Health"));
         for path in ["", "/", "/metrics", "/grpc.health.v1.Health/", "grpc.health.v1.Health/Check"]
         {

@@ -1,4 +1,4 @@
-//! The gRPC server: accepts connections, authenticates callers by TLS, and routes calls to
+//! The gRPC server: accepts connections, authenticates callers with TLS and routes calls to
 //! services.
 
 use std::convert::Infallible;
@@ -36,29 +36,29 @@ use crate::identity::{self, ClusterId, Credentials};
 use crate::seams::{Accepted, BoxByteStream, Listener};
 use crate::shutdown::Shutdown;
 
-/// The most bytes in flight from a client to the node: 1 MiB is 100 Mbit/s over 80 ms.
+/// Flow-control window for clients. 1 MiB sustains 100 Mbit/s at 80 ms.
 const CLIENT_WINDOW_BYTES: u32 = 1 << 20;
-/// The most connections at one time: 10,000 agents, their front ends and the peers.
+/// Maximum concurrent connections, sized for 10,000 agents plus ingresses and peers.
 const CONNECTIONS_MAX: u64 = 16_384;
-/// The most calls at one time on a connection. A gateway with 10,000 sessions opens 40 connections,
-/// so that at most 2.5 % of them wait for the same lost packet.
+/// Maximum concurrent calls per connection. A gateway with 10,000 sessions opens 40 connections, so
+/// one lost packet stalls at most 2.5 % of the sessions.
 const STREAMS_PER_CONNECTION_MAX: u32 = 256;
-/// The most calls at one time on a brief connection: one of a caller without a certificate, or with
-/// one that is no longer valid.
+/// Maximum concurrent calls on a brief connection, that is, one whose caller has no valid
+/// certificate.
 const BRIEF_STREAMS_MAX: u32 = 2;
-/// The most bytes in flight on a brief connection.
+/// Flow-control window for a brief connection.
 const BRIEF_WINDOW_BYTES: u32 = 64 << 10;
-/// The time limit of a brief connection: enough to find the leader and ask it; otherwise the caller
-/// tries again.
+/// Maximum lifetime of a brief connection: enough to find and call the leader. Otherwise the caller
+/// retries.
 const BRIEF_TIME: Duration = Duration::from_secs(30);
-/// The time limit for the TLS handshake.
+/// Timeout for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
-/// The silence after which a connection gets a ping, and the time limit for its answer. 10,000
-/// connections cause 1,000 pings a second; peers ping more often from their side.
+/// Idle time before a keep-alive ping, and the timeout for its response. 10,000 connections cause
+/// 1,000 pings per second. Peers ping more often from their side.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
-/// The prefixes of the secrets of programs and sessions.
+/// Prefixes of API keys and session secrets.
 const SECRETS: [&[u8]; 2] = [b"qc_", b"qs_"];
-/// The pause after the operating system refused a connection (for lack of file descriptors, say).
+/// Delay after `accept` fails, for example for lack of file descriptors.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
 pub struct Server<RT: AsyncRuntime> {
@@ -67,7 +67,7 @@ pub struct Server<RT: AsyncRuntime> {
     pub cluster: ClusterId,
     pub gate: Arc<dyn Gate>,
     pub routes: Routes,
-    /// The island beside this node, which has a gate and routes of its own.
+    /// Routes calls to this node's islands, which have their own gates and services.
     pub island: Door,
     pub timer: Timer<RT>,
     pub tally: Arc<RpcTally>,
@@ -76,7 +76,7 @@ pub struct Server<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Server<RT> {
-    /// Serves a caller on this machine whom the SSH log-in has identified.
+    /// Serves a local caller who was authenticated by an SSH login.
     pub async fn serve_ssh_login(&self, stream: BoxByteStream, caller: Caller, from: &str) {
         let _open = OpenConnection::count(&self.tally);
         let (shutdown, cut) = (self.shutdown.clone(), self.gate.cut());
@@ -84,7 +84,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         RT::select3(pin!(shutdown.wait()), pin!(cut), served).await;
     }
 
-    /// Answers calls until the shutdown.
+    /// Serves connections until shutdown.
     pub async fn run(self: Arc<Self>, mut listener: Box<dyn Listener>) {
         let server = self;
         loop {
@@ -177,7 +177,8 @@ impl<RT: AsyncRuntime> Server<RT> {
         self.serve_known(Box::new(stream), caller, window, from).await;
     }
 
-    /// Serves a log-in by SSH of another machine. Until its secret is known, it has the place of a caller without an identity.
+    /// Serves an SSH login relayed from another machine. It occupies an unauthenticated slot until
+    /// its secret is verified.
     async fn serve_visit(&self, mut stream: BoxByteStream, place: AdmittedCaller<RT>, from: &str) {
         let found = {
             let found = pin!(visitor(&mut stream, &*self.gate));
@@ -199,12 +200,12 @@ impl<RT: AsyncRuntime> Server<RT> {
         self.serve_known(stream, caller, CLIENT_WINDOW_BYTES, from).await;
     }
 
-    /// Serves an identified caller for as long as it is admitted.
+    /// Serves an authenticated caller until its access is revoked.
     async fn serve_known(&self, stream: BoxByteStream, caller: Caller, window: u32, from: &str) {
         if let Err(why) = self.gate.admits(&caller) {
             self.tally.refused(Refusal::Dismissed);
             tracing::info!(%from, caller = %caller.principal, why, "caller refused");
-            // Its first calls get the reason, and nothing else.
+            // Keep the connection only long enough for its first calls to receive the reason.
             return self.serve_briefly(stream, Some(caller), None, from).await;
         }
         let dismissed = dismissed::<RT>(self.gate.clone(), caller.clone());
@@ -215,8 +216,8 @@ impl<RT: AsyncRuntime> Server<RT> {
         }
     }
 
-    /// Does the TLS handshake. Returns whether the caller has no identity, which the requested name
-    /// or protocol tells.
+    /// Performs the TLS handshake. Also returns whether the caller is unauthenticated, as indicated
+    /// by SNI or ALPN.
     async fn shake_hands(
         &self,
         stream: BoxByteStream,
@@ -230,7 +231,8 @@ impl<RT: AsyncRuntime> Server<RT> {
         Ok((start.into_stream(config.clone()).await?, is_nameless))
     }
 
-    /// Serves a caller without an identity until it has one, or tells a refused caller the reason.
+    /// Serves a brief connection, on which an unauthenticated caller obtains an identity or a
+    /// rejected caller learns the reason.
     async fn serve_briefly(
         &self,
         stream: BoxByteStream,
@@ -272,7 +274,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             let program = address_of_program(request.headers())
                 .filter(|_| caller.as_ref().is_some_and(|carrier| gate.is_gateway(carrier)));
             let verdict = match owner {
-                // The carrier's roles do not count.
+                // The owner is authorised below. The carrier's roles are irrelevant.
                 Some(_) => Ok(()),
                 None => gate.allows(caller.as_ref(), request.uri().path()),
             };
@@ -303,10 +305,10 @@ impl<RT: AsyncRuntime> Server<RT> {
                     }),
                     Err(status) => status.into_http(),
                 };
-                // A caller that does not read its answer counts as idle, so that it keeps no others
-                // out.
+                // A caller counts as idle while reading its response, so that a slow reader cannot
+                // lock others out.
                 drop(open);
-                // An answer that is only a status has it in the headers.
+                // A trailers-only response carries its status in the headers.
                 call.read(response.headers());
                 Ok::<_, Infallible>(response.map(|body| Counted::new(body, call)))
             }
@@ -319,8 +321,8 @@ impl<RT: AsyncRuntime> Server<RT> {
             .keep_alive_interval(KEEP_ALIVE)
             .keep_alive_timeout(KEEP_ALIVE)
             .max_header_list_size(HEADERS_BYTES_MAX)
-            // The header is not needed, and a clock other than the node's would change the bytes on
-            // the wire.
+            // The header is unnecessary, and using the system clock would make the wire bytes
+            // non-deterministic.
             .auto_date_header(false)
             .serve_connection(TokioIo::new(stream), service);
         if let Err(error) = connection.await {
@@ -329,27 +331,27 @@ impl<RT: AsyncRuntime> Server<RT> {
     }
 }
 
-/// An address without its port, which says nothing to anybody.
+/// Returns an address without its port, which is of no use to a reader.
 fn host_of(from: &str) -> String {
     let address = from.parse::<SocketAddr>().map(|from| from.ip().to_canonical());
     address.map_or_else(|_| from.to_owned(), |address| address.to_string())
 }
 
-/// Completes with the reason when a caller is no longer admitted.
+/// Waits until a caller's access is revoked or expires, and returns the reason.
 async fn dismissed<RT: AsyncRuntime>(gate: Arc<dyn Gate>, caller: Caller) -> String {
     loop {
-        // Registered before the check, so that no change is missed.
+        // Register before checking, so that no change is missed.
         let changed = gate.changed();
         match gate.admits(&caller) {
             Err(why) => return why,
             Ok(None) => changed.await,
-            // Its time may have been extended meanwhile.
+            // Check again on expiry, since the access may have been extended.
             Ok(Some(left)) => drop(RT::timeout(left, changed).await),
         }
     }
 }
 
-/// Removes a secret from a call's headers, as services do not need it.
+/// Removes and returns the bearer secret from a call's headers, as services do not need it.
 fn take_secret(headers: &mut HeaderMap) -> Option<Vec<u8>> {
     let secret = headers.get(AUTHORIZATION)?.as_bytes().strip_prefix(b"Bearer ")?;
     let secret = SECRETS.iter().any(|kind| secret.starts_with(kind)).then(|| secret.to_vec())?;
@@ -357,7 +359,7 @@ fn take_secret(headers: &mut HeaderMap) -> Option<Vec<u8>> {
     Some(secret)
 }
 
-/// From where the program comes for which a gateway calls, as the gateway says.
+/// Returns the client address that a gateway reports for a proxied call.
 fn address_of_program(headers: &HeaderMap) -> Option<IpAddr> {
     headers.get(proto::PROGRAM_ADDRESS)?.to_str().ok()?.parse().ok()
 }
@@ -368,7 +370,7 @@ struct Limits {
     streams: u32,
 }
 
-/// Counts a connection as open until it is dropped.
+/// A guard that counts a connection as open until dropped.
 struct OpenConnection(Arc<RpcTally>);
 
 impl OpenConnection {
@@ -397,7 +399,7 @@ mod tests {
 
     use super::*;
 
-    /// Admits a caller once, for a moment.
+    /// A gate that admits a caller once, briefly.
     struct Briefly(AtomicBool);
 
     impl Gate for Briefly {
@@ -435,7 +437,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_caller_is_dismissed_when_its_time_is_over_although_nothing_changed() {
+    async fn caller_is_dismissed_on_expiry_without_state_change() {
         let principal = PrincipalId::new("vera").expect("a name");
         let caller = Caller::new(principal, Proof::SshCertificate(LogTime(0)));
         let gate = Arc::new(Briefly(AtomicBool::new(true)));

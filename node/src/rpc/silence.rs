@@ -1,8 +1,8 @@
-//! The failure detector of a connection: without any traffic for a time, it counts as lost.
+//! Connection failure detection: a connection is considered lost after a period without traffic.
 //!
-//! hyper pings the other end, and its own detector only counts the answer. On a slow line the ping
-//! waits for seconds behind other data. So this one counts all incoming data, and also new room
-//! after the line was full, as the other end has then taken something.
+//! hyper's own detector counts only responses to its pings, and on a slow link a ping can queue for
+//! seconds behind other data. This detector counts all incoming data, as well as a blocked write
+//! becoming ready, which shows that the remote end has consumed something.
 
 use std::io;
 use std::pin::Pin;
@@ -17,7 +17,7 @@ pub(super) struct Watched<RT: AsyncRuntime, S> {
     stream: S,
     patience: Duration,
     moved: RT::Instant,
-    /// Whether the last write found no room.
+    /// Whether the last write would have blocked.
     is_full: bool,
     timer: Pin<Box<dyn Future<Output = ()> + Send>>,
 }
@@ -28,7 +28,7 @@ impl<RT: AsyncRuntime, S> Watched<RT, S> {
         Self { stream, patience, moved: RT::Instant::now(), is_full: false, timer }
     }
 
-    /// Ready when the connection counts as lost.
+    /// Resolves to an error once the connection is considered lost.
     fn poll_silence(&mut self, cx: &mut Context<'_>) -> Poll<io::Error> {
         loop {
             ready!(self.timer.as_mut().poll(cx));

@@ -1,9 +1,7 @@
-//! Counts a server's connections and calls.
+//! Connection and call metrics for a server.
 //!
-//! Calls are counted by method and status. Methods outside the contract count as [`OTHER`], so that
-//! callers cannot invent labels.
-//!
-//! Cost: a look-up by path for each call, and three additions.
+//! Calls are counted by method and status. Unknown methods are counted as [`OTHER`], so that
+//! callers cannot create metric labels. Each call costs one lookup by path and three additions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,13 +10,13 @@ use hyper::http::HeaderMap;
 
 use crate::tally::{Counter, Level};
 
-/// The name for all methods outside the contract.
+/// The label for all methods outside the API contract.
 pub const OTHER: &str = "other";
 
-/// The earlier name of reflection, which older tools ask for.
+/// The older name of the reflection method, which some tools still use.
 const REFLECTION: &str = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
 
-/// The names of statuses, by code (gRPC, "Status codes and their use in gRPC").
+/// gRPC status names, indexed by code.
 pub const STATUSES: [&str; 17] = [
     "OK",
     "CANCELLED",
@@ -39,21 +37,21 @@ pub const STATUSES: [&str; 17] = [
     "UNAUTHENTICATED",
 ];
 
-/// The status of a call that the caller cancelled, or whose connection broke.
+/// The status of a call that was cancelled or lost its connection.
 const CANCELLED: usize = 1;
-/// The status of a call whose answer has none.
+/// The status of a call whose response has no status.
 const UNKNOWN: usize = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// The most connections were open.
+    /// The connection limit was reached.
     Full,
-    /// The caller did not speak TLS 1.3 with a certificate of this cluster's authority, or not in
-    /// time.
+    /// The caller did not complete a TLS 1.3 handshake in time with a certificate from this
+    /// cluster's CA.
     Handshake,
-    /// Its certificate names no principal of this cluster.
+    /// The certificate names no principal of this cluster.
     Stranger,
-    /// Its certificate was revoked, or belongs to a removed node.
+    /// The certificate was revoked or belongs to a removed node.
     Dismissed,
 }
 
@@ -70,20 +68,20 @@ impl Refusal {
     }
 }
 
-/// The connections and calls of a server since its start.
+/// A server's connection and call counters since startup.
 #[derive(Debug)]
 pub struct RpcTally {
-    /// Open connections, including those before authentication.
+    /// Open connections, including those not yet authenticated.
     pub connections: Level,
     refused: [Counter; Refusal::ALL.len()],
-    /// By path, without its first slash.
+    /// Keyed by path, without the leading slash.
     methods: BTreeMap<&'static str, Arc<MethodTally>>,
     other: Arc<MethodTally>,
 }
 
 #[derive(Debug, Default)]
 pub struct MethodTally {
-    /// Unfinished calls. A stream is one call.
+    /// Calls in progress. A stream counts as one call.
     pub in_flight: Level,
     /// Finished calls, by status.
     ended: [Counter; STATUSES.len()],
@@ -106,7 +104,7 @@ impl RpcTally {
         self.refused[why as usize].count();
     }
 
-    /// The number of connections that were refused for a reason.
+    /// Returns the number of connections rejected for this reason.
     pub fn refusals(&self, why: Refusal) -> u64 {
         self.refused[why as usize].get()
     }
@@ -118,7 +116,7 @@ impl RpcTally {
         Call { method, status: None }
     }
 
-    /// All methods by name, including [`OTHER`].
+    /// Returns all methods by name, including [`OTHER`].
     pub fn methods(&self) -> impl Iterator<Item = (&str, &MethodTally)> {
         let known = self.methods.iter().map(|(name, method)| (*name, &**method));
         known.chain([(OTHER, &*self.other)])
@@ -126,14 +124,13 @@ impl RpcTally {
 }
 
 impl MethodTally {
-    /// Finished calls, by the name of their status.
+    /// Returns the number of finished calls per status name.
     pub fn ended(&self) -> impl Iterator<Item = (&'static str, u64)> {
         STATUSES.iter().zip(&self.ended).map(|(status, counter)| (*status, counter.get()))
     }
 }
 
-/// An unfinished call, which ends when this is dropped. It then counts as cancelled if it has no
-/// status.
+/// A call in progress, counted as finished when dropped. Without a status, it counts as cancelled.
 #[derive(Debug)]
 pub struct Call {
     method: Arc<MethodTally>,
@@ -141,7 +138,7 @@ pub struct Call {
 }
 
 impl Call {
-    /// Reads the status from headers or trailers, if they have one.
+    /// Records the status from headers or trailers, if present.
     pub(super) fn read(&mut self, headers: &HeaderMap) {
         if let Some(status) = headers.get("grpc-status") {
             let code = status.to_str().ok().and_then(|status| status.parse().ok());
@@ -149,7 +146,7 @@ impl Call {
         }
     }
 
-    /// Notes that the answer is complete.
+    /// Records that the response is complete.
     pub(super) fn complete(&mut self) {
         self.status.get_or_insert(UNKNOWN);
     }
@@ -173,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn every_method_of_the_contract_is_known_and_all_else_is_one() {
+    fn unknown_methods_share_one_label() {
         let tally = RpcTally::default();
         let known: Vec<_> = tally.methods().map(|(name, _)| name).collect();
         for method in
@@ -189,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_ends_with_the_status_it_tells_or_cancelled() {
+    fn call_is_counted_by_status_or_as_cancelled() {
         let tally = RpcTally::default();
         let begin = || tally.begin("/quorumcall.api.v1.Commands/Submit");
         for status in ["0", "7", "17", "-1", "seven"] {

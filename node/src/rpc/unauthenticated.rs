@@ -1,8 +1,8 @@
-//! Limits callers without a certificate to 16 connections, so that they leave room for others. If
-//! there are more, the one that has been idle for longest is closed.
+//! Limits unauthenticated callers to 16 connections, so that they cannot crowd out others. At the
+//! limit, the longest-idle connection is closed.
 //!
-//! A caller is busy from the end of its request until its answer. While it sends a request or reads
-//! an answer it counts as idle, so that slow callers prevent no others from joining.
+//! A caller is busy only from the end of its request until the response is ready. Sending a request
+//! or reading a response counts as idle, so slow callers cannot prevent other nodes from joining.
 
 use std::collections::BTreeMap;
 use std::pin::{Pin, pin};
@@ -15,14 +15,14 @@ use hyper::body::{Body, Frame, SizeHint};
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use tokio::sync::Notify;
 
-/// The most such callers at one time. Cities join one after the other.
+/// Maximum number of concurrent unauthenticated callers. Sites join one at a time.
 pub const UNAUTHENTICATED_MAX: usize = 16;
-/// The time limit for an idle caller: a whole request comes with the first round trips.
+/// Idle timeout. A complete request normally arrives within the first few round trips.
 const IDLE_MAX: Duration = Duration::from_secs(5);
-/// The most requests on one connection. A joiner sends one, and asks again on another.
+/// Maximum requests per connection. A joining node sends one and retries on a new connection.
 const REQUESTS_MAX: u32 = 8;
 
-/// The unauthenticated callers of a server. Clones share them.
+/// A server's unauthenticated callers. Clones share state.
 pub struct UnauthenticatedCallers<RT: AsyncRuntime> {
     inside: Arc<Mutex<Inside<RT>>>,
 }
@@ -32,18 +32,18 @@ struct Inside<RT: AsyncRuntime> {
     callers: BTreeMap<u64, Arc<UnauthenticatedCaller<RT>>>,
 }
 
-/// A connection of a caller without an identity.
+/// The connection of an unauthenticated caller.
 pub(super) struct UnauthenticatedCaller<RT: AsyncRuntime> {
     presence: Mutex<Presence<RT::Instant>>,
     leave: Notify,
 }
 
 struct Presence<I> {
-    /// Requests that have arrived completely, but have no answer yet.
+    /// Requests fully received but not yet answered.
     open: u32,
-    /// All requests that have arrived completely.
+    /// Total requests fully received.
     made: u32,
-    /// The time since which no request is open, if none is.
+    /// When the caller became idle. Meaningful only while `open` is 0.
     idle_since: I,
 }
 
@@ -65,8 +65,8 @@ impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
         self.inside.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Admits one more caller. If all places are taken, the caller that has been idle for longest
-    /// must leave. None: all are busy.
+    /// Admits a caller, evicting the longest-idle one if all slots are taken. Returns `None` if all
+    /// callers are busy.
     pub(super) fn admit(&self) -> Option<AdmittedCaller<RT>> {
         let mut inside = self.lock();
         if inside.callers.len() >= UNAUTHENTICATED_MAX {
@@ -91,7 +91,7 @@ impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
     }
 }
 
-/// The place of a caller, which becomes free when this is dropped.
+/// A caller's slot, released on drop.
 pub(super) struct AdmittedCaller<RT: AsyncRuntime> {
     callers: UnauthenticatedCallers<RT>,
     number: u64,
@@ -115,7 +115,7 @@ impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
         self.presence.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Completes with the reason when the caller must leave.
+    /// Waits until the caller must be disconnected, and returns the reason.
     pub(super) async fn leaves(&self) -> &'static str {
         loop {
             let left = {
@@ -136,13 +136,13 @@ impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
         }
     }
 
-    /// Notes the start of a request.
+    /// Records the start of a request.
     pub(super) fn open_request(self: &Arc<Self>) -> Arc<OpenRequest<RT>> {
         Arc::new(OpenRequest { caller: self.clone(), is_whole: AtomicBool::new(false) })
     }
 }
 
-/// A caller's request until its answer. It ends when its last owner drops it.
+/// A request awaiting its response. It ends when the last reference is dropped.
 pub(super) struct OpenRequest<RT: AsyncRuntime> {
     caller: Arc<UnauthenticatedCaller<RT>>,
     is_whole: AtomicBool,
@@ -172,7 +172,7 @@ impl<RT: AsyncRuntime> Drop for OpenRequest<RT> {
     }
 }
 
-/// The body of a caller's request, which notes its end.
+/// A request body that records when it has been fully received.
 pub(super) struct Arriving<B, RT: AsyncRuntime> {
     body: B,
     request: Arc<OpenRequest<RT>>,
@@ -221,9 +221,9 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_has_been_idle_for_longest_gives_way() {
+    async fn longest_idle_caller_is_evicted() {
         let (callers, places) = full();
-        // The first caller sends a request, and gets its answer.
+        // The first caller sends a request and gets its response.
         let request = places[0].caller().open_request();
         request.is_here();
         tokio::time::advance(Duration::from_secs(1)).await;
@@ -233,7 +233,7 @@ mod tests {
         assert_eq!(callers.lock().callers.len(), UNAUTHENTICATED_MAX);
         assert!(callers.lock().callers.contains_key(&0));
         assert!(!callers.lock().callers.contains_key(&1));
-        // Its connection ends after its place was given away.
+        // The evicted caller's connection closes after its slot was reassigned.
         drop(places);
         assert_eq!(callers.lock().callers.len(), 1);
         drop(newcomer);
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nobody_gives_way_in_the_middle_of_an_answer() {
+    async fn busy_callers_are_not_evicted() {
         let (callers, places) = full();
         let requests: Vec<_> = places.iter().map(|place| place.caller().open_request()).collect();
         requests.iter().for_each(|request| request.is_here());
@@ -251,10 +251,10 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_sends_nothing_whole_leaves_soon_and_who_waits_for_an_answer_does_not() {
+    async fn incomplete_request_times_out_but_pending_response_does_not() {
         let callers = UnauthenticatedCallers::<TokioRuntime>::default();
         let (idle, busy) = (callers.admit().unwrap(), callers.admit().unwrap());
-        // Its request has only started.
+        // This request is never completed.
         let _slow = idle.caller().open_request();
         let request = busy.caller().open_request();
         request.is_here();
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_asks_again_and_again_has_to_come_again() {
+    async fn caller_is_disconnected_after_too_many_requests() {
         let callers = UnauthenticatedCallers::<TokioRuntime>::default();
         let place = callers.admit().unwrap();
         for _ in 0..=REQUESTS_MAX {

@@ -1,4 +1,5 @@
-//! The lines with which a log-in by SSH begins a connection, at the socket of its own machine or by TLS at another node.
+//! The line-based preamble that opens an SSH login's connection, over the local socket or over TLS
+//! to another node.
 
 use std::io;
 
@@ -8,10 +9,10 @@ use tonic::{Code, Status};
 use super::caller::{Caller, Gate};
 use crate::seams::BoxByteStream;
 
-/// The longest line in bytes: a key and some words.
+/// Maximum line length in bytes, enough for a key and a few words.
 const LINE_BYTES_MAX: usize = 4_096;
 
-/// Reads one line and nothing after it, as another protocol may follow.
+/// Reads exactly one line without reading ahead, since another protocol may follow.
 pub(crate) async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> {
     let mut line = Vec::new();
     loop {
@@ -26,7 +27,8 @@ pub(crate) async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> 
     String::from_utf8(line).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-/// Answers the line `session SECRET`, and returns what was found. None: the connection is over.
+/// Responds to a `session SECRET` line with the lookup result. On failure, closes the connection
+/// and returns `None`.
 pub(crate) async fn answer_session<T>(
     stream: &mut BoxByteStream,
     found: Result<T, Status>,
@@ -43,7 +45,8 @@ pub(crate) async fn answer_session<T>(
     }
 }
 
-/// The person who has logged in by SSH at another machine. None: nobody has, and the caller was told.
+/// Authenticates a user who logged in over SSH on another machine. Returns `None` after sending a
+/// rejection if there is no such session.
 pub(super) async fn visitor(
     stream: &mut BoxByteStream,
     gate: &dyn Gate,

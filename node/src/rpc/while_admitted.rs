@@ -1,7 +1,7 @@
-//! Ends an answer when its caller is no longer admitted.
+//! Ends a response when its caller's access is revoked.
 //!
-//! A call with a secret uses the connection of its carrier, which stays open when the secret is no longer valid. So a stream
-//! of such a call has to end by itself.
+//! A call authenticated by a secret uses its carrier's connection, which stays open after the
+//! secret becomes invalid. Streams of such calls must therefore be ended individually.
 
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -13,11 +13,11 @@ use hyper::header::HeaderMap;
 use tonic::Status;
 use tonic::body::Body;
 
-/// An answer's body, until its caller is dismissed.
+/// A response body that ends when its caller's access is revoked.
 pub(super) struct WhileAdmitted {
-    /// None: the caller was dismissed.
+    /// `None` once access has been revoked.
     body: Option<Body>,
-    /// Completes with the reason.
+    /// Resolves to the reason for the revocation.
     dismissed: BoxFuture<'static, String>,
 }
 
@@ -40,10 +40,11 @@ impl body::Body for WhileAdmitted {
         let Poll::Ready(why) = this.dismissed.as_mut().poll(cx) else {
             return Pin::new(body).poll_frame(cx);
         };
-        // The service stops when its answer is dropped.
+        // Dropping the body stops the service.
         this.body = None;
         let mut trailers = HeaderMap::new();
-        // Not a refusal, as a command may have been carried out. The next call gets the reason.
+        // Not a rejection, because a command may already have been executed. The next call gets the
+        // actual rejection.
         let ended = Status::unavailable(why).add_header(&mut trailers);
         Poll::Ready(Some(ended.map(|()| Frame::trailers(trailers))))
     }
@@ -66,7 +67,7 @@ mod tests {
 
     use super::*;
 
-    /// An answer that goes on after its first part.
+    /// A body that never ends after its first frame.
     struct Endless(Option<Bytes>);
 
     impl body::Body for Endless {
@@ -85,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_ends_with_the_reason_when_its_caller_is_dismissed() {
+    fn stream_ends_with_reason_when_access_is_revoked() {
         let endless = Body::new(Endless(Some(Bytes::from_static(b"first"))));
         let (dismiss, dismissed) = oneshot::channel::<String>();
         let dismissed = Box::pin(async move { dismissed.await.expect("a reason") });

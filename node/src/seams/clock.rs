@@ -1,11 +1,11 @@
-//! Wall time.
+//! The wall clock.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// The machine's wall clock, which may be wrong and may jump. Its main users are the leader's
-/// stamps and the check of certificates.
+/// The machine's wall clock, which may be wrong and may jump. Used mainly for the leader's
+/// timestamps and for certificate validation.
 pub trait WallClock: Send + Sync + 'static {
-    /// Milliseconds since 1970-01-01T00:00:00Z.
+    /// Returns milliseconds since the Unix epoch.
     fn now_ms(&self) -> u64;
 }
 
@@ -15,7 +15,7 @@ pub struct SystemClock;
 impl WallClock for SystemClock {
     #[expect(clippy::disallowed_methods, reason = "this is the seam")]
     fn now_ms(&self) -> u64 {
-        // A clock before 1970 is useless; with zero the node visibly differs from its peers.
+        // A clock before 1970 is unusable. Returning zero makes the skew obvious to peers.
         SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_millis() as u64)
     }
 }

@@ -1,5 +1,5 @@
-//! Files with explicit sync. After a crash, data without a sync may be missing or incomplete: bytes
-//! before [`DiskFile::sync`], names before [`Disk::sync_folder`].
+//! File access with explicit syncs. After a crash, unsynced data may be missing or incomplete.
+//! [`DiskFile::sync`] persists contents and [`Disk::sync_folder`] persists names.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -8,32 +8,32 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::StatVfs;
 
-/// A node's data folder. Paths are relative to it, with `/` between a folder and a file.
+/// A node's data directory. Paths are relative to it and use `/` as the separator.
 ///
-/// Calls block, so long writes need a separate thread
+/// All calls block, so long writes belong on a separate thread
 /// ([`openraft_rt::AsyncRuntime::spawn_blocking`]).
 pub trait Disk: Send + Sync + 'static {
-    /// The sorted names of the files in a folder; empty if the folder does not exist.
+    /// Returns the sorted file names in a directory, or an empty list if it does not exist.
     fn list(&self, folder: &str) -> io::Result<Vec<String>>;
-    /// Creates an empty file for writing, with its folder if necessary.
+    /// Creates an empty file for writing, along with its directory if necessary.
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>>;
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>>;
-    /// Renames a file within its folder. Replaces a file of that name.
+    /// Renames a file within its directory, replacing any existing file of that name.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
     fn remove(&self, path: &str) -> io::Result<()>;
-    /// Makes names in a folder durable.
+    /// Makes a directory's entries durable.
     fn sync_folder(&self, folder: &str) -> io::Result<()>;
-    /// The room on its file system.
+    /// Returns the space on the file system.
     fn room(&self) -> io::Result<Room>;
 }
 
-/// Room on a file system, in bytes.
+/// File system space, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Room {
-    /// Bytes that the node may still write.
+    /// Bytes available to the node.
     pub free: u64,
-    /// Used and free bytes together, as `Use%` of `df` counts them: without what is reserved for others, which can be most
-    /// of a disk.
+    /// Used plus available bytes, as in the `Use%` of `df`. Excludes reserved space, which can be
+    /// most of a disk.
     pub size: u64,
 }
 
@@ -49,12 +49,13 @@ impl From<StatVfs> for Room {
 }
 
 pub trait DiskFile: Send {
-    /// Writes all bytes at an offset, which may be the end.
+    /// Writes all of `bytes` at `offset`, which may be the end of the file.
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()>;
-    /// Fills the buffer, except at the end of the file. Returns the number of bytes.
+    /// Fills `buffer`, stopping early only at the end of the file. Returns the number of bytes
+    /// read.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize>;
     fn length(&self) -> io::Result<u64>;
-    /// Makes its bytes durable.
+    /// Makes the file's contents durable.
     fn sync(&mut self) -> io::Result<()>;
 }
 
@@ -64,7 +65,7 @@ pub struct RealDisk {
 }
 
 impl RealDisk {
-    /// `root`: the folder, which need not exist yet.
+    /// Creates a disk for the directory `root`, which need not exist yet.
     pub fn new(root: impl Into<PathBuf>) -> Self {
         Self { root: root.into() }
     }
@@ -161,7 +162,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_reserved_for_others_is_neither_free_nor_used() {
+    fn reserved_space_is_neither_free_nor_used() {
         let (f_frsize, f_blocks, f_bfree, f_bavail) = (4096, 1_000, 800, 50);
         let f_flag = StatVfsMountFlags::empty();
         let (f_bsize, f_files, f_ffree, f_favail, f_fsid, f_namemax) = (4096, 0, 0, 0, 0, 255);

@@ -1,8 +1,10 @@
-//! A node's interfaces to the outside, so that the same code runs on a machine and under
-//! simulation: wall time ([`WallClock`]), byte streams to and from others ([`Connector`],
-//! [`Listener`]), and files ([`Disk`]). Secrets are stored by [`Keeper`](crate::identity::Keeper).
-//! Tasks, monotonic time and randomness come with the runtime ([`openraft_rt::AsyncRuntime`]),
-//! Raft's log with [`openraft::storage::RaftLogStorage`].
+//! Abstractions over a node's environment, so that the same code runs in production and in
+//! simulation: wall time ([`WallClock`]), network streams ([`Connector`], [`Listener`]) and files
+//! ([`Disk`]).
+//!
+//! Secrets are stored by [`Keeper`](crate::identity::Keeper). Tasks, monotonic time and randomness
+//! come from the runtime ([`openraft_rt::AsyncRuntime`]), and the Raft log from
+//! [`openraft::storage::RaftLogStorage`].
 
 mod clock;
 mod disk;

@@ -1,5 +1,4 @@
-//! Byte streams to and from other programs. TLS, HTTP/2 and gRPC run on top, in the same way over
-//! TCP and over a simulated pipe.
+//! Network byte streams. TLS, HTTP/2 and gRPC run on top, identically over TCP and simulated pipes.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -12,7 +11,7 @@ use futures::stream::FuturesUnordered;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
 
-/// A connection before the authentication of its other end.
+/// A raw, unauthenticated connection.
 pub trait ByteStream: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> ByteStream for T {}
@@ -20,14 +19,14 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> ByteStream for T {}
 pub type BoxByteStream = Box<dyn ByteStream>;
 
 pub trait Connector: Send + Sync + 'static {
-    /// Connects to an address, host:port. The caller sets the deadline.
+    /// Connects to a `host:port` address. The caller is responsible for the timeout.
     fn connect(&self, address: &str) -> BoxFuture<'static, io::Result<BoxByteStream>>;
 }
 
 /// An incoming connection.
 pub struct Accepted {
     pub stream: BoxByteStream,
-    /// The address of the other end, for logs.
+    /// The remote address, for logging.
     pub from: String,
 }
 
@@ -35,7 +34,7 @@ pub trait Listener: Send + 'static {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<Accepted>>;
 }
 
-/// Connects by TCP to the first address of a name that answers; see [`first_to_answer`].
+/// Connects over TCP to whichever of a host's addresses responds first. See [`first_to_answer`].
 #[derive(Clone, Copy, Debug)]
 pub struct TcpConnector;
 
@@ -51,8 +50,8 @@ impl Connector for TcpConnector {
     }
 }
 
-/// Connects by TCP from one address of this machine, for machines with several interfaces whose
-/// firewalls or routes know a node by its own address.
+/// Connects over TCP from a fixed source address, for multi-homed machines whose firewalls or
+/// routes identify a node by that address.
 #[derive(Clone, Copy, Debug)]
 pub struct TcpConnectorFrom {
     pub source: IpAddr,
@@ -84,12 +83,12 @@ async fn connect_from(source: IpAddr, to: SocketAddr) -> io::Result<TcpStream> {
     socket.connect(to).await
 }
 
-/// The head start of an address before the next one is tried as well (RFC 8305, section 8).
+/// The connection attempt delay (RFC 8305, section 8).
 const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
 
-/// "Happy Eyeballs" (RFC 8305, section 5): connects to the addresses of a name one after the other,
-/// without cancelling the earlier attempts, and uses the first connection. A firewall may silently
-/// drop IPv6 packets.
+/// Connects using Happy Eyeballs (RFC 8305, section 5): starts staggered attempts without
+/// cancelling earlier ones, and returns the first to succeed. A firewall may silently drop IPv6
+/// packets.
 async fn first_to_answer<T, F>(
     addresses: Vec<SocketAddr>,
     connect: impl Fn(SocketAddr) -> F,
@@ -119,7 +118,7 @@ where
     }
 }
 
-/// Alternates IPv6 and IPv4, beginning with the first address's kind (RFC 8305, section 4).
+/// Interleaves IPv6 and IPv4, starting with the family of the first address (RFC 8305, section 4).
 fn families_in_turn(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
     let Some(first) = addresses.first().copied() else { return addresses };
     let (same, other): (Vec<_>, Vec<_>) =
@@ -141,12 +140,12 @@ pub struct TcpAcceptor {
 }
 
 impl TcpAcceptor {
-    /// Listens on an address, host:port.
+    /// Listens on a `host:port` address.
     pub async fn bind(address: &str) -> io::Result<Self> {
         Ok(Self { listener: TcpListener::bind(address).await? })
     }
 
-    /// The address, with the real port if it was 0.
+    /// Returns the local address, including the assigned port if port 0 was requested.
     pub fn address(&self) -> io::Result<SocketAddr> {
         self.listener.local_addr()
     }
@@ -170,7 +169,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kinds_of_addresses_take_turns() {
+    fn address_families_are_interleaved() {
         let parse = |addresses: &[&str]| -> Vec<SocketAddr> {
             addresses.iter().map(|address| address.parse().unwrap()).collect()
         };
@@ -181,11 +180,11 @@ mod tests {
 
     #[cfg(target_os = "linux")] // Elsewhere a full queue refuses, and loopback has one address.
     #[tokio::test]
-    async fn a_silent_address_does_not_keep_the_next_one_from_being_tried() {
+    async fn unresponsive_address_does_not_block_the_next() {
         let silent = TcpSocket::new_v4().unwrap();
         silent.bind("127.0.0.2:0".parse().unwrap()).unwrap();
         let silent = silent.listen(0).unwrap();
-        // This listener accepts no connections, and the first one fills its queue.
+        // This listener never accepts, so one connection fills its backlog.
         let _first = TcpStream::connect(silent.local_addr().unwrap()).await.unwrap();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let answers = listener.local_addr().unwrap();
@@ -196,7 +195,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_next_address_is_tried_long_before_a_silent_one_is_given_up() {
+    async fn next_address_is_tried_after_attempt_delay() {
         let addresses: Vec<SocketAddr> =
             vec!["[::1]:1".parse().unwrap(), "127.0.0.1:1".parse().unwrap()];
         let connect = |to: SocketAddr| async move {
@@ -208,7 +207,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_last_failure_is_told_when_no_address_answers() {
+    async fn last_error_is_returned_when_all_addresses_fail() {
         let addresses = vec!["127.0.0.1:1".parse().unwrap(), "[::1]:2".parse().unwrap()];
         let refused =
             |to: SocketAddr| async move { Err::<(), _>(io::Error::other(to.to_string())) };

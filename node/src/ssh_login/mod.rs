@@ -1,21 +1,23 @@
-//! Log-ins by SSH on the machine of this node.
+//! SSH logins on this node's machine.
 //!
 //! ```text
-//! sshd ── is this key good? ──▶ key UID KIND KEY    ─▶ ticket …    for root and this node's own account
-//!      ── is this a name?   ──▶ name UID NAME UNTIL FROM
-//!                                                  ─▶ ticket …    what a certificate of OpenSSH says
+//! sshd ── validate key ─────▶ key UID KIND KEY    ─▶ ticket …    only root and the node's own account
+//!      ── validate name ────▶ name UID NAME UNTIL FROM
+//!                                                 ─▶ ticket …    for an OpenSSH certificate
 //! forced command ───────────▶ enter TICKET CONNECTION FROM
-//!                                                  ─▶ session …   in the replicated state, and the audit trail;
-//!                                                                 over when this connection is
-//!                ───────────▶ session SECRET       ─▶ ok, then gRPC as the person, as often as it is needed
-//!                                                     over …      log in again
-//!                ───────────▶ leave SECRET         ─▶ left
+//!                                                 ─▶ session …   replicated and audited;
+//!                                                                ends with this connection
+//!                ───────────▶ session SECRET      ─▶ ok, then gRPC as the user; repeatable
+//!                                                    over …      log in again
+//!                ───────────▶ leave SECRET        ─▶ left
 //! ```
 //!
-//! Each request and answer is one line. A visitor has the person's roles and no others, and
-//! revoking the key ends the session. Without a majority, people can still log in to look: this node
-//! alone keeps their session, and writes it into the log as soon as there is a majority. Until then
-//! they change nothing. A session that is in the log is good at every node, which takes the line `session` by TLS.
+//! Each request and response is one line. A session has exactly the user's roles, and revoking the
+//! key ends it.
+//!
+//! Without a quorum, users can still log in read-only: this node holds the session locally and
+//! commits it once the quorum returns. A committed session is valid on every node, which accepts
+//! the `session` line over TLS.
 
 mod socket;
 mod visitors;
@@ -50,20 +52,21 @@ use crate::sessions::{Sessions, key_of, new_visit_secret};
 use crate::shutdown::Shutdown;
 use crate::submit::Answer;
 
-/// The time for a connection to send its request.
+/// Timeout for a connection to send its request.
 const LINE_WITHIN: Duration = Duration::from_secs(5);
-/// Simultaneous connections that have not sent their request.
+/// Maximum concurrent connections that have not yet sent a request.
 const WAITING_MAX: usize = 256;
-/// The time for a majority to answer, since it was last heard. So a log-in without one waits this long
-/// at most, however often `sshd` asks, and later ones do not.
+/// How long to wait for a quorum, measured from when one was last confirmed. A login during an
+/// outage therefore waits at most this long in total, however often `sshd` queries, and later
+/// logins do not wait.
 const MAJORITY_WITHIN: Duration = Duration::from_secs(2);
-/// The least time for it to record a log-in, as it may have just come back.
+/// Minimum time allowed for committing a login, since the quorum may have just returned.
 const RECORDED_WITHIN: Duration = Duration::from_millis(500);
-/// The pause before the next attempt to write down who came in without a majority.
+/// Retry interval for committing a login that was accepted without a quorum.
 const RECORD_EVERY: Duration = Duration::from_millis(500);
-/// The pause after the system refused to take a connection.
+/// Delay after `accept` fails.
 const BACK_OFF: Duration = Duration::from_millis(100);
-/// The longest stay: a shift.
+/// Maximum session length: one shift.
 const STAY_MAX: Duration = Duration::from_millis(SESSION_MAX.0);
 const UNKNOWN_WORD: &str = "the SSH log-in does not know this word";
 
@@ -96,7 +99,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
     }
 
-    /// Serves until the shutdown.
+    /// Serves logins until shutdown.
     pub async fn run(self, mut threshold: Box<dyn Threshold>) {
         let login = Arc::new(self);
         loop {
@@ -109,8 +112,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             };
             match next {
                 Ok((stream, uid)) => {
-                    // Every account on this machine may connect. Connections beyond the limit are
-                    // closed, and may try again.
+                    // Any local account may connect. Connections over the limit are closed and may
+                    // retry.
                     let Ok(waits) = login.places.clone().try_acquire_owned() else { continue };
                     let login = login.clone();
                     drop(RT::spawn(async move {
@@ -128,11 +131,11 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     }
 
     fn visitors(&self) -> MutexGuard<'_, Visitors<RT::Instant>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.visitors.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// `waits` is the slot of this connection until it has sent its request.
+    /// Handles one connection. `waits` is its slot, held until it has sent its request.
     async fn answer(
         self: &Arc<Self>,
         mut stream: BoxByteStream,
@@ -144,7 +147,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         let words: Vec<&str> = line.split(' ').collect();
         let answer = match words[..] {
             ["key", of, kind, key] => self.key(uid, of, &format!("{kind} {key}")).await,
-            // The program of the release before does not say from when on.
+            // The previous release does not send the start of validity.
             ["name", of, name, until] => self.name(uid, of, name, until, "0"),
             ["name", of, name, until, from] => self.name(uid, of, name, until, from),
             ["enter", ticket, connection, ref from @ ..] => {
@@ -176,13 +179,13 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         stream.shutdown().await
     }
 
-    /// The time that a majority still has for an answer.
+    /// Returns how much longer to wait for a quorum.
     fn patience(&self) -> Duration {
         let silence = self.node.freshness().age.unwrap_or(MAJORITY_WITHIN);
         MAJORITY_WITHIN.saturating_sub(silence)
     }
 
-    /// OpenSSH asks whether a key is valid, twice for each log-in.
+    /// Validates a public key for OpenSSH, which asks twice per login.
     async fn key(&self, asks: u32, uid: &str, key: &str) -> Result<String, String> {
         let uid = may_ask(asks, uid)?;
         let key = PublicKey::new(key).map_err(|why| why.to_string())?;
@@ -191,8 +194,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
         let mut found = self.sessions.known(&key);
         if found.is_none() {
-            // It may have been added a moment ago. One that was just revoked is refused when the log-in
-            // is recorded.
+            // The key may have just been added. A key that was just revoked is rejected when the
+            // login is committed.
             drop(RT::timeout(self.patience(), self.node.catch_up()).await);
             found = self.sessions.known(&key);
         }
@@ -200,7 +203,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         Ok(self.expect(uid, caller, left))
     }
 
-    /// OpenSSH has verified a certificate with this name, and this end and beginning, in seconds since 1970.
+    /// Issues a ticket for a certificate that OpenSSH has verified. `from` and `until` are its
+    /// validity, in seconds since the Unix epoch.
     fn name(
         &self,
         asks: u32,
@@ -265,7 +269,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         match recorded {
             Ok(Answer::Refused { message, .. }) => return Err(message),
             Ok(Answer::Committed { .. }) => {}
-            // They only look for now.
+            // No quorum: the session is read-only until it is committed.
             _ => {
                 tracing::warn!(%principal, from, "somebody came in while there is no majority");
                 self.visitors().admit(key.clone(), visitor, now);
@@ -282,8 +286,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         Ok(format!("session {secret} {principal} {cluster} {}", BASE64.encode(authority)))
     }
 
-    /// Tells the forced command its session, and ends it when that program does, even if it was killed. A node that stops
-    /// ends none: sessions outlive its restart.
+    /// Sends the session to the forced command and ends it when that process exits, even if killed.
+    /// Node shutdown does not end sessions, as they survive a restart.
     async fn accompany(&self, mut stream: BoxByteStream, session: &str) -> io::Result<()> {
         let told = stream.write_all(format!("{session}\n").as_bytes()).await;
         let shutdown = pin!(self.shutdown.wait());
@@ -293,17 +297,18 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         });
         if let Select2::Second(()) = RT::select2(shutdown, gone).await {
             let secret = session.split(' ').nth(1).unwrap_or_default();
-            // The program may have said so itself.
+            // The command may already have sent `leave`.
             drop(self.leave(secret).await);
         }
         told
     }
 
-    /// Writes somebody who came in without a majority into the log as soon as there is one, unless they
-    /// have left. An attempt without an answer may be carried out after that, and is undone.
+    /// Commits a login accepted without a quorum once the quorum returns, unless the user has left.
+    /// An attempt with an unknown outcome may take effect after the user has left, in which case it
+    /// is undone.
     async fn record(&self, uid: u32, key: &PublicKey, signs_in: &Submission) {
         while self.kept_here(uid, key).is_some() {
-            // An attempt without an answer may have succeeded.
+            // An earlier attempt with an unknown outcome may have succeeded.
             if self.sessions.known(key).is_none() {
                 match self.node.router().call(signs_in).await {
                     Answer::Committed { .. } => {}
@@ -329,7 +334,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
     }
 
-    /// The owner of a session, and its remaining time.
+    /// Returns a session's owner and remaining lifetime.
     async fn session(&self, uid: u32, secret: &str) -> Result<(Caller, Duration), Status> {
         let key = key_of(secret.as_bytes());
         match self.kept_here(uid, &key) {
@@ -338,7 +343,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
     }
 
-    /// The same for a session that began without a majority.
+    /// Returns the owner and remaining lifetime of a local session that was opened without a
+    /// quorum.
     fn kept_here(&self, uid: u32, key: &PublicKey) -> Option<(Caller, Duration)> {
         let (visitors, now) = (self.visitors(), RT::Instant::now());
         let Visitor { caller, until, .. } = visitors.find(key, uid, now)?;
@@ -347,11 +353,11 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         Some((Caller::new(principal, proof), until.saturating_duration_since(now)))
     }
 
-    /// Ends a session whose person has left.
+    /// Ends the session of a user who has left.
     async fn leave(&self, secret: &str) -> Result<String, String> {
         let key = key_of(secret.as_bytes());
         self.visitors().leave(&key);
-        // They may have signed out at another node, while this one was silent.
+        // The user may have signed out on another node while this one was unreachable.
         drop(RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await);
         let found = self.sessions.find(&key).await;
         let (caller, _) = found.map_err(|status| status.message().to_owned())?;
@@ -361,12 +367,13 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
 
     async fn sign_out(&self, principal: PrincipalId, session: PublicKey) {
         let signs_out = Submission::new(principal, DutyCommand::SignOut { session }.into());
-        // Without an answer, the session ends by its time.
+        // If this fails, the session simply expires.
         self.node.router().call(&signs_out).await;
     }
 }
 
-/// Only `sshd` may name the account of a visitor: it asks as root, or as this node's own account.
+/// Parses the user's UID, which only `sshd` may supply. `sshd` calls as root or as this node's own
+/// account.
 fn may_ask(asks: u32, uid: &str) -> Result<u32, String> {
     if asks != 0 && asks != rustix::process::getuid().as_raw() {
         return Err("only sshd asks this".to_owned());
@@ -374,7 +381,7 @@ fn may_ask(asks: u32, uid: &str) -> Result<u32, String> {
     uid.parse().map_err(|_| "this is no account".to_owned())
 }
 
-/// The number of a ticket.
+/// Parses a ticket.
 fn number(text: &str) -> Option<u128> {
     (text.len() == 32).then(|| u128::from_str_radix(text, 16).ok())?
 }

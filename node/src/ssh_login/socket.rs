@@ -1,4 +1,4 @@
-//! The socket for people on this machine. The system reports the account at the other end.
+//! The Unix socket for local logins. The kernel reports the peer's UID.
 
 use std::fs::{self, Permissions};
 use std::io;
@@ -10,12 +10,12 @@ use tokio::net::UnixListener;
 
 use crate::seams::BoxByteStream;
 
-/// The name of the socket, in the runtime folder of the service.
+/// The socket's file name in the service's runtime directory.
 pub const SOCKET: &str = "ssh";
 
 /// Accepts local connections.
 pub trait Threshold: Send + 'static {
-    /// The next connection, with the id of its account.
+    /// Accepts the next connection and returns it with the peer's UID.
     fn next(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>>;
 }
 
@@ -24,18 +24,18 @@ pub struct Socket {
 }
 
 impl Socket {
-    /// Creates the socket, and replaces one that a previous node has left.
+    /// Binds the socket, replacing any left by a previous process.
     ///
     /// # Errors
     ///
-    /// The system's error.
+    /// Returns the underlying I/O error.
     pub fn bind(path: &Path) -> io::Result<Self> {
         match fs::remove_file(path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
         }
         let listener = UnixListener::bind(path)?;
-        // Every account may connect, but needs a ticket.
+        // Any account may connect, but needs a ticket to log in.
         fs::set_permissions(path, Permissions::from_mode(0o666))?;
         Ok(Self { listener })
     }

@@ -1,4 +1,4 @@
-//! Tickets of people who log in by SSH, and their sessions while there is no majority.
+//! SSH login tickets, and local sessions opened without a quorum.
 
 use std::collections::BTreeMap;
 use std::ops::Add;
@@ -8,26 +8,27 @@ use acd::ssh_key::PublicKey;
 
 use crate::rpc::Caller;
 
-/// The time between the check of a key and the start of the forced command: a handshake, and maybe
-/// a second factor.
+/// Time allowed between key validation and the start of the forced command, for the handshake and
+/// possibly a second factor.
 const TICKET_FOR: Duration = Duration::from_secs(120);
-/// Simultaneous tickets and sessions. The next one to expire makes room.
+/// Maximum number of concurrent tickets, and of sessions. At the limit, the next to expire is
+/// evicted.
 const VISITORS_MAX: usize = 1_024;
 
-/// A person with a ticket or a session.
+/// A user with a ticket or a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Visitor<I> {
-    /// The id of their account on this machine.
+    /// The user's UID on this machine.
     pub uid: u32,
     pub caller: Caller,
-    /// The end of their stay: with their key or certificate, or after a shift.
+    /// When access ends: at the expiry of the key or certificate, or after one shift.
     pub until: I,
 }
 
 struct Ticket<I> {
     visitor: Visitor<I>,
     until: I,
-    /// The SSH connection of its first use. None: it was not used yet.
+    /// The SSH connection that first used the ticket, or `None` if it is unused.
     connection: Option<String>,
 }
 
@@ -43,16 +44,19 @@ impl<I> Default for Visitors<I> {
 }
 
 impl<I: Copy + Ord + Add<Duration, Output = I>> Visitors<I> {
-    /// Issues a ticket, which expires soon.
+    /// Issues a short-lived ticket.
     pub fn expect(&mut self, ticket: u128, visitor: Visitor<I>, now: I) {
         make_room(&mut self.tickets, |ticket| ticket.until, now);
         let until = visitor.until.min(now + TICKET_FOR);
         self.tickets.insert(ticket, Ticket { visitor, until, connection: None });
     }
 
-    /// Redeems a ticket. None: it does not exist, or belongs to another account or connection. From its
-    /// first use on it is valid for that connection only, as long as the person may stay: one SSH
-    /// connection may run several commands (`ControlMaster`), and `sshd` asks once for all of them.
+    /// Redeems a ticket. Returns `None` if it is unknown, expired, or belongs to another account or
+    /// connection.
+    ///
+    /// First use binds the ticket to that connection and extends it until the user's access ends.
+    /// One SSH connection may run several commands (`ControlMaster`), and `sshd` validates the key
+    /// only once for all of them.
     pub fn enter(
         &mut self,
         ticket: u128,
@@ -70,24 +74,24 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> Visitors<I> {
         Some(visitor.clone())
     }
 
-    /// Opens a session at this node only.
+    /// Opens a session that is local to this node.
     pub fn admit(&mut self, key: PublicKey, visitor: Visitor<I>, now: I) {
         make_room(&mut self.sessions, |visitor| visitor.until, now);
         self.sessions.insert(key, visitor);
     }
 
-    /// The owner of such a session.
+    /// Returns the owner of a local session.
     pub fn find(&self, key: &PublicKey, uid: u32, now: I) -> Option<&Visitor<I>> {
         self.sessions.get(key).filter(|visitor| now < visitor.until && visitor.uid == uid)
     }
 
-    /// Ends such a session. False: it has ended already.
+    /// Ends a local session. Returns `false` if it had already ended.
     pub fn leave(&mut self, key: &PublicKey) -> bool {
         self.sessions.remove(key).is_some()
     }
 }
 
-/// Removes what has expired and, if there are still too many, the next one to expire.
+/// Removes expired entries and, if the map is still full, the next entry to expire.
 fn make_room<K: Clone + Ord, V, I: Copy + Ord>(
     all: &mut BTreeMap<K, V>,
     until: impl Fn(&V) -> I,
@@ -124,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ticket_is_good_soon_for_one_account_and_then_for_the_connection_of_its_first_use() {
+    fn ticket_is_bound_to_account_and_first_connection() {
         let (mut visitors, now) = (Visitors::default(), Instant::now());
         visitors.expect(7, visitor(1_000, now + SHIFT), now);
         assert_eq!(visitors.enter(7, 1_001, "a", now), None);
@@ -139,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ticket_ends_with_the_key_that_it_is_for() {
+    fn ticket_expires_with_its_key() {
         let (mut visitors, now) = (Visitors::default(), Instant::now());
         let soon = now + Duration::from_secs(1);
         visitors.expect(7, visitor(1_000, soon), now);
@@ -148,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_ends_in_time_or_when_its_person_leaves_and_the_first_makes_room() {
+    fn session_ends_on_expiry_logout_or_eviction() {
         let (mut visitors, now) = (Visitors::default(), Instant::now());
         visitors.admit(key(0), visitor(1, now + SHIFT), now);
         assert!(

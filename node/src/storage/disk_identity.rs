@@ -1,5 +1,5 @@
-//! The identity of a disk, in a marker file. It is checked at the start of a node and in each call
-//! between peers, so that a wiped, swapped or cloned disk is noticed before it votes.
+//! A disk's identity, stored in a marker file. It is checked at startup and on every peer call, so
+//! that a wiped, swapped or cloned disk is detected before it votes.
 
 use bytes::Bytes;
 use prost::Message;
@@ -10,7 +10,7 @@ use super::framed::{self, Format};
 use crate::raft::NodeId;
 use crate::seams::Disk;
 
-/// The marker file, in the data folder.
+/// The marker's file name in the data directory.
 pub const MARKER: &str = "marker";
 const MARKER_TEMPORARY: &str = "marker.tmp";
 
@@ -20,26 +20,25 @@ const FORMAT: Format<DiskIdentity> = Format {
     damaged: |file, what| StorageError::MarkerDamaged { file, what },
 };
 
-/// The owner of a data folder: cluster, node and incarnation.
+/// The owner of a data directory: cluster, node and incarnation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DiskIdentity {
-    /// The cluster, a random number from its founding.
+    /// The cluster id, chosen at random during bootstrap.
     pub cluster: u128,
     pub node: NodeId,
-    /// The incarnation of the disk, a random number from the creation of the folder. A node that
-    /// lost its disk returns as a new incarnation, so it is not mistaken for one that remembers its
-    /// votes.
+    /// A random number chosen when the directory is created. A node that lost its disk returns with
+    /// a new incarnation, so it is not mistaken for one that remembers its votes.
     pub incarnation: u128,
     /// The site at which the node joined.
     pub site: String,
 }
 
 impl DiskIdentity {
-    /// Marks a data folder, durably.
+    /// Durably writes the marker to a data directory.
     ///
     /// # Errors
     ///
-    /// [`StorageError::MarkerExists`] if there is a marker already, even a damaged one;
+    /// Returns [`StorageError::MarkerExists`] if a marker exists, even a corrupt one, or
     /// [`StorageError::Io`].
     pub fn create(&self, disk: &dyn Disk) -> Result<(), StorageError> {
         let names = disk.list("").map_err(StorageError::io("list", "the data folder"))?;
@@ -61,12 +60,12 @@ impl DiskIdentity {
         framed::publish(disk, "", MARKER_TEMPORARY, MARKER)
     }
 
-    /// Reads the marker of a data folder.
+    /// Reads the marker of a data directory.
     ///
     /// # Errors
     ///
-    /// [`StorageError::NoMarker`], [`StorageError::MarkerDamaged`],
-    /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`], [`StorageError::Io`].
+    /// Returns [`StorageError::NoMarker`], [`StorageError::MarkerDamaged`],
+    /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`] or [`StorageError::Io`].
     pub fn open(disk: &dyn Disk) -> Result<Self, StorageError> {
         let file = match disk.open(MARKER) {
             Ok(file) => file,
@@ -114,14 +113,14 @@ mod tests {
     }
 
     #[test]
-    fn a_marked_folder_says_whose_it_is() {
+    fn marker_round_trips() {
         let (_folder, disk) = marked();
         assert_eq!(DiskIdentity::open(&disk).unwrap(), marker());
         assert_eq!(disk.list("").unwrap(), [MARKER]);
     }
 
     #[test]
-    fn a_folder_is_marked_once() {
+    fn existing_marker_is_not_overwritten() {
         let (folder, disk) = marked();
         assert_eq!(marker().create(&disk).unwrap_err().code(), "E-MARKER-EXISTS");
         fs::write(folder.path().join(MARKER), b"").unwrap();
@@ -129,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_before_the_name_leaves_an_unmarked_folder() {
+    fn crash_before_rename_leaves_no_marker() {
         let (folder, disk) = marked();
         fs::rename(folder.path().join(MARKER), folder.path().join(MARKER_TEMPORARY)).unwrap();
         assert_eq!(DiskIdentity::open(&disk).unwrap_err().code(), "E-NO-MARKER");
@@ -138,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_byte_is_noticed() {
+    fn corrupt_byte_is_detected() {
         let (folder, disk) = marked();
         let path = folder.path().join(MARKER);
         let good = fs::read(&path).unwrap();
@@ -164,9 +163,9 @@ mod tests {
         assert_eq!(DiskIdentity::open(&disk).unwrap_err().code(), "E-MARKER-DAMAGED");
     }
 
-    /// Existing disks have these bytes.
+    /// Existing disks depend on this encoding.
     #[test]
-    fn the_bytes_of_a_marker_do_not_change() {
+    fn marker_encoding_is_stable() {
         let (folder, _disk) = marked();
         let bytes = fs::read(folder.path().join(MARKER)).unwrap();
         let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();

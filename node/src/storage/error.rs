@@ -1,11 +1,13 @@
-//! Errors of a node's disk, with their remedies.
+//! Storage errors and their remedies.
 
 use std::io;
 
 use crate::explain::{Explain, Explanation};
 
-/// An error of a node's disk: the problem, the file and the remedy. Paths are relative to the data
-/// folder. Each error has an entry in `docs/errors.md`, under its [`code`](Self::code).
+/// A storage error, with the affected file and a remedy.
+///
+/// Paths are relative to the data directory. Each error is listed in `docs/errors.md` under its
+/// [`code`](Self::code).
 #[derive(Debug, thiserror::Error)]
 #[error("{}; {}", self.what(), self.remedy())]
 #[non_exhaustive]
@@ -15,23 +17,23 @@ pub enum StorageError {
         file: String,
         source: io::Error,
     },
-    /// Only newer releases know the format of this file.
+    /// The file's format is newer than this release supports.
     NewerVersion {
         file: String,
         version: u32,
         known: String,
     },
-    /// This release no longer knows the format of this file.
+    /// The file's format is no longer supported by this release.
     OlderVersion {
         file: String,
         version: u32,
         known: String,
     },
-    /// The folder for a new node belongs to a node already.
+    /// The directory for a new node already belongs to a node.
     MarkerExists {
         file: String,
     },
-    /// The data folder belongs to no node.
+    /// The data directory has no marker.
     NoMarker {
         file: String,
     },
@@ -39,15 +41,15 @@ pub enum StorageError {
         file: String,
         what: String,
     },
-    /// The log is damaged at a place where a crash cannot have done so. Entries that this node has
-    /// acknowledged may be lost, so it must not take part as if it still had them.
+    /// The log is corrupt in a way that a crash cannot explain. Acknowledged entries may be lost,
+    /// so the node must not participate as if it still had them.
     LogDamaged {
         file: String,
         /// The offset in bytes.
         at: u64,
         what: String,
     },
-    /// A file in the log's folder does not belong to the log. It may have a wrong name.
+    /// The log directory contains an unexpected, possibly misnamed file.
     StrangeFile {
         file: String,
     },
@@ -55,7 +57,7 @@ pub enum StorageError {
     LogInUse {
         file: String,
     },
-    /// The log refused a request that does not fit its contents.
+    /// The log rejected a request that is inconsistent with its contents.
     LogRefused {
         file: String,
         action: &'static str,
@@ -65,11 +67,11 @@ pub enum StorageError {
         file: String,
         what: String,
     },
-    /// A snapshot comes from a cluster whose rules this release does not know.
+    /// A snapshot uses a feature level that this release does not support.
     RulesUnknown {
-        /// The cluster's version of the rules.
+        /// The cluster's feature level.
         version: u32,
-        /// The latest version that this release knows.
+        /// The highest feature level that this release supports.
         known: u32,
     },
     /// A peer sent an invalid snapshot.
@@ -94,21 +96,21 @@ pub enum StorageError {
         to: u64,
         covered_to: u64,
     },
-    /// A part of the record index is damaged.
+    /// Part of the record index is corrupt.
     Index {
         file: String,
         what: String,
     },
-    /// Records cannot be found yet, as their index is being built.
+    /// Records cannot be searched until the index has been built.
     Unindexed {
-        /// The number of segments without an index.
+        /// The number of unindexed segments.
         segments: usize,
     },
-    /// The cursor of a page of records is invalid.
+    /// A pagination cursor for records is invalid.
     BadCursor {
         what: String,
     },
-    /// The data folder belongs to another node.
+    /// The data directory belongs to another node.
     MarkerOfAnother {
         file: String,
         /// The actual and the expected identity.
@@ -223,7 +225,7 @@ impl StorageError {
         }
     }
 
-    /// The stable code of the error, for programs and for the documentation.
+    /// Returns the stable error code, as used by clients and the documentation.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Io { .. } => "E-DISK",
@@ -249,7 +251,7 @@ impl StorageError {
         }
     }
 
-    /// An argument for `map_err`: the system refused an operation on a file.
+    /// Returns a `map_err` adapter for an I/O error during `action` on `file`.
     pub(crate) fn io(action: &'static str, file: &str) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::Io { action, file: file.into(), source }
     }
@@ -284,7 +286,7 @@ impl From<StorageError> for io::Error {
 
 #[cfg(test)]
 impl StorageError {
-    /// One of each kind.
+    /// Returns one error of each variant.
     pub(crate) fn all() -> Vec<Self> {
         let file = || String::from("f");
         let what = || String::from("w");

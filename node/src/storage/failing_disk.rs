@@ -1,4 +1,4 @@
-//! A disk that refuses some of its calls.
+//! A disk with fault injection, for tests.
 
 use std::io;
 use std::ops::Range;
@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex};
 
 use crate::seams::{Disk, DiskFile, RealDisk, Room};
 
-/// Refuses chosen reads, and chosen changes: writes, syncs, creations, renames and removals. A refused write is done by
-/// half. Clones are the same disk.
+/// A disk that fails selected reads and selected changes (writes, syncs, creations, renames and
+/// removals). A failed write stores half of its bytes. Clones share state.
 #[derive(Clone)]
 pub struct FailingDisk {
     disk: RealDisk,
@@ -19,7 +19,7 @@ pub struct FailingDisk {
 #[derive(Default)]
 struct Calls {
     count: usize,
-    /// The numbers of those that fail, from 0.
+    /// Zero-based numbers of the calls that fail.
     failing: Range<usize>,
 }
 
@@ -28,17 +28,17 @@ impl FailingDisk {
         Self { disk: RealDisk::new(folder), changes: Arc::default(), reads: Arc::default() }
     }
 
-    /// Chooses the changes to refuse. The next one is number 0.
+    /// Selects the changes that fail, counting the next one as 0.
     pub fn fail_changes(&self, failing: Range<usize>) {
         *self.changes.lock().unwrap() = Calls { count: 0, failing };
     }
 
-    /// The number of changes since this choice, with those that were refused.
+    /// Returns the number of changes attempted since `fail_changes`, including failed ones.
     pub fn changes(&self) -> usize {
         self.changes.lock().unwrap().count
     }
 
-    /// Refuses this number of reads from now on.
+    /// Fails the next `number` reads.
     pub fn fail_reads(&self, number: usize) {
         *self.reads.lock().unwrap() = Calls { count: 0, failing: 0..number };
     }

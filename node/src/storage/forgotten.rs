@@ -1,4 +1,5 @@
-//! The progress of erasing customers from a folder, saved in a file there.
+//! Tracks the progress of erasing customers from a directory, persisted in a file in that
+//! directory.
 
 use std::io::ErrorKind;
 
@@ -6,7 +7,7 @@ use super::StorageError;
 use super::framed::{self, Format, TEMPORARY, path};
 use crate::seams::Disk;
 
-/// The name of that file.
+/// The name of the progress file.
 pub(super) const FORGOTTEN_FILE: &str = "forgotten";
 
 const FORMAT: Format<u64> = Format {
@@ -19,10 +20,10 @@ fn read_1(message: &[u8]) -> Result<u64, String> {
     message.try_into().map(u64::from_be_bytes).map_err(|_| "it does not hold a number".to_owned())
 }
 
-/// The progress of erasing customers from a folder. `W` is the walk through its files.
+/// Erasure progress for one directory. `W` is the state of the scan over its files.
 pub(super) struct Progress<W> {
     folder: &'static str,
-    /// Customers erased up to this entry are in no file any more.
+    /// Customers erased up to this log index have been removed from all files.
     pub(super) done: u64,
     pub(super) walk: Option<W>,
 }
@@ -32,19 +33,20 @@ impl<W> Progress<W> {
         Self { folder, done: read(disk, folder), walk: None }
     }
 
-    /// Starts again, as new data comes from a peer that may not have erased all customers yet.
+    /// Resets the progress, because new data is arriving from a peer that may not have finished
+    /// erasing.
     pub(super) fn begin_anew(&mut self, disk: &dyn Disk) -> Result<(), StorageError> {
         self.walk = None;
         if self.done > 0 {
             remove(disk, self.folder)?;
-            // Must be durable before the peer's data gets a name here.
+            // The reset must be durable before the peer's data is published here.
             disk.sync_folder(self.folder).map_err(StorageError::io("sync", self.folder))?;
             self.done = 0;
         }
         Ok(())
     }
 
-    /// Ends the walk: all customers erased up to an entry are removed.
+    /// Ends the scan, recording that all customers erased up to entry `up_to` have been removed.
     pub(super) fn finish(&mut self, disk: &dyn Disk, up_to: u64) -> Result<(), StorageError> {
         write(disk, self.folder, up_to)?;
         (self.done, self.walk) = (up_to, None);
@@ -52,7 +54,7 @@ impl<W> Progress<W> {
     }
 }
 
-/// Returns 0 if the file is missing or damaged. Then the folder is searched once more.
+/// Returns 0 if the file is missing or corrupt, which causes a rescan.
 fn read(disk: &dyn Disk, folder: &str) -> u64 {
     let name = path(folder, FORGOTTEN_FILE);
     let read = disk.open(&name).ok().and_then(|file| FORMAT.read(&*file, &name).ok());
@@ -62,7 +64,7 @@ fn read(disk: &dyn Disk, folder: &str) -> u64 {
 fn remove(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
     let name = path(folder, FORGOTTEN_FILE);
     match disk.remove(&name) {
-        // The file was removed earlier, when the sync of the folder failed.
+        // An earlier attempt removed the file but failed to sync the directory.
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
         removed => removed.map_err(StorageError::io("remove", &name)),
     }

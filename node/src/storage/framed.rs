@@ -1,19 +1,19 @@
-//! The frame of every storage file: format, version and checksum.
+//! The frame common to all storage files: format, version and checksum.
 //!
 //! ```text
 //! magic 8 | version 4 | length 4 | checksum 16 | message
 //! ```
 //!
 //! Numbers are big-endian. The checksum is the XXH3-128 of the other fields and the message. The
-//! frame is the same in every version, which distinguishes a damaged byte from a newer format.
+//! frame itself never changes, so corruption can be told apart from a newer format.
 //!
-//! **Versions.** A [`Format`] lists its readers, for the current version and the previous one. The
-//! last one is the version that is written. A new version adds a reader, and drops the one that is
-//! two versions old.
+//! **Versions.** A [`Format`] lists readers for the current and the previous version, and writes
+//! the last one listed. A new version adds a reader and drops the one that is two versions old.
 //!
-//! A file gets its name once it is complete and durable: temporary name, sync, rename, sync of the
-//! folder. After a crash there is the old file, the new one, or a temporary file that is ignored.
-//! [`write_unsynced`] is for files that can be made again, and whose bytes have checksums.
+//! **Atomic writes.** A file gets its final name only once it is complete and durable: write to a
+//! temporary name, sync, rename, sync the directory. A crash leaves the old file, the new file, or
+//! a temporary file that is ignored. [`write_unsynced`] is for checksummed files that can be
+//! regenerated.
 
 use std::io;
 
@@ -22,26 +22,26 @@ use xxhash_rust::xxh3::Xxh3;
 use super::{StorageError, give_way};
 use crate::seams::{Disk, DiskFile};
 
-/// Bytes before the message.
+/// Size of the frame that precedes the message.
 pub(crate) const FRAME_BYTES: usize = 32;
-/// The longest message in bytes. The head of a snapshot has up to 256 members of some 400 bytes.
+/// Maximum message size in bytes. A snapshot header has up to 256 members of about 400 bytes each.
 pub(crate) const MESSAGE_BYTES_MAX: usize = 1 << 20;
 /// The suffix of temporary files.
 pub(crate) const TEMPORARY: &str = ".tmp";
-/// The bytes of a large file that are synced at once. The log's own syncs wait meanwhile, and commands with them: some 80 ms
-/// for 40 MB (`node/benches/snapshot_stall.rs`).
+/// Bytes of a large file written between syncs. Each sync stalls the log's own syncs, and therefore
+/// commands, by about 80 ms per 40 MB (`node/benches/snapshot_stall.rs`).
 const SYNCED_AT_ONCE: u64 = 4 << 20;
 
-/// Decodes a message of one version, or returns the problem.
+/// Decodes one version of a message, or describes why it cannot.
 pub(crate) type Reader<T> = fn(&[u8]) -> Result<T, String>;
 
 pub(crate) struct Format<T: 'static> {
-    /// The magic bytes at the beginning of the file.
+    /// The magic bytes at the start of the file.
     pub magic: [u8; 8],
-    /// The readable versions with their readers, oldest first and without gaps. The last version is
-    /// the one that is written.
+    /// The readable versions and their readers, oldest first and without gaps. The last version is
+    /// the one written.
     pub readers: &'static [(u32, Reader<T>)],
-    /// Creates the error for a damaged file, from its name and the problem.
+    /// Builds the error for a corrupt file from its name and a description.
     pub damaged: fn(String, String) -> StorageError,
 }
 
@@ -54,7 +54,7 @@ impl<T> Format<T> {
         frame(self.magic, self.version(), message)
     }
 
-    /// Reads the frame of a file, and returns the message and the offset after it.
+    /// Reads a file's frame, and returns the decoded message and the offset after it.
     pub fn read(&self, file: &dyn DiskFile, name: &str) -> Result<(T, u64), StorageError> {
         let damaged = |what: &str| (self.damaged)(name.into(), what.into());
         let mut head = [0; FRAME_BYTES];
@@ -69,7 +69,7 @@ impl<T> Format<T> {
         if magic != self.magic {
             return Err(damaged("it does not begin as such a file does"));
         }
-        // The length is checked before memory is allocated, as the checksum is verified only later.
+        // Bound the length before allocating, since the checksum has not been verified yet.
         let length = u32::from_be_bytes(length) as usize;
         if length > MESSAGE_BYTES_MAX {
             return Err(damaged("its length is impossible"));
@@ -103,7 +103,7 @@ impl<T> Format<T> {
     }
 }
 
-/// `version 1`, `versions 1 to 2`.
+/// Formats a version range as `version 1` or `versions 1 to 2`.
 pub(crate) fn known_versions(versions: impl Iterator<Item = u32> + Clone) -> String {
     match (versions.clone().min(), versions.max()) {
         (Some(first), Some(last)) if first < last => format!("versions {first} to {last}"),
@@ -138,15 +138,14 @@ fn split<const N: usize>(bytes: &[u8]) -> ([u8; N], &[u8]) {
     (*first, rest)
 }
 
-/// Decodes 16 bytes of a message as a number.
+/// Decodes a 16-byte field as a big-endian `u128`.
 pub(crate) fn number(bytes: &[u8], what: &str) -> Result<u128, String> {
     let bytes = bytes.try_into().map_err(|_| format!("its {what} has not 16 bytes"))?;
     Ok(u128::from_be_bytes(bytes))
 }
 
-// -- Names --------------------------------------------------------------------------------------
 
-/// `folder/name`. The root folder is empty.
+/// Returns `folder/name`, or just `name` if `folder` is empty (the root).
 pub(crate) fn path(folder: &str, name: &str) -> String {
     if folder.is_empty() { name.into() } else { format!("{folder}/{name}") }
 }
@@ -159,7 +158,7 @@ fn write_parts<'a>(
     let mut file = disk.create(temporary).map_err(StorageError::io("create", temporary))?;
     let mut at = 0;
     for (number, part) in parts.into_iter().enumerate() {
-        // Not for a few parts: screens are written under a lock.
+        // Do not yield for small files: screens are written under a lock.
         if number % 16 == 15 {
             give_way();
         }
@@ -169,15 +168,16 @@ fn write_parts<'a>(
     Ok(file)
 }
 
-/// Writes the next part of a file that is synced in the end. A large one is also synced meanwhile. After an error the file
-/// must be given up, as the next sync may succeed without the bytes that this one has lost.
+/// Writes the next part of a file that will finally be synced, syncing periodically if it is large.
+///
+/// After an error the file must be discarded, because a later sync may succeed despite lost bytes.
 pub(crate) fn write_part(file: &mut dyn DiskFile, at: u64, part: &[u8]) -> io::Result<()> {
     file.write_at(at, part)?;
     let is_due = (at + part.len() as u64) / SYNCED_AT_ONCE > at / SYNCED_AT_ONCE;
     if is_due { file.sync() } else { Ok(()) }
 }
 
-/// Removes a file that could not be completed, as it would block space on a full disk.
+/// Removes the temporary file if `done` is an error, so that it does not hold space on a full disk.
 fn or_remove(
     disk: &dyn Disk,
     temporary: &str,
@@ -206,7 +206,7 @@ pub(crate) fn write_synced<'a>(
     or_remove(disk, temporary, written.and_then(sync))
 }
 
-/// The same, and gives the file its name.
+/// Writes and syncs a temporary file, then renames it to `name`.
 pub(crate) fn write_whole<'a>(
     disk: &dyn Disk,
     temporary: &str,
@@ -217,7 +217,8 @@ pub(crate) fn write_whole<'a>(
     or_remove(disk, temporary, rename(disk, temporary, name))
 }
 
-/// Like [`write_whole`], without a sync: a power cut may leave the file with any part of its bytes.
+/// Like [`write_whole`], but without syncing. After a power cut, any of the file's bytes may be
+/// missing.
 pub(crate) fn write_unsynced<'a>(
     disk: &dyn Disk,
     temporary: &str,
@@ -228,7 +229,8 @@ pub(crate) fn write_unsynced<'a>(
     or_remove(disk, temporary, written.and_then(|_| rename(disk, temporary, name)))
 }
 
-/// The same, for a file that `write` writes. False: it gave up, and there is no file.
+/// Like `write_unsynced`, with the contents produced by `write`. Returns `false`, leaving no file,
+/// if `write` does.
 pub(crate) fn write_unsynced_by(
     disk: &dyn Disk,
     temporary: &str,
@@ -246,7 +248,7 @@ pub(crate) fn write_unsynced_by(
     written
 }
 
-/// Renames a synced temporary file, durably.
+/// Durably renames a synced temporary file.
 pub(crate) fn publish(
     disk: &dyn Disk,
     folder: &str,
@@ -257,18 +259,18 @@ pub(crate) fn publish(
     sync_names(disk, folder)
 }
 
-/// Makes the names in a folder durable.
+/// Makes a directory's entries durable.
 pub(crate) fn sync_names(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
     let shown = if folder.is_empty() { "the data folder" } else { folder };
     disk.sync_folder(folder).map_err(StorageError::io("sync", shown))?;
     if !folder.is_empty() {
-        // The first file in a folder may have created the folder.
+        // The directory itself may have been created along with its first file.
         disk.sync_folder("").map_err(StorageError::io("sync the folder of", folder))?;
     }
     Ok(())
 }
 
-/// Removes the temporary files of a crash.
+/// Removes temporary files left by a crash.
 pub(crate) fn remove_temporary(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
     for name in disk.list(folder).map_err(StorageError::io("list", folder))? {
         if name.ends_with(TEMPORARY) {
@@ -284,11 +286,11 @@ mod tests {
     use super::*;
     use crate::seams::RealDisk;
 
-    /// A format with version 1 only, like all present ones.
+    /// A format that has only version 1, like all current formats.
     const FIRST: Format<u64> = Format { magic: *b"QC-TEST\n", readers: &[(1, seconds)], damaged };
-    /// The same format one version later, in milliseconds.
+    /// Version 2 of the format, which stores milliseconds.
     const SECOND: Format<u64> = Format { readers: &[(1, seconds), (2, milliseconds)], ..FIRST };
-    /// The same format two versions later.
+    /// Version 3 of the format.
     const THIRD: Format<u64> = Format { readers: &[(2, milliseconds), (3, milliseconds)], ..FIRST };
 
     fn seconds(message: &[u8]) -> Result<u64, String> {
@@ -312,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_the_version_before_is_still_read() {
+    fn previous_version_is_readable() {
         let first = FIRST.frame(&7_u64.to_be_bytes());
         let second = SECOND.frame(&7_u64.to_be_bytes());
         assert_eq!(read(&SECOND, &first).unwrap(), (7_000, 40));
@@ -321,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_a_newer_version_is_refused_with_words() {
+    fn newer_version_is_rejected_with_explanation() {
         let third = THIRD.frame(&7_u64.to_be_bytes());
         assert_eq!(
             read(&SECOND, &third).unwrap_err().to_string(),
@@ -336,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_two_versions_ago_is_refused_with_words() {
+    fn version_before_previous_is_rejected_with_explanation() {
         let first = FIRST.frame(&7_u64.to_be_bytes());
         assert_eq!(
             read(&THIRD, &first).unwrap_err().to_string(),
@@ -346,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_was_changed_or_cut_is_refused() {
+    fn corrupt_or_truncated_file_is_rejected() {
         let good = FIRST.frame(&7_u64.to_be_bytes());
         for at in 0..good.len() {
             for bit in 0..8 {

@@ -1,12 +1,13 @@
-//! Long work gives way to commands.
+//! Lets long-running background work yield the CPU to commands.
 //!
-//! The system takes a core from a busy thread only at its next tick, up to 4 ms later. With as many busy threads as cores, the
-//! log, Raft and the answers wait that long one after the other. So work on the disk's threads offers its core about once a
-//! millisecond. If no other thread waits, that takes less than a microsecond. More frequent offers would leave the work too
-//! little of a core that is always busy, as Linux takes the rest of the time slice for each.
+//! The kernel preempts a busy thread only at its next tick, up to 4 ms later. With as many busy
+//! threads as cores, the log, Raft and the responses each wait that long in turn. Work on the
+//! blocking threads therefore yields about once a millisecond, which costs under a microsecond if
+//! no other thread is runnable. Yielding more often would starve the work on a saturated core,
+//! because Linux forfeits the rest of the time slice on each yield.
 //!
-//! Urgent work keeps its core: it has fallen behind, and what it has yet to write fills the memory, or it has a lock for which
-//! readers wait.
+//! Urgent work does not yield. Work is urgent if its backlog is filling memory, or if it holds a
+//! lock that readers are waiting for.
 
 use std::cell::Cell;
 use std::thread;
@@ -15,14 +16,14 @@ thread_local! {
     static IS_URGENT: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Lets other threads that wait for this core go first, unless this work is [urgent](urgently).
+/// Yields the CPU, unless the current work is [urgent](urgently).
 pub(crate) fn give_way() {
     if !IS_URGENT.get() {
         thread::yield_now();
     }
 }
 
-/// Does work that does not give way.
+/// Runs `work` with yielding disabled.
 pub(crate) fn urgently<T>(work: impl FnOnce() -> T) -> T {
     let before = IS_URGENT.replace(true);
     let done = work();

@@ -1,35 +1,35 @@
-//! A node's data on disk.
+//! A node's on-disk storage.
 //!
 //! ```text
-//! data folder
-//! ├ marker                the identity of this disk                         disk_identity
-//! ├ log/r-….wal           Raft's log and votes                              log
-//! ├ log-mark              the end of the durable log                        log::durable_mark
-//! ├ snapshots/….snap      the state at a log position                       snapshots
-//! ├ records/….seg         closed contacts, administration, by log range     records
-//! ├ sorted-index/….index  the positions of records; `sled` lists the files  records
+//! data directory
+//! ├ marker                disk identity                                     disk_identity
+//! ├ log/r-….wal           Raft log and votes                                log
+//! ├ log-mark              end of the durable log                            log::durable_mark
+//! ├ snapshots/….snap      state at a log position                           snapshots
+//! ├ records/….seg         closed contacts and audit entries, by log range   records
+//! ├ sorted-index/….index  record positions; `sled` lists the files          records
 //! │                       (can be rebuilt)
-//! ├ reads/…               who has read of customers, until the log has it   reads
-//! ├ events/….events       the events of the last days, by log range         events
-//! ├ screens/….screens     the screens of boards in the last month, by hour  screens
-//! └ island/…/…            the same for each island of this node             crate::island
+//! ├ reads/…               uncommitted audit entries for customer reads      reads
+//! ├ events/….events       events of the last few days, by log range         events
+//! ├ screens/….screens     dashboard snapshots of the last month, by hour    screens
+//! └ island/…/…            the same layout for each island of this node      crate::island
 //! ```
 //!
-//! **Durability.** A vote is durable before it is given, an entry before it is acknowledged. Record
-//! segments and snapshots are durable before their log entries are purged. A file that is written
-//! once has a temporary name until it is complete and synced, except events and new files of the
-//! index, which can be made again from the log and the records. Nothing waits for events and
-//! screens, as peers have them, too.
+//! **Durability.** A vote is durable before it is granted, and an entry before it is acknowledged.
+//! Record segments and snapshots are durable before their log entries are purged. A write-once file
+//! has a temporary name until it is complete and synced, except for event files and new index
+//! files, which can be regenerated from the log and the records. Nothing waits for events or
+//! screens, because peers also have them.
 //!
-//! **Checks.** Every byte has a checksum, which is verified when it is read. Normal remains of a
-//! crash are removed. Anything else is [refused](StorageError) with a remedy, and never repaired by
-//! guessing: a node that forgets what it has acknowledged can make the cluster lose it.
+//! **Integrity.** Every byte is covered by a checksum that is verified on read. Expected leftovers
+//! of a crash are removed. Anything else is [rejected](StorageError) with a remedy and never
+//! repaired by guesswork: a node that forgets what it acknowledged can make the cluster lose data.
 //!
-//! **Formats** have versions. Each is readable for the release that writes it and for the next one.
+//! **Formats** are versioned. Each can be read by the release that writes it and by the next.
 //!
-//! Everything here blocks, except [`FileLog`] when openraft uses it. The marker, snapshots, records
-//! and their index use [`Disk`](crate::seams::Disk). The log uses the machine's file system
-//! directly, and simulations have a log of their own.
+//! Everything here blocks, except [`FileLog`] as used by openraft. The marker, snapshots, records
+//! and index go through [`Disk`](crate::seams::Disk). The log uses the file system directly, and
+//! simulations substitute their own log.
 
 pub mod disk_identity;
 mod error;

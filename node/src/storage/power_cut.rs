@@ -1,4 +1,4 @@
-//! A disk whose power fails in the middle of a write.
+//! A test disk that simulates a power cut in the middle of a write.
 
 use std::io;
 use std::path::Path;
@@ -7,15 +7,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::seams::{Disk, DiskFile, RealDisk, Room};
 
-/// Keeps the first bytes that are written, and refuses everything after them.
+/// A disk that stores a limited number of bytes and fails every change after that.
 pub struct PowerCut {
     disk: RealDisk,
-    /// The bytes that can still be written. 0: the power has failed.
+    /// Bytes that can still be written. 0 means that the power has failed.
     left: Arc<AtomicUsize>,
 }
 
 impl PowerCut {
-    /// The power fails after this number of bytes.
+    /// Creates a disk whose power fails after `bytes` bytes.
     pub fn after(bytes: usize, folder: &Path) -> Self {
         Self { disk: RealDisk::new(folder), left: Arc::new(AtomicUsize::new(bytes)) }
     }
@@ -52,7 +52,7 @@ impl Disk for PowerCut {
         self.disk.remove(path)
     }
 
-    /// All that was written is on the disk at once.
+    /// Writes are modelled as immediately durable.
     fn sync_folder(&self, _: &str) -> io::Result<()> {
         powered(&self.left)
     }

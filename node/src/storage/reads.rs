@@ -1,11 +1,13 @@
-//! Who has read what is recorded of customers, until the audit trail has it.
+//! Durable outbox for the audit entries of customer data reads, until they are committed to the
+//! audit log.
 //!
 //! ```text
-//! somebody reads → a file, synced → the answer
-//!                   └→ the log, as soon as there is a majority → the file is removed
+//! read request → synced file → response
+//!                 └→ log, once there is a quorum → file removed
 //! ```
 //!
-//! So no answer waits for a majority, and what was read is in the trail although the node stops in between.
+//! Responses therefore never wait for a quorum, and a read is audited even if the node stops in
+//! between.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -19,12 +21,12 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::StorageError;
 use crate::seams::Disk;
 
-/// The folder in the data folder.
+/// The outbox subdirectory of the data directory.
 pub const READ_FOLDER: &str = "reads";
-/// What somebody reads again within an hour of the clock is in the trail once: a screen asks for it every few seconds.
+/// Repeated reads within one clock hour are audited once, because screens poll every few seconds.
 const TOLD_ONCE_IN_MS: u64 = 3_600_000;
 
-/// Who has read what in an hour of the clock.
+/// The reads audited in one clock hour, by principal.
 #[derive(Default)]
 struct Told {
     hour: u64,
@@ -34,10 +36,10 @@ struct Told {
 pub struct ReadTraces {
     disk: Arc<dyn Disk>,
     told: Mutex<Told>,
-    /// Held while files are written or looked at: half a file is then one of a node that stopped.
+    /// Held while files are written or read, so a partial file can only be left by a crash.
     files: Mutex<()>,
     proposed_key: OnceLock<u128>,
-    /// Notified when there is something for the log.
+    /// Notified when an entry is ready to be committed.
     pub added: Notify,
 }
 
@@ -47,15 +49,15 @@ impl ReadTraces {
         Self { disk, told, files, proposed_key: OnceLock::new(), added: Notify::new() }
     }
 
-    /// The key for hashes of search terms while the cluster has none. It is drawn once, so that all searches of this node
-    /// use the key that its first one proposes.
+    /// Returns the key for hashing search terms while the cluster has none. It is generated once,
+    /// so that all of this node's searches use the key that the first one proposes.
     pub fn proposed_key(&self, draw: impl FnOnce() -> u128) -> u128 {
         *self.proposed_key.get_or_init(draw)
     }
 
-    /// What is told of the hour of this time.
+    /// Returns the reads audited in the hour of `now_ms`.
     fn told(&self, now_ms: u64) -> MutexGuard<'_, Told> {
-        // Each change is one insertion or a new hour.
+        // Poisoning is harmless: each change is a single insertion or a reset.
         let mut told = self.told.lock().unwrap_or_else(PoisonError::into_inner);
         let hour = now_ms / TOLD_ONCE_IN_MS;
         if told.hour != hour {
@@ -68,24 +70,24 @@ impl ReadTraces {
         self.files.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether somebody has read this in the same hour.
+    /// Returns whether this read was already audited for `who` in the same hour.
     pub fn is_told(&self, who: &PrincipalId, what: &str, now_ms: u64) -> bool {
         self.told(now_ms).by.get(who).is_some_and(|all| all.contains(what))
     }
 
-    /// How much somebody has read in the same hour.
+    /// Returns the number of distinct reads by `who` in the same hour.
     pub fn count(&self, who: &PrincipalId, now_ms: u64) -> usize {
         self.told(now_ms).by.get(who).map_or(0, BTreeSet::len)
     }
 
-    /// Keeps what somebody reads until the log has it. Blocks until it is durable.
+    /// Stores the audit entry for a read until it is committed. Blocks until the entry is durable.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: it would be forgotten.
+    /// Returns `StorageError::Io` if the entry could not be stored.
     pub fn add(&self, read: &Submission, what: String, now_ms: u64) -> Result<(), StorageError> {
         let files = self.files();
-        // Somebody may read several things at once.
+        // Check again under the lock, since a principal's reads may be concurrent.
         if self.is_told(&read.principal, &what, now_ms) {
             return Ok(());
         }
@@ -96,11 +98,11 @@ impl ReadTraces {
         Ok(())
     }
 
-    /// Like [`add`](Self::add), but also if the principal has read the same before.
+    /// Like [`add`](Self::add), but without deduplication.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn add_always(&self, read: &Submission, now_ms: u64) -> Result<(), StorageError> {
         let files = self.files();
         self.write(read, now_ms)?;
@@ -109,7 +111,7 @@ impl ReadTraces {
         Ok(())
     }
 
-    /// Writes a pending audit entry durably. The caller holds the lock on the files.
+    /// Durably writes a pending audit entry. The caller must hold the `files` lock.
     fn write(&self, read: &Submission, now_ms: u64) -> Result<(), StorageError> {
         let bytes = encode_submission(read);
         let path = format!("{READ_FOLDER}/{now_ms:016x}-{}", checksum(&bytes));
@@ -119,11 +121,11 @@ impl ReadTraces {
         super::framed::sync_names(&*self.disk, READ_FOLDER)
     }
 
-    /// What has been there for longest, with the name of its file. None: the log has everything. Blocks.
+    /// Returns the oldest pending entry with its file path, or `None` if all are committed. Blocks.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn first(&self) -> Result<Option<(String, Submission)>, StorageError> {
         let _files = self.files();
         let names = self.disk.list(READ_FOLDER).map_err(StorageError::io("list", READ_FOLDER))?;
@@ -136,18 +138,18 @@ impl ReadTraces {
             let is_whole = name.ends_with(&checksum(&bytes));
             match decode_submission(&bytes) {
                 Ok(read) if is_whole => return Ok(Some((path, read))),
-                // The node stopped while it wrote the file: nobody got an answer.
+                // The node stopped while writing this file, so no response was sent.
                 _ => self.remove(&path)?,
             }
         }
         Ok(None)
     }
 
-    /// The log has it. Blocks.
+    /// Removes an entry that has been committed. Blocks.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: the file stays.
+    /// Returns `StorageError::Io`, in which case the file remains.
     pub fn remove(&self, path: &str) -> Result<(), StorageError> {
         self.disk.remove(path).map_err(StorageError::io("remove", path))
     }
@@ -173,14 +175,14 @@ mod tests {
     }
 
     #[test]
-    fn what_somebody_reads_is_kept_until_the_log_has_it_although_the_node_stops() {
+    fn pending_audit_entries_survive_restart() {
         let folder = tempfile::tempdir().unwrap();
         let disk: Arc<dyn Disk> = Arc::new(RealDisk::new(folder.path()));
         let traces = ReadTraces::new(disk.clone());
         assert!(traces.first().unwrap().is_none());
         traces.add(&read("call-1"), "call-1".into(), 5_000).unwrap();
         traces.add(&read("call-2"), "call-2".into(), 6_000).unwrap();
-        // It stopped while it wrote another one.
+        // A partial file left by a crash.
         std::fs::write(folder.path().join(READ_FOLDER).join("0"), [0xff]).unwrap();
 
         let traces = ReadTraces::new(disk);
@@ -193,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_lost_while_the_log_takes_what_others_add() {
+    fn concurrent_add_and_drain_loses_nothing() {
         const COUNT: u64 = 100;
         let folder = tempfile::tempdir().unwrap();
         let traces = ReadTraces::new(Arc::new(RealDisk::new(folder.path())));
@@ -221,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn what_somebody_reads_again_in_the_same_hour_is_told_once() {
+    fn repeated_read_is_audited_once_per_hour() {
         let folder = tempfile::tempdir().unwrap();
         let traces = ReadTraces::new(Arc::new(RealDisk::new(folder.path())));
         let (vera, olena) = (PrincipalId::new("vera").unwrap(), PrincipalId::new("olena").unwrap());

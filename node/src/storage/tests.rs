@@ -1,5 +1,5 @@
-//! Every writer names its file only after the data is durable. Only events get their names before,
-//! as the log can repeat them.
+//! Checks that every writer syncs a file before renaming it. Event files are the exception, since
+//! the log can reproduce them.
 
 use std::ops::{ControlFlow, RangeInclusive};
 use std::sync::{Arc, Mutex};
@@ -51,7 +51,8 @@ impl Watched {
         Box::new(WatchedFile { file, path: path.into(), calls: self.calls.clone() })
     }
 
-    /// The files in a folder that a power cut may take, as their bytes or their names are not synced.
+    /// Returns the files in a directory that a power cut could lose, because their contents or
+    /// names are unsynced.
     fn unsynced(&self, folder: &str) -> Vec<String> {
         let calls = self.calls.lock().unwrap();
         let is_unsynced = |file: &String| {
@@ -64,7 +65,7 @@ impl Watched {
         names.map(|name| framed::path(folder, &name)).filter(is_unsynced).collect()
     }
 
-    /// Checks the order: writes, one sync, the name, the folders, and nothing else.
+    /// Asserts the exact sequence: writes, one sync, rename, directory syncs.
     fn must_have_published(&self, folder: &str, name: &str) {
         let own = Call::SyncFolder(folder.into());
         let above = Call::SyncFolder(String::new());
@@ -72,7 +73,7 @@ impl Watched {
         self.must_have_named(folder, name, &folders);
     }
 
-    /// Checks the order: writes, one sync, the name, these calls, and nothing else.
+    /// Asserts the exact sequence: writes, one sync, rename, then the calls in `then`.
     fn must_have_named(&self, folder: &str, name: &str, then: &[Call]) {
         let calls = std::mem::take(&mut *self.calls.lock().unwrap());
         let wrote = calls.iter().take_while(|call| matches!(call, Call::Write(_))).count();
@@ -139,7 +140,7 @@ impl DiskFile for WatchedFile {
 }
 
 #[test]
-fn a_marker_is_durable_before_it_has_its_name() {
+fn marker_is_synced_before_rename() {
     let (_folder, disk) = Watched::new();
     let marker = DiskIdentity { cluster: 1, node: 2, incarnation: 3, site: "kyiv".into() };
     marker.create(&disk).unwrap();
@@ -147,7 +148,7 @@ fn a_marker_is_durable_before_it_has_its_name() {
 }
 
 #[test]
-fn a_snapshot_is_durable_before_it_has_its_name() {
+fn snapshot_is_synced_before_rename() {
     let (_folder, disk) = Watched::new();
     let store = SnapshotStore::open(Arc::new(disk.clone())).unwrap();
     let meta = SnapshotMeta { last_log_id: None, last_membership: Default::default() };
@@ -167,7 +168,7 @@ fn a_snapshot_is_durable_before_it_has_its_name() {
 }
 
 #[test]
-fn a_large_snapshot_is_synced_in_parts_so_that_the_log_need_not_wait_for_all_of_it() {
+fn large_snapshot_is_synced_incrementally() {
     let (_folder, disk) = Watched::new();
     let store = SnapshotStore::open(Arc::new(disk.clone())).unwrap();
     let mut writer = store.writer(&SnapshotMeta::default()).unwrap();
@@ -177,12 +178,13 @@ fn a_large_snapshot_is_synced_in_parts_so_that_the_log_need_not_wait_for_all_of_
     writer.finish().unwrap();
     let calls = disk.calls.lock().unwrap();
     let parts: Vec<_> = calls.split(|call| matches!(call, Call::Sync(_))).map(<[_]>::len).collect();
-    // The last part of the payload and the head; the name and two folders.
+    // The last two groups are the final payload part and header, then the rename and two directory
+    // syncs.
     assert_eq!(parts, [4, 4, 2, 3]);
 }
 
 #[test]
-fn a_segment_of_records_is_durable_before_it_has_its_name() {
+fn record_segment_is_synced_before_rename() {
     let (_folder, disk) = Watched::new();
     let index = Box::new(records::MemoryIndex::default());
     let store = RecordStore::open(Arc::new(disk.clone()), index).unwrap();
@@ -207,8 +209,8 @@ fn events_are_durable_before_a_snapshot() {
     assert_eq!(*above, Call::SyncFolder(String::new()));
 }
 
-/// The entries in the timeline, the latest first, after a power cut has taken one of the files that it may take. There are
-/// four files with three entries each. The first `expired` ones were deleted.
+/// Returns the timeline's entries, newest first, after a power cut has lost one unsynced file.
+/// There are four files of three entries each, of which the first `expired` were deleted.
 fn timeline_after_a_power_cut(snapshot: Option<u64>, expired: u64, lost: usize) -> Vec<u64> {
     let note = |store: &EventStore, range: RangeInclusive<u64>| {
         for index in range {
@@ -237,7 +239,7 @@ fn timeline_after_a_power_cut(snapshot: Option<u64>, expired: u64, lost: usize) 
     if let Some(last) = snapshot {
         store.restart(last);
     }
-    // The log repeats what follows the snapshot.
+    // The log replays everything after the snapshot.
     note(&store, snapshot.map_or(0, |last| last + 1)..=12);
     let mut timeline = Vec::new();
     store.visit_back(LogTime(0)..LogTime(u64::MAX), None, |entry| {
@@ -248,11 +250,11 @@ fn timeline_after_a_power_cut(snapshot: Option<u64>, expired: u64, lost: usize) 
 }
 
 #[test]
-fn a_power_cut_takes_no_event_out_of_the_timeline_and_brings_no_expired_one_back() {
+fn power_cut_neither_loses_nor_resurrects_events() {
     for snapshot in [None, Some(2)] {
         for expired in 0..=2 {
             let kept: Vec<_> = (3 * expired..=12).rev().collect();
-            // Up to three files are not synced. The last time, none is lost.
+            // Up to three files are unsynced. The last iteration loses none.
             for lost in 0..4 {
                 let timeline = timeline_after_a_power_cut(snapshot, expired, lost);
                 assert_eq!(timeline, kept, "{snapshot:?}, {expired} expired, without {lost}");
@@ -261,9 +263,9 @@ fn a_power_cut_takes_no_event_out_of_the_timeline_and_brings_no_expired_one_back
     }
 }
 
-/// Peers have them, too, so a power cut may cost a name.
+/// The directory is not synced: peers also have the screens, so losing a file is acceptable.
 #[test]
-fn screens_are_durable_before_their_file_has_its_name() {
+fn screens_are_synced_before_rename() {
     let (_folder, disk) = Watched::new();
     let store = screens::ScreenStore::open(Arc::new(disk.clone()));
     for at in [0, 60_000] {

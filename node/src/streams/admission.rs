@@ -1,7 +1,7 @@
-//! Rate limit (a token bucket) for opening streams, first come, first served.
+//! A first-come, first-served token bucket that rate-limits the opening of streams.
 //!
-//! After the loss of a city or a node, all its desktops reconnect at once. Log-ins go before
-//! arrivals, so a burst would delay work. Spread over some seconds, nobody notices.
+//! When a site or node is lost, all of its desktops reconnect at once. Logins take priority over
+//! arrivals, so such a burst would delay routing. Spread over a few seconds, it is unnoticeable.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -11,53 +11,51 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
-/// The time that a stream waits for admission. 10,000 log-ins take 10 s on one node, and everybody
-/// should be back after three times as long.
+/// Maximum wait for admission: three times the 10 s that 10,000 logins take on one node.
 const WAIT_MAX: Duration = Duration::from_secs(30);
 
 /// The rate limit for one kind of stream.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Rate {
-    /// Admissions in a second, after the first burst.
+    /// Admissions per second after the initial burst.
     pub(super) per_second: u32,
-    /// Simultaneous admissions, and the size of a burst after a quiet time.
+    /// Maximum concurrent admissions, and also the burst size.
     pub(super) at_once: usize,
-    /// Streams that may wait. Further ones are refused.
+    /// Maximum number of waiting streams. Further streams are rejected.
     pub(super) waiting_max: usize,
 }
 
-/// Log-ins: 10,000 agents in 10 s, a third of the available time. They use 1 % per node of the
-/// 100,000 commands a second that a cluster handles. As many may wait as there may be connections.
+/// The limit for agent logins: 10,000 in 10 s, a third of the maximum wait. Per node, that is 1 %
+/// of a cluster's 100,000 commands per second. The wait queue is as long as the connection limit.
 pub(super) const LOG_INS: Rate = Rate { per_second: 1_000, at_once: 64, waiting_max: 16_384 };
-/// Front ends: there are few, and each costs a scan of all contacts when it disconnects.
+/// The limit for ingresses. They are few, and each disconnect costs a scan of all contacts.
 pub(super) const ATTACHMENTS: Rate = Rate { per_second: 100, at_once: 16, waiting_max: 1_024 };
 
 pub(super) struct Admission<RT: AsyncRuntime> {
     rate: Rate,
-    /// No permits exist until [`open`](Self::open).
+    /// Has no permits until [`open`](Self::open) is called.
     places: Arc<Semaphore>,
     waiting: AtomicUsize,
-    /// The state of the token bucket (generic cell rate algorithm): the time at which the next
-    /// stream would be due at an even rate.
+    /// The token bucket state: the theoretical arrival time of the generic cell rate algorithm.
     due: Mutex<Option<RT::Instant>>,
 }
 
-/// Frees a place when it is dropped.
+/// An admission permit, released on drop.
 pub(super) type Admitted = OwnedSemaphorePermit;
 
 impl<RT: AsyncRuntime> Admission<RT> {
-    /// Starts closed.
+    /// Creates a limiter that admits nothing until opened.
     pub(super) fn new(rate: Rate) -> Self {
         let places = Arc::new(Semaphore::new(0));
         Self { rate, places, waiting: AtomicUsize::new(0), due: Mutex::new(None) }
     }
 
-    /// Starts to admit streams; called once.
+    /// Starts admitting streams. Must be called only once.
     pub(super) fn open(&self) {
         self.places.add_permits(self.rate.at_once);
     }
 
-    /// Refuses all further streams, and those that wait.
+    /// Rejects all waiting and future streams.
     pub(super) fn close(&self) {
         self.places.close();
     }
@@ -66,7 +64,8 @@ impl<RT: AsyncRuntime> Admission<RT> {
     ///
     /// # Errors
     ///
-    /// `UNAVAILABLE` if too many wait, if it takes too long, or if the node ends.
+    /// Returns `UNAVAILABLE` if the wait queue is full, the wait times out, or the node is shutting
+    /// down.
     pub(super) async fn enter(&self) -> Result<Admitted, Status> {
         let _waiting = Waiting::take(&self.waiting, self.rate.waiting_max)?;
         let place = RT::timeout(WAIT_MAX, self.places.clone().acquire_owned()).await;
@@ -79,8 +78,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
                 return Err(Status::unavailable(words));
             }
         };
-        // At most `at_once` streams wait here, which takes no more than a second at any sensible
-        // rate.
+        // At most `at_once` streams wait here, which takes under a second at any sensible rate.
         let delay = self.delay();
         if !delay.is_zero() {
             RT::sleep(delay).await;
@@ -88,7 +86,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
         Ok(place)
     }
 
-    /// The delay that keeps the rate.
+    /// Returns the delay needed to maintain the rate.
     fn delay(&self) -> Duration {
         let interval = Duration::from_secs(1) / self.rate.per_second;
         let ahead = interval * u32::try_from(self.rate.at_once).unwrap_or(u32::MAX);
@@ -100,7 +98,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
     }
 }
 
-/// A place among the waiting streams.
+/// A slot in the wait queue.
 struct Waiting<'a>(&'a AtomicUsize);
 
 impl<'a> Waiting<'a> {
@@ -141,7 +139,7 @@ mod tests {
         admission
     }
 
-    /// The admission times of `count` streams, in ms.
+    /// Returns the admission times of `count` streams, in ms.
     async fn entered(admission: &Arc<TestAdmission>, count: usize) -> Vec<(usize, u128)> {
         let started = tokio::time::Instant::now();
         let (to, mut entered) = tokio::sync::mpsc::unbounded_channel();
@@ -161,7 +159,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_rush_is_spread_and_keeps_its_order() {
+    async fn burst_is_spread_out_in_order() {
         let all = entered(&open(RATE), 44).await;
         assert!(all.iter().map(|(number, _)| *number).eq(0..44), "{all:?}");
         assert!(all[..4].iter().all(|(_, ms)| *ms == 0), "some go ahead: {all:?}");
@@ -170,14 +168,14 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn ten_thousand_are_in_within_a_third_of_thirty_seconds() {
+    async fn ten_thousand_logins_take_about_ten_seconds() {
         let all = entered(&open(LOG_INS), 10_000).await;
         let (_, last) = all[9_999];
         assert!((9_800..=11_000).contains(&last), "{last}");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn no_more_are_under_way_than_told() {
+    async fn concurrent_admissions_are_limited() {
         let admission = open(RATE);
         let mut places = Vec::new();
         for _ in 0..RATE.at_once {
@@ -190,7 +188,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn too_many_are_turned_away_with_what_to_do() {
+    async fn overflow_is_rejected_with_retry_advice() {
         let admission = Arc::new(TestAdmission::new(RATE));
         let waiting: Vec<_> = (0..RATE.waiting_max)
             .map(|_| {
@@ -202,7 +200,7 @@ mod tests {
         let refused = admission.enter().await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::Unavailable);
         assert!(refused.message().contains("try another"), "{refused}");
-        // Before the opening nobody is admitted, and nobody waits for ever.
+        // While closed, no stream is admitted and every wait times out.
         for waits in waiting {
             let late = waits.await.unwrap().unwrap_err();
             assert!(late.message().contains("in time"), "{late}");
@@ -212,7 +210,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_ends_lets_nobody_wait() {
+    async fn shutdown_rejects_waiting_streams() {
         let admission = Arc::new(TestAdmission::new(RATE));
         let waits = admission.clone();
         let waits = TokioRuntime::spawn(async move { waits.enter().await.map(drop) });

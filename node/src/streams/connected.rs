@@ -1,21 +1,20 @@
-//! Fan-out of events to the desktops and front ends that are connected to this node.
+//! Fans out events to the desktops and ingresses connected to this node.
 //!
 //! ```text
-//!   ring of events ──▶ one task ──┬─ whose agent or contact? ─▶ the state: what is true now
-//!                                 ├─▶ outboxes of desktops      (what changed of it)
-//!                                 └─▶ outboxes of front ends    (the event, as it happened)
+//!   event ring ──▶ one task ──┬─ which agent or contact? ─▶ current state
+//!                             ├─▶ desktop outboxes          (state changes)
+//!                             └─▶ ingress outboxes          (the event itself)
 //! ```
 //!
-//! One task follows the ring for all connections, and looks at each event once. This costs one
-//! lookup of the agent or contact in the state, and one of its connection. The state knows the
-//! owner of each contact, so nothing is stored here per contact. A desktop gets the present state
-//! (see `desktop_view`). A front end gets all events after the entry at which it attached.
+//! A single task follows the ring for all connections and inspects each event once, at the cost of
+//! one lookup in the state and one for the connection. The state knows each contact's owner, so
+//! nothing is stored here per contact. A desktop receives the current state (see `desktop_view`).
+//! An ingress receives every event after the entry at which it attached.
 //!
-//! Attaching reads the state and registers the connection in one step, under the lock that also
-//! covers the delivery of each entry. So no event is lost between the first message and the next
-//! ones.
+//! Attaching reads the state and registers the connection atomically, under the lock that also
+//! covers the delivery of each entry, so no event is lost between the first message and later ones.
 //!
-//! A connection that drops before the cluster knows is queued for `reaper`.
+//! A connection that drops without the cluster's knowledge is queued for `reaper`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -45,14 +44,14 @@ mod tests;
 
 pub(super) use guards::{SessionGuard, StreamGuard};
 
-/// Messages queued for a desktop: an agent has at most 80 contacts, so this is all of them three
-/// times over.
+/// Capacity of a desktop's outbox: three messages for each of an agent's at most 80 contacts.
 pub(super) const DESKTOP_WAITING_MAX: usize = 256;
-/// Messages queued for a front end: 0.4 s at 10,000 events a second.
+/// Capacity of an ingress's outbox: 0.4 s at 10,000 events per second.
 pub(super) const INGRESS_WAITING_MAX: usize = 4_096;
-/// Streams of one front end to one node. Two occur when its process is replaced; more are a leak.
+/// Maximum streams from one ingress to one node. Two are normal while its process is being
+/// replaced, and more indicate a leak.
 pub(super) const STREAMS_PER_INGRESS_MAX: usize = 16;
-/// Sessions that are listed again before the state is released for a moment. Each takes some 2 µs.
+/// Number of sessions resynchronised per acquisition of the state lock. Each takes about 2 µs.
 const LISTED_AT_ONCE: usize = 256;
 
 pub(super) struct Connected {
@@ -65,17 +64,16 @@ pub(super) struct Connected {
 #[derive(Default)]
 struct Routes {
     is_closed: bool,
-    /// Places in use, including ended connections whose last messages were not read yet.
+    /// Slots in use, including ended connections with unread messages.
     taken: usize,
     sessions: BTreeMap<AgentId, OpenSession>,
     joining: BTreeMap<AgentId, u32>,
-    /// Agents with a log-in whose outcome is unknown, and which may still be committed. They are
-    /// never more than the roster. An entry stays for the life of the node, as a log entry may be
-    /// committed at any later time.
+    /// Agents with an in-doubt login that may still commit. Bounded by the roster size. Entries are
+    /// kept until the node stops, because a log entry can commit at any later time.
     doubtful: BTreeSet<AgentId>,
-    /// Front ends with streams to this node, open or being opened.
+    /// Ingresses with open or opening streams to this node.
     ingresses: BTreeMap<PrincipalId, FrontEnd>,
-    /// The same for front ends, which are principals with roles.
+    /// Ingresses with an in-doubt attachment. Bounded by the number of principals with roles.
     doubtful_ingresses: BTreeSet<PrincipalId>,
     last_stream: u64,
 }
@@ -99,7 +97,7 @@ struct Stream {
     outbox: Arc<Outbox<IngressEvent>>,
 }
 
-/// The reasons to refuse a stream: the front end has too many, or the node ends.
+/// Why a stream was rejected: the ingress has too many, or the node is shutting down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NoPlace {
     TooMany,
@@ -107,7 +105,7 @@ pub(super) enum NoPlace {
 }
 
 impl Connected {
-    /// Starts without connections. [`follow`](Self::follow) continues from the watch.
+    /// Creates an empty registry, and the watch to pass to [`follow`](Self::follow).
     pub(super) fn new(
         node: NodeId,
         state: State,
@@ -118,11 +116,11 @@ impl Connected {
     }
 
     fn routes(&self) -> MutexGuard<'_, Routes> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.routes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Delivers events until the shutdown.
+    /// Delivers events until shutdown.
     pub(super) async fn follow<RT: AsyncRuntime>(
         self: Arc<Self>,
         mut watch: Watch,
@@ -138,7 +136,7 @@ impl Connected {
                 Select2::First(()) => return,
                 Select2::Second(Ok(entry)) => self.tell(&entry),
                 Select2::Second(Err(Ended::Compacted | Ended::Behind)) => watch = self.list_anew(),
-                // The node has ended or halted, and learns no further events.
+                // The node has stopped or halted, so no more events will arrive.
                 Select2::Second(Err(Ended::Closed)) => {
                     self.close();
                     return shutdown.wait().await;
@@ -156,7 +154,7 @@ impl Connected {
         }
         let view = self.state.view();
         let centre = view.centre();
-        // Agents whose desktops must be updated, with the reason if they are offline.
+        // Agents whose desktops need an update, with the reason if they went offline.
         let mut touched: BTreeMap<AgentId, Option<Why>> = BTreeMap::new();
         let mut forced_out: BTreeMap<&AgentId, &PrincipalId> = BTreeMap::new();
         for event in &entry.events {
@@ -202,7 +200,7 @@ impl Connected {
         }
     }
 
-    /// Starts again after a gap in the events: sessions get their full state, and front ends must
+    /// Resynchronises after a gap in the events: sessions get their full state, and ingresses must
     /// reattach.
     fn list_anew(&self) -> Watch {
         let mut routes = self.routes();
@@ -241,7 +239,7 @@ impl Connected {
         watch
     }
 
-    /// Ends all connections at the end of the node.
+    /// Ends all connections at node shutdown.
     pub(super) fn close(&self) {
         let mut routes = self.routes();
         routes.is_closed = true;
@@ -256,7 +254,7 @@ impl Connected {
         }
     }
 
-    /// Open sessions and streams, and ended ones whose last messages were not read yet.
+    /// Returns the number of open sessions and streams, including ended ones with unread messages.
     pub(super) fn taken(&self) -> usize {
         self.routes().taken
     }
@@ -266,7 +264,7 @@ impl Connected {
     }
 }
 
-/// The agent whose desktop an event changes. `live`: the contact, unless it is closed.
+/// Returns the agent whose desktop an event affects. `live` is the contact, unless it is closed.
 fn agent_of<'a>(
     centre: &'a Centre,
     live: Option<&'a Contact>,
@@ -281,7 +279,7 @@ fn agent_of<'a>(
         | ContactEvent::PassedOut { agent, .. }
         | ContactEvent::Transferred { agent, .. } => Some(agent),
         ContactEvent::Closed(record) => record.agent.as_ref(),
-        // If the contact has left the agent, a later event says where it went.
+        // If the contact has since left the agent, a later event reports that.
         ContactEvent::Held
         | ContactEvent::Retrieved
         | ContactEvent::Orphaned { .. }
@@ -297,8 +295,9 @@ fn agent_of<'a>(
     }
 }
 
-/// Other agents whose desktops an event changes: for a question, the agent who asks; for a
-/// customer, the consulted colleagues, who may hear them and see the notes.
+/// Returns the other agents whose desktops an event affects: for a consultation, the consulting
+/// agent; for a customer contact, the consulted agents, who may hear the customer and see the
+/// notes.
 fn colleagues_of<'a>(
     centre: &'a Centre,
     live: Option<&'a Contact>,
@@ -321,7 +320,8 @@ fn colleagues_of<'a>(
     with.map(|with| centre.tables().agent(with.agent).id()).collect()
 }
 
-/// The front end of a contact. None: the contact was closed so long ago that it is forgotten.
+/// Returns a contact's ingress, or `None` if the contact closed so long ago that it has left the
+/// state.
 fn ingress_of<'a>(
     centre: &'a Centre,
     contact: &ContactId,
@@ -347,7 +347,8 @@ impl Routes {
             && self.doubtful_ingresses.is_empty()
     }
 
-    /// Sends a session its changes, or its end. `by` is who has just logged the agent out by force.
+    /// Sends a session its state changes, or ends it. `by` is the principal who just forced the
+    /// logout, if any.
     fn look_at(
         &mut self,
         connected: &Connected,
@@ -371,7 +372,8 @@ impl Routes {
                 }
             }
             Err(why) => {
-                // Without a reason here, a later entry has it, which the state already includes.
+                // If there is no reason yet, it comes with a later entry that the state already
+                // reflects.
                 if let Some(why) = why.or(why_offline) {
                     self.end_session(agent, index, why, by.filter(|_| why == Why::Forced));
                 }
@@ -379,7 +381,7 @@ impl Routes {
         }
     }
 
-    /// Sends a session its full state, or its end.
+    /// Sends a session its full state, or ends it.
     fn open_anew(&mut self, view: &View<'_>, agent: &AgentId) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
@@ -400,16 +402,16 @@ impl Routes {
         }
     }
 
-    /// Notes a log-in that may still be committed without a stream. Only agents on the roster can
-    /// log in.
+    /// Records an in-doubt login that may still commit without a stream. Only agents on the roster
+    /// can log in.
     fn doubt_agent(&mut self, centre: &Centre, agent: &AgentId) {
         if centre.agent(agent).is_some() {
             self.doubtful.insert(agent.clone());
         }
     }
 
-    /// Checks whether a log-in with an unknown outcome has opened a session. Such a session has no
-    /// stream, and is reported as lost.
+    /// Checks whether an in-doubt login has opened a session. Such a session has no stream, so it
+    /// is reported as lost.
     fn check_doubt(&mut self, connected: &Connected, centre: &Centre, agent: &AgentId) {
         if !self.doubtful.contains(agent) || self.joining.contains_key(agent) {
             return;
@@ -423,7 +425,7 @@ impl Routes {
         }
     }
 
-    /// Handles a change of the nodes to which a front end is attached.
+    /// Handles a change in the set of nodes to which an ingress is attached.
     fn check_streams(
         &mut self,
         connected: &Connected,
@@ -433,8 +435,8 @@ impl Routes {
     ) {
         let is_attached = connected.is_attached(centre, ingress);
         match self.ingresses.get_mut(ingress) {
-            // The cluster counted this node as lost, or a late report about an earlier stream ended
-            // this one. Contacts that the front end has may be stranded.
+            // The cluster declared this node lost, or a late report about an earlier stream
+            // detached this one. The ingress's contacts may be stranded.
             Some(front_end) if !is_attached => {
                 let streams = std::mem::take(&mut front_end.streams);
                 let (over, rest) = streams.into_iter().partition(|stream| stream.after < index);
@@ -452,7 +454,8 @@ impl Routes {
         }
     }
 
-    /// Handles the end of a front end's stream. After the last one, the cluster is told.
+    /// Handles the end of an ingress stream, and reports the loss to the cluster if it was the
+    /// last.
     fn stream_is_gone(&mut self, reports: &PendingReports, ingress: &PrincipalId) {
         let front_end = self.ingresses.get(ingress);
         if front_end.is_some_and(|f| f.streams.is_empty() && f.attaching == 0) {
@@ -472,14 +475,14 @@ fn cut_off(waiting_max: usize) -> Status {
 }
 
 impl FrontEnd {
-    /// Sends an event to each stream. Returns whether this has cut off the last one.
+    /// Sends an event to every stream. Returns `true` if this disconnected the last stream.
     fn tell(&mut self, ingress: &PrincipalId, index: u64, event: &Event) -> bool {
         if self.streams.is_empty() {
             return false;
         }
         let stored = event_to_stored(event);
         let Some(stored::event::Event::Contact(mut happened)) = stored.event else { return false };
-        // What agents write is not for front ends.
+        // Agents' notes are not disclosed to ingresses.
         match &mut happened.event {
             Some(stored::contact_event::Event::NotesSet(_)) => return false,
             Some(stored::contact_event::Event::Closed(record)) => record.notes = None,

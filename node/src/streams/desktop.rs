@@ -1,4 +1,4 @@
-//! Sessions of agents. Each is one stream.
+//! Agent sessions, one per stream.
 
 use std::sync::Arc;
 
@@ -23,7 +23,8 @@ use super::outbox::Outbox;
 use super::{Shared, caller, first_message, not_opened};
 use crate::submit::{Answer, told};
 
-/// Open requests of one session. Further ones are not read.
+/// Maximum in-flight requests per session. Further requests are not read, which applies
+/// backpressure.
 const UNDER_WAY_MAX: usize = 64;
 
 pub struct DesktopService<RT: AsyncRuntime> {
@@ -55,8 +56,8 @@ enum Phase<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> Phase<RT> {
     async fn next(self) -> Option<(Result<DesktopEvent, Status>, Self)> {
         let mut session = match self {
-            // The opening's memory is freed before the session continues: many sessions are open,
-            // few are opening.
+            // Box the opening future so that its memory is freed afterwards: many sessions are
+            // open, but few are opening.
             Self::Opening(opening) => match Box::pin(opening.open()).await {
                 Ok(session) => Box::new(session),
                 Err(NotOpened::Refused(status)) => return Some((Err(status), Self::Over)),
@@ -72,7 +73,7 @@ impl<RT: AsyncRuntime> Phase<RT> {
 
 enum NotOpened {
     Refused(Status),
-    /// The session ended right after it was opened.
+    /// The session ended immediately after opening.
     Ended(DesktopEvent),
 }
 
@@ -98,7 +99,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
             AgentId::new(&agent).map_err(|why| Status::invalid_argument(why.to_string()))?;
         let admitted = self.shared.log_ins.enter().await?;
         let mut joining = self.shared.connected.joining(agent.clone());
-        // The state machine checks the caller: it must be the agent or a gateway.
+        // The state machine checks that the caller is the agent or a gateway.
         let log_in = AgentCommand::LogIn { agent: agent.clone(), node: self.shared.node };
         let log_in = Submission::new(self.caller.clone(), log_in.into());
         joining.sent();
@@ -138,9 +139,9 @@ struct Session<RT: AsyncRuntime> {
     caller: PrincipalId,
     agent: AgentId,
     place: SessionGuard,
-    /// The open request to log out.
+    /// The number of the pending logout request.
     leaving: Option<u64>,
-    /// The last message, which is sent after that request's answer.
+    /// The final message, sent after the logout's response.
     last: Option<DesktopEvent>,
     is_over: bool,
 }
@@ -171,7 +172,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                     return Some(Ok(answered(tag, answer, over)));
                 }
                 Happened::Told(message) => return Some(Ok(message)),
-                // During a log-out, the answer to it gives the reason for the end.
+                // During a logout, its response determines the reason for the end.
                 Happened::Last(last) => self.last = Some(last),
                 Happened::Failed(status) => return self.fail(status),
                 Happened::Gone => return None,
@@ -184,7 +185,7 @@ impl<RT: AsyncRuntime> Session<RT> {
         Some(Err(status))
     }
 
-    /// Submits a desktop's request. An immediate refusal is returned as the answer.
+    /// Submits a desktop's request. Returns the response if it is rejected immediately.
     fn take_in(&mut self, request: DesktopRequest) -> Result<Option<DesktopEvent>, Status> {
         let DesktopRequest { tag, request } = request;
         let (agent, epoch) = (self.agent.as_str().to_owned(), self.place.epoch().0);

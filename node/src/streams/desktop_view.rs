@@ -1,7 +1,7 @@
-//! The agent's state, as the desktop shows it.
+//! An agent's state as shown on the desktop.
 //!
-//! A desktop gets the state after the events instead of the events. So it does not matter how far
-//! the state is ahead of them, and an offer that was withdrawn in between is never shown.
+//! A desktop receives the resulting state rather than the events. It therefore does not matter how
+//! far the state is ahead of the events, and an offer withdrawn in the meantime is never shown.
 
 use acd::agent::{Agent, PassedOn, Presence};
 use acd::channel::Media;
@@ -20,8 +20,8 @@ use bytes::Bytes;
 use proto::api::v1::desktop_event as wire;
 use proto::api::v1::{DesktopEvent, desktop_event::Event, desktop_event::Why};
 
-/// The agent, if this session is current and connected, or the reason why the session has ended.
-/// None: the agent is offline, and only the event has the reason.
+/// Returns the agent if this session is current and connected, or else why the session ended. The
+/// reason is `None` if the agent is offline, in which case only the event has it.
 pub(super) fn present<'a>(
     centre: &'a Centre,
     id: &AgentId,
@@ -36,7 +36,7 @@ pub(super) fn present<'a>(
     }
 }
 
-/// The reason for the end of a session, if this event takes the agent offline.
+/// Returns why the session ends, if this event takes the agent offline.
 pub(super) fn why_offline(event: &AgentEvent) -> Option<Why> {
     match event {
         AgentEvent::LoggedOut => Some(Why::Forced),
@@ -45,7 +45,7 @@ pub(super) fn why_offline(event: &AgentEvent) -> Option<Why> {
     }
 }
 
-/// The agent whom somebody has logged out by force, and who it was. None: it was another act.
+/// Returns the agent and the acting principal if the audit entry is a successful forced logout.
 pub(super) fn forced_out(act: &AuditRecord) -> Option<(&AgentId, &PrincipalId)> {
     match &act.command {
         Command::Agent(AgentCommand::ForceLogOut { agent }) if act.refused.is_none() => {
@@ -55,7 +55,7 @@ pub(super) fn forced_out(act: &AuditRecord) -> Option<(&AgentId, &PrincipalId)> 
     }
 }
 
-/// The last state that was sent to an agent's desktop.
+/// The state last sent to an agent's desktop.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct DesktopView {
     standing: Standing,
@@ -85,7 +85,7 @@ struct Item {
     notes: Notes,
 }
 
-/// A consulted colleague.
+/// A consultation with another agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Consult {
     contact: ContactId,
@@ -94,7 +94,7 @@ struct Consult {
 }
 
 impl DesktopView {
-    /// The present state, with the message that contains all of it.
+    /// Captures the current state and returns it with the message that conveys all of it.
     pub(super) fn open(
         centre: &Centre,
         index: u64,
@@ -131,7 +131,7 @@ impl DesktopView {
         Self { standing, items }
     }
 
-    /// Sends what has changed since the last message.
+    /// Sends the changes since the last message.
     pub(super) fn tell_changes<E>(
         &mut self,
         centre: &Centre,
@@ -170,7 +170,7 @@ impl DesktopView {
     }
 }
 
-/// The end of a session. `by` is who has forced it.
+/// Builds the message that ends a session. `by` is the principal who forced the logout, if any.
 pub(super) fn ended(index: u64, why: Why, by: Option<&PrincipalId>) -> DesktopEvent {
     let by = by.map(|who| who.as_str().into());
     message(index, Event::Ended(wire::Ended { why: why as i32, by }))
@@ -193,7 +193,7 @@ impl Standing {
     }
 }
 
-/// The stage of a contact on a desktop. None: no agent has the contact.
+/// Returns a contact's desktop stage, or `None` if no agent has the contact.
 fn stage_of(contact: &Contact) -> Option<wire::Stage> {
     Some(match contact.stage {
         Stage::Offered { .. } => wire::Stage::Offered,
@@ -206,7 +206,7 @@ fn stage_of(contact: &Contact) -> Option<wire::Stage> {
 }
 
 impl Item {
-    /// None: no agent has the contact.
+    /// Returns `None` if no agent has the contact.
     fn of(centre: &Centre, contact: &Contact) -> Option<Self> {
         let consults = contact.consults().iter().filter_map(|id| Consult::of(centre, id));
         Some(Self {
@@ -222,7 +222,8 @@ impl Item {
         })
     }
 
-    /// A transferred contact stays on the desktop until its wrap-up ends.
+    /// Returns the item for a transferred contact, which stays on the desktop until its wrap-up
+    /// ends.
     fn of_passed_on(passed_on: &PassedOn) -> Self {
         Self {
             contact: passed_on.contact.clone(),
@@ -238,7 +239,8 @@ impl Item {
     }
 }
 
-/// The notes that an agent sees on a contact. Whoever is consulted sees those on the customer.
+/// Returns the notes that an agent sees on a contact. A consulted agent sees those on the
+/// customer's contact.
 fn notes_on(centre: &Centre, contact: &Contact) -> Notes {
     let on_customer = || Some(centre.contact(contact.consult_of()?)?.notes());
     contact.notes().written().or_else(on_customer).unwrap_or_default()
@@ -266,7 +268,7 @@ impl Consult {
     }
 }
 
-/// The wrap-up of a contact that may be closed, or with another agent.
+/// Builds the wrap-up item for a transferred contact, which may be closed or with another agent.
 fn wrap_up_to_wire(centre: &Centre, passed_on: &PassedOn) -> wire::Item {
     let live = centre.contact(&passed_on.contact);
     let closed = centre.closed_contact(&passed_on.contact);

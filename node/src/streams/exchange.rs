@@ -1,7 +1,8 @@
-//! The loop of an open stream: reads requests, and sends answers and events.
+//! The event loop of an open stream: reads requests, and sends responses and events.
 //!
-//! The task that sends the messages drives it (hyper's task of the stream). So an idle client has
-//! no task or timer of its own, and a client that does not read is not read from either.
+//! The loop is driven by hyper's task for the response stream. An idle client therefore needs no
+//! task or timer of its own, and a client that stops reading is no longer read from, which provides
+//! backpressure.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -23,19 +24,19 @@ use crate::submit::{Answer, Arrivals, PutAgain, ReplyTo, Submitted, Unanswered};
 pub(super) enum Happened<Q, M> {
     /// The client sent a request.
     Asked(Q),
-    /// A request was answered. `number` is its position in the order of submission.
+    /// A request has completed. `number` is its position in submission order.
     Answered {
         number: u64,
         tag: u64,
         answer: Answer,
-        /// Whether it put in a contact again that had ended.
+        /// Whether the request re-enqueued a contact that had already closed.
         over: bool,
     },
     Told(M),
-    /// Only answers follow this message.
+    /// The final message. Only responses follow it.
     Last(M),
     Failed(Status),
-    /// The client has closed its side, and all requests are answered.
+    /// The client has closed its side, and all requests have completed.
     Gone,
 }
 
@@ -52,7 +53,7 @@ pub(super) struct Exchange<RT: AsyncRuntime, Q, M> {
 }
 
 impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
-    /// After `under_way_max` open requests, no more are read.
+    /// Creates an exchange that stops reading at `under_way_max` in-flight requests.
     pub(super) fn new(
         requests: Streaming<Q>,
         outbox: Arc<Outbox<M>>,
@@ -72,11 +73,11 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
         }
     }
 
-    /// Submits a command, and returns its number.
+    /// Submits a command and returns its number.
     ///
     /// # Errors
     ///
-    /// The refusal of a command that is invalid, or belongs elsewhere.
+    /// Returns a rejection if the command is invalid or not allowed on this stream.
     pub(super) fn submit(
         &mut self,
         tag: u64,
@@ -91,7 +92,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
         if let Some(why) = terms.sent_by.not_streamed() {
             return Err(Answer::refused(0, &Rejection::WrongMethod { why }));
         }
-        // It takes a request, which these streams do not have.
+        // Administrative commands need a request id, which these streams do not carry.
         if terms.is_administration() {
             let (principal, needed) = (principal.as_str().to_owned(), terms.roles);
             return Err(Answer::refused(0, &Rejection::NotPermitted { principal, needed }));
@@ -103,7 +104,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
         Ok(number)
     }
 
-    /// Waits for the next event. Cancel-safe.
+    /// Waits for the next event. This method is cancel safe.
     pub(super) async fn next(&mut self) -> Happened<Q, M> {
         loop {
             if self.is_silent && self.under_way.is_empty() {
@@ -112,7 +113,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
             let may_read = !self.is_silent && self.under_way.len() < self.under_way_max;
             let next = {
                 let requests = &mut self.requests;
-                // Requests come first. As their number is limited, nothing starves.
+                // Poll requests first. They cannot starve the rest, as their number is limited.
                 let request = pin!(async {
                     match may_read {
                         true => requests.message().await,
@@ -126,7 +127,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
             match next {
                 Select3::First(Ok(Some(request))) => return Happened::Asked(request),
                 Select3::First(Ok(None)) => self.is_silent = true,
-                // The client has disconnected, or sent an invalid message.
+                // The client disconnected or sent an invalid message.
                 Select3::First(Err(status)) => return Happened::Failed(status),
                 Select3::Second(Next::Told(message)) => return Happened::Told(message),
                 Select3::Second(Next::Last(message)) => return Happened::Last(message),

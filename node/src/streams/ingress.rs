@@ -1,10 +1,10 @@
-//! Streams of front ends. While a front end has one on any node, its contacts' media counts as
+//! Ingress streams. While an ingress has a stream to any node, its contacts' media is considered
 //! available.
 //!
-//! A contact belongs to the principal that created it. A gateway may attach on behalf of a front
-//! end and control all its contacts. Contacts that the gateway creates would be its own: this
-//! stream would neither report them nor keep them from stranding. So `enqueue` is refused on such a
-//! stream, and a gateway with its own contacts attaches under its own name.
+//! A contact belongs to the principal that created it. A gateway may attach on behalf of an ingress
+//! and control all of its contacts. However, contacts that the gateway created would be its own, so
+//! that stream would neither report them nor keep them from being stranded. `enqueue` is therefore
+//! rejected on such a stream, and a gateway with its own contacts attaches under its own name.
 
 use std::sync::Arc;
 
@@ -30,7 +30,8 @@ use super::{Shared, caller, first_message, not_opened};
 use crate::replica::State;
 use crate::submit::{Answer, answer_to_wire, ask, loggable_age, told};
 
-/// Open commands of one stream. Further ones are not read.
+/// Maximum in-flight commands per stream. Further commands are not read, which applies
+/// backpressure.
 const UNDER_WAY_MAX: usize = 4_096;
 
 pub struct IngressService<RT: AsyncRuntime> {
@@ -99,7 +100,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
             )),
             NoPlace::Closed => Status::unavailable("this node is ending; try another"),
         })?;
-        // The state machine checks the caller: it must be the front end or a gateway.
+        // The state machine checks that the caller is the ingress or a gateway.
         let attach = ContactCommand::Attach { ingress: ingress.clone(), node: self.shared.node };
         let attach = Submission::new(self.caller.clone(), attach.into());
         attaching.sent();
@@ -120,7 +121,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let place = attaching.take_place(outbox.clone()).ok_or_else(|| {
             Status::unavailable("the cluster took this node for lost; attach to another")
         })?;
-        // The stream is registered by now, so it gets the resulting events.
+        // The stream is already registered, so it receives the resulting events.
         let verdicts = match held.is_empty() {
             true => Answer::Committed { index, reply: Reply::Verdicts(Vec::new()) },
             false => {
@@ -195,7 +196,7 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
         Some(Err(status))
     }
 
-    /// Submits a front end's request. An immediate refusal is returned as the answer.
+    /// Submits an ingress's request. Returns the response if it is rejected immediately.
     fn take_in(&mut self, request: IngressRequest) -> Result<Option<IngressEvent>, Status> {
         let IngressRequest { tag, request, age_ms } = request;
         let command = match request {
@@ -220,7 +221,7 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
         Ok(submitted.err().map(|refused| answered(tag, refused, false)))
     }
 
-    /// Refuses commands that front ends' streams do not accept.
+    /// Rejects commands that are not allowed on an ingress stream.
     fn check(&self, command: &stored::ContactCommand) -> Result<(), Answer> {
         let refused = |code: &str, message: String| Err(Answer::refused_here(code, message));
         match &command.command {

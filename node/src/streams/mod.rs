@@ -1,20 +1,24 @@
-//! The long-lived streams of a node: sessions of agents and streams of front ends.
+//! A node's long-lived streams: agent sessions and ingress streams.
 //!
 //! ```text
-//!  Desktop.Session ─┐                        ┌─▶ router, with the fence of the session
+//!  Desktop.Session ─┐                        ┌─▶ router, with the session's fencing token
 //!  Ingress.Attach  ─┴─ admission ─ exchange ─┤
-//!                                            └◀─ connected ◀─ ring of events, state
+//!                                            └◀─ connected ◀─ event ring, state
 //! ```
 //!
-//! - **A session lasts as long as its stream.** It waits for `admission`, logs the agent in, and
-//!   registers among the `connected`. Then it gets all changes of its agent's state. The task that
-//!   sends the messages drives the stream, so an idle session is a few hundred bytes of our memory.
-//!   When the stream breaks, the `reaper` reports the session until the cluster knows. When the
-//!   node itself fails, its leader notices, or the node reports itself as lost at the next start,
-//!   before it admits anybody.
-//! - A session from a log-in among the [`commands`](crate::submit) has no stream, and stays while
-//!   the node lives. The client that opened it must end it.
-//! - Each stream has a bounded queue. A client that lets it fill up is disconnected.
+//! **A session lasts as long as its stream.** It waits for `admission`, logs the agent in and
+//! registers with `connected`, after which it receives every change to its agent's state. The task
+//! that sends the messages drives the stream, so an idle session costs this module only a few
+//! hundred bytes.
+//!
+//! When a stream breaks, the `reaper` reports the session until the cluster acknowledges it. If the
+//! node itself fails, either the leader detects that, or the node reports itself as lost at its
+//! next startup, before admitting any stream.
+//!
+//! A session opened by a login on the [`commands`](crate::submit) stream has no stream of its own
+//! and lasts as long as the node runs. The client that opened it must end it.
+//!
+//! Each stream has a bounded outbox. A client that lets it fill up is disconnected.
 
 mod admission;
 mod connected;
@@ -52,21 +56,23 @@ use crate::submit::{Answer, Arrivals, COMMAND_DEADLINE, Submitted, ask};
 
 type Submit = Arc<dyn Fn(Submitted) + Send + Sync>;
 
-/// Bytes of a desktop's message. The largest, a transfer with its ids, has some 300.
+/// Maximum size of a desktop message in bytes. The largest, a transfer with its ids, takes
+/// about 300.
 const DESKTOP_MESSAGE_BYTES_MAX: usize = 16 << 10;
-/// Bytes of a front end's message. The largest is an attachment with 1,000 contacts of 140 bytes.
+/// Maximum size of an ingress message in bytes. The largest is an attach with 1,000 contacts of 140
+/// bytes each.
 const INGRESS_MESSAGE_BYTES_MAX: usize = 512 << 10;
-/// The time for a client to send its first message.
+/// Timeout for a client's first message.
 const FIRST_MESSAGE_WITHIN: Duration = Duration::from_secs(10);
-/// The pause before a command that opens a stream is repeated while there is no leader.
+/// Retry delay for a command that opens a stream while there is no leader.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
-/// The pause between a starting node's attempts to end its old sessions.
+/// Retry delay for ending the node's old sessions at startup.
 const CLEAN_UP_AGAIN_AFTER: Duration = Duration::from_millis(200);
-/// The time for clients to read their last messages at the end of the node.
+/// Grace period at shutdown for clients to read their final messages.
 const FAREWELL: Duration = Duration::from_secs(1);
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 
-/// The streams of a node. Clones share them.
+/// A node's streams. Clones share state.
 pub struct Streams<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -80,7 +86,7 @@ struct Shared<RT: AsyncRuntime> {
     connected: Arc<Connected>,
     log_ins: Admission<RT>,
     attachments: Admission<RT>,
-    /// Whether the node's old sessions have ended, so that streams are admitted.
+    /// Whether the node's old sessions have been ended, so that streams are admitted.
     begun: watch::Sender<bool>,
 }
 
@@ -90,11 +96,12 @@ impl<RT: AsyncRuntime> Clone for Streams<RT> {
     }
 }
 
-/// A task that must run as long as the node, with its name.
+/// A named task that must run for the node's lifetime.
 pub type VitalTask = (&'static str, BoxFuture<'static, ()>);
 
 impl<RT: AsyncRuntime> Streams<RT> {
-    /// Admits nobody until [`begin`](Self::begin) is done. The caller must spawn the tasks.
+    /// Creates the streams and their tasks, which the caller must spawn. No stream is admitted
+    /// until [`begin`](Self::begin) completes.
     pub fn new(
         node: NodeId,
         principal: PrincipalId,
@@ -141,10 +148,10 @@ impl<RT: AsyncRuntime> Streams<RT> {
             .max_decoding_message_size(INGRESS_MESSAGE_BYTES_MAX)
     }
 
-    /// Ends the sessions and streams that the cluster still has from before this node's start, and
-    /// then admits streams. Repeats until it succeeds.
+    /// Ends the sessions and streams that the cluster still has from this node's previous run, then
+    /// starts admitting streams. Retries until it succeeds.
     ///
-    /// A single command does this: the node reports itself as lost.
+    /// This takes a single command, with which the node reports itself as lost.
     pub async fn begin(&self, reads: &ReadIndex<RT>) {
         while !self.clean_up(reads).await {
             RT::sleep(CLEAN_UP_AGAIN_AFTER).await;
@@ -158,7 +165,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
         *self.shared.begun.borrow()
     }
 
-    /// Returns once streams are admitted.
+    /// Waits until streams are admitted.
     pub async fn begun(&self) {
         // The sender lives in `shared`, so waiting cannot fail.
         let _ = self.shared.begun.subscribe().wait_for(|begun| *begun).await;
@@ -177,7 +184,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
                 tracing::info!("sessions and streams of this node's last life were ended");
                 self.shared.applied(index).await.is_ok()
             }
-            // The cluster does not know this node, or no longer does, so there are no old sessions.
+            // The cluster does not know this node, so there are no old sessions.
             Answer::Refused { message, .. } => {
                 tracing::info!(why = message, "there is nothing to end of this node's last life");
                 true
@@ -186,8 +193,8 @@ impl<RT: AsyncRuntime> Streams<RT> {
         }
     }
 
-    /// Ends all streams at the end of the node, and tells the cluster. Takes a second or two at
-    /// most. Must be called while commands are still carried out.
+    /// Ends all streams at shutdown and notifies the cluster. Takes at most about two seconds. Must
+    /// be called while commands are still being processed.
     pub async fn close(&self) {
         self.shared.begun.send_replace(false);
         self.shared.log_ins.close();
@@ -195,7 +202,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
         let is_used = is_used(self.shared.state.view().centre(), self.shared.node);
         self.shared.connected.close();
         if is_used {
-            // Without an answer, the leader notices the loss by itself.
+            // If this times out, the leader detects the loss on its own.
             let _ = RT::timeout(FAREWELL, self.shared.report_as_lost()).await;
         }
         let told = async {
@@ -203,12 +210,12 @@ impl<RT: AsyncRuntime> Streams<RT> {
                 RT::sleep(LOOK_EVERY).await;
             }
         };
-        // A client that does not read finds the connection closed.
+        // A client that does not read in time just sees the connection close.
         let _ = RT::timeout(FAREWELL, told).await;
     }
 }
 
-/// Whether the state has sessions or streams on a node.
+/// Returns whether the state has any session or stream on `node`.
 fn is_used(centre: &Centre, node: NodeId) -> bool {
     let mut agents = centre.tables().agents();
     agents.any(|agent| agent.live_session().is_some_and(|session| session.node == node))
@@ -222,7 +229,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         ask::<RT>(|submitted| (self.submit)(submitted), &lost).await
     }
 
-    /// Waits until this replica has applied an entry.
+    /// Waits until this replica has applied entry `index`.
     async fn applied(&self, index: u64) -> Result<(), Status> {
         match RT::timeout(COMMAND_DEADLINE, self.state.wait_applied(index)).await {
             Ok(Ok(())) => Ok(()),
@@ -231,8 +238,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
         }
     }
 
-    /// Repeats a command that opens a stream until it is carried out or refused, for at most
-    /// [`COMMAND_DEADLINE`] and one more answer. `told` gets every answer.
+    /// Retries a stream-opening command until it is committed or rejected, for at most
+    /// [`COMMAND_DEADLINE`] plus one attempt. `told` is called with every response.
     async fn insist(
         &self,
         submission: &Submission,
@@ -256,7 +263,7 @@ pub(crate) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
     Ok(caller.ok_or_else(|| Status::unauthenticated("no certificate"))?.principal.clone())
 }
 
-/// The first message of a stream.
+/// Waits for the first message of a stream.
 pub(crate) async fn first_message<RT: AsyncRuntime, Q>(
     requests: &mut tonic::Streaming<Q>,
 ) -> Result<Q, Status>
@@ -272,7 +279,7 @@ where
     }
 }
 
-/// The status of a stream that could not be opened.
+/// Converts the response to a failed stream-opening command into a status.
 fn not_opened(answer: Answer) -> Status {
     match answer {
         Answer::Refused { code, message, .. } => {

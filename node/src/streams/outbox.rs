@@ -1,8 +1,8 @@
-//! Bounded queue of messages to one desktop or front end.
+//! A bounded queue of messages for one desktop or ingress.
 //!
-//! An empty queue needs no heap memory, so 10,000 idle sessions cost nothing. A client that lets
-//! too many messages wait is disconnected. The queue frees them at once, without waiting for the
-//! client to read.
+//! An empty queue holds no heap memory, so 10,000 idle sessions cost nothing. A client that lets
+//! the queue overflow is disconnected, and its messages are freed immediately rather than when it
+//! next reads.
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -16,29 +16,29 @@ use crate::submit::{Answer, TakeAnswers};
 #[derive(Debug)]
 pub(super) enum Next<M> {
     Told(M),
-    /// The answer to a command, with its number.
+    /// The response to a command, with the command's number.
     Answered(u64, Answer),
-    /// The last message.
+    /// The final message.
     Last(M),
     /// The stream has failed.
     Failed(Status),
 }
 
-/// The queue is full.
+/// An error returned when the queue is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct TooMany;
 
-/// The queue, with a single reader.
+/// A single-consumer message queue.
 #[derive(Debug)]
 pub(super) struct Outbox<M> {
     inner: Mutex<Inner<M>>,
-    /// Messages that may wait, not counting answers.
+    /// Maximum number of queued messages, excluding responses.
     told_max: usize,
 }
 
 #[derive(Debug)]
 struct Inner<M> {
-    /// Separate from answers, which are limited by the open commands.
+    /// Kept apart from responses, which are bounded by the number of in-flight commands.
     told: VecDeque<M>,
     answers: VecDeque<(u64, Answer)>,
     end: End<M>,
@@ -65,11 +65,11 @@ impl<M> Outbox<M> {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner<M>> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Changes the queue, and wakes the reader.
+    /// Modifies the queue and wakes the reader.
     fn change<T>(&self, change: impl FnOnce(&mut Inner<M>) -> T) -> T {
         let mut inner = self.inner();
         let result = change(&mut inner);
@@ -81,11 +81,11 @@ impl<M> Outbox<M> {
         result
     }
 
-    /// Queues a message. Ignored after the end.
+    /// Queues a message. Does nothing once the queue has ended.
     ///
     /// # Errors
     ///
-    /// The queue is full, and the message was dropped.
+    /// Fails and drops the message if the queue is full.
     pub(super) fn tell(&self, message: M) -> Result<(), TooMany> {
         self.change(|inner| match inner.end {
             End::NotYet if inner.told.len() >= self.told_max => Err(TooMany),
@@ -97,7 +97,7 @@ impl<M> Outbox<M> {
         })
     }
 
-    /// Replaces the queued messages by one that makes them obsolete. Answers stay.
+    /// Replaces all queued messages with one that supersedes them. Responses are kept.
     pub(super) fn tell_anew(&self, message: M) {
         self.change(|inner| {
             if let End::NotYet = inner.end {
@@ -107,7 +107,7 @@ impl<M> Outbox<M> {
         });
     }
 
-    /// Queues the last message. Only the first end counts.
+    /// Queues the final message, unless the queue has already ended.
     pub(super) fn end(&self, last: M) {
         self.change(|inner| {
             if let End::NotYet = inner.end {
@@ -116,18 +116,18 @@ impl<M> Outbox<M> {
         });
     }
 
-    /// Ends the queue with an error, and drops its messages.
+    /// Ends the queue with an error and drops its contents.
     pub(super) fn fail(&self, status: Status) {
         self.change(|inner| {
             if let End::NotYet = inner.end {
                 inner.end = End::Failed(Box::new(status));
-                // Frees the memory, too.
+                // Replace rather than clear, to free the memory.
                 (inner.told, inner.answers) = (VecDeque::new(), VecDeque::new());
             }
         });
     }
 
-    /// Waits for the next message. Answers come first, as clients wait for them.
+    /// Waits for the next message. Responses take priority, since clients are waiting for them.
     pub(super) async fn next(&self) -> Next<M> {
         poll_fn(|cx| {
             let mut inner = self.inner();
@@ -144,7 +144,7 @@ impl<M> Outbox<M> {
                 End::NotYet => inner.end = End::NotYet,
                 End::Last(message) => return Poll::Ready(Next::Last(*message)),
                 End::Failed(status) => return Poll::Ready(Next::Failed(*status)),
-                // Only answers follow.
+                // Only responses can follow.
                 End::Read => {}
             }
             match &mut inner.reader {
@@ -158,7 +158,8 @@ impl<M> Outbox<M> {
 }
 
 impl<M: Send> TakeAnswers for Outbox<M> {
-    /// Also works after the last message: a log-out is answered after the session has ended.
+    /// Accepts responses even after the final message, because a logout completes after its session
+    /// has ended.
     fn take(&self, number: u64, answer: Answer) {
         self.change(|inner| {
             if !matches!(inner.end, End::Failed(_)) {
@@ -186,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_come_in_order_and_answers_before_them() {
+    fn messages_are_ordered_with_responses_first() {
         let outbox = Outbox::new(10);
         assert_eq!(next(&outbox), None);
         outbox.tell(1).unwrap();
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn too_much_is_refused_and_thrown_away_by_a_failure() {
+    fn overflow_is_rejected_and_failure_drops_queue() {
         let outbox = Outbox::new(2);
         outbox.tell(1).unwrap();
         outbox.tell(2).unwrap();
@@ -214,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_told_anew_replaces_what_waits() {
+    fn resync_replaces_queued_messages() {
         let outbox = Outbox::new(2);
         outbox.tell(1).unwrap();
         outbox.tell(2).unwrap();
@@ -224,7 +225,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_reader_that_waits_is_woken() {
+    async fn waiting_reader_is_woken() {
         let outbox = std::sync::Arc::new(Outbox::new(2));
         let reader = outbox.clone();
         let reading =

@@ -1,16 +1,15 @@
-//! Reports lost sessions and streams of this node to the cluster.
+//! Reports this node's lost sessions and streams to the cluster.
 //!
-//! Without a report, the cluster would offer contacts to a session whose desktop is no longer
-//! connected. So each end that the cluster does not know of is reported, and the report is repeated
-//! until the cluster has answered: carried out, or refused because the session had ended anyway.
-//! While there is no leader, reports wait. If this node fails, the leader notices, or the node
-//! itself at its next start.
+//! Without a report, the cluster would keep offering contacts to a disconnected desktop. Every end
+//! that the cluster does not know about is therefore reported, and retried until it is committed,
+//! or rejected because the session had already ended. Reports wait while there is no leader. If
+//! this node fails, the leader detects that, or the node reports it at its next startup.
 //!
-//! Sessions do not expire in the state: each of 10,000 agents would need regular heartbeats in the
-//! log. The node notices a broken stream at once.
+//! Sessions have no lease in the state, which would need regular heartbeats in the log from each of
+//! 10,000 agents. The node detects a broken stream immediately.
 //!
-//! Each agent and each front end has at most one pending report, as a later session of an agent has
-//! ended the earlier one.
+//! Each agent and each ingress has at most one pending report, because an agent's newer session has
+//! ended the older one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -28,14 +27,14 @@ use super::connected::Connected;
 use crate::shutdown::Shutdown;
 use crate::submit::{Answer, COMMAND_DEADLINE, ReplyTo, Submitted};
 
-/// Reports that are sent at the same time. 10,000 sessions that break at once take 40 rounds of one
-/// commit each, and leave the inbox (32,768) to other commands.
+/// Maximum number of concurrent reports. 10,000 simultaneous disconnects take 40 rounds of one
+/// commit each, and leave the inbox (32,768) free for other commands.
 const REPORTED_AT_ONCE: usize = 256;
-/// The first pause after a failed round. It doubles each time.
+/// Initial retry delay after a failed round. It doubles on each failure.
 const AGAIN_AFTER: Duration = Duration::from_millis(50);
 const AGAIN_AFTER_MAX: Duration = Duration::from_secs(1);
 
-/// Sessions and streams whose loss the cluster does not know yet.
+/// Lost sessions and streams that have not been reported to the cluster yet.
 #[derive(Default)]
 pub(super) struct PendingReports {
     pending: Mutex<Pending>,
@@ -51,13 +50,13 @@ struct Pending {
 #[derive(Clone, Debug)]
 enum PendingReport {
     Session(AgentId, SessionEpoch),
-    /// A front end without a stream to this node.
+    /// An ingress with no remaining stream to this node.
     Stream(PrincipalId),
 }
 
 impl PendingReports {
     fn pending(&self) -> MutexGuard<'_, Pending> {
-        // Nothing in here panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -69,7 +68,7 @@ impl PendingReports {
         self.add(PendingReport::Stream(ingress));
     }
 
-    /// Cancels the report, as the front end is about to have a stream again.
+    /// Cancels the report for an ingress that is about to reattach.
     pub(super) fn stream_is_back(&self, ingress: &PrincipalId) {
         self.pending().streams.remove(ingress);
     }
@@ -105,7 +104,7 @@ impl PendingReports {
     }
 }
 
-/// Sends pending reports until the cluster has answered.
+/// Sends pending reports until the cluster acknowledges them.
 pub(super) struct Reaper {
     pub(super) reports: Arc<PendingReports>,
     pub(super) connected: Arc<Connected>,
@@ -148,7 +147,7 @@ impl Reaper {
         }
     }
 
-    /// Sends reports, and returns those without a known answer.
+    /// Sends reports, and returns those whose outcome is unknown.
     async fn send_all<RT: AsyncRuntime>(&self, reports: Vec<PendingReport>) -> Vec<PendingReport> {
         let (to, mut answers) = mpsc::unbounded_channel();
         let mut open: BTreeMap<u64, PendingReport> = BTreeMap::new();
@@ -159,7 +158,7 @@ impl Reaper {
                     send();
                     true
                 }
-                // A stream that opens meanwhile is reported after this.
+                // The lock ensures that a concurrently opened stream is reported after this detach.
                 PendingReport::Stream(ingress) => self.connected.if_without_streams(ingress, send),
             };
             if is_sent {
@@ -174,15 +173,15 @@ impl Reaper {
                 match answer {
                     Answer::Committed { .. } => drop(open.remove(&tag)),
                     Answer::Refused { code, message, .. } => {
-                        // The session had ended or was taken over, or the node is no longer a
-                        // member.
+                        // The session had already ended or been taken over, or the node is no
+                        // longer a member.
                         tracing::debug!(report = ?open.remove(&tag), code, message, "nothing to report");
                     }
                     Answer::Unavailable { .. } | Answer::Unknown { .. } => {}
                 }
             }
         };
-        // Late answers are ignored, as a repeat is harmless.
+        // Late responses are ignored, as reports are idempotent.
         if let Select2::Second(()) = RT::select2(answered, RT::sleep(COMMAND_DEADLINE)).await {
             tracing::debug!("no answer in time");
         }

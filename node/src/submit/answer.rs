@@ -1,4 +1,4 @@
-//! The outcome of a command, and its way back to the sender.
+//! Command outcomes and their return path to the sender.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -12,40 +12,41 @@ use tokio::sync::mpsc::UnboundedSender;
 use super::tally::{Origin, SubmitTally};
 use crate::raft::NodeId;
 
-/// The time after which the outcome of a command counts as unknown. It is longer than any failover
-/// that a profile promises.
+/// Time after which a command's outcome is reported as unknown. Longer than the failover time of
+/// any profile.
 pub const COMMAND_DEADLINE: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Answer {
-    /// Carried out, and on disk at a majority.
+    /// The command was executed and is durable on a quorum.
     Committed {
-        /// The index of its entry.
+        /// The log index of the command's entry.
         index: u64,
         reply: Reply,
     },
-    /// Refused; nothing changed.
+    /// The command was rejected and changed nothing.
     Refused {
-        /// The index of its entry. 0: the command did not reach the log.
+        /// The log index of the command's entry, or 0 if it never reached the log.
         index: u64,
-        /// A stable code, explained in docs/errors.md.
+        /// A stable code, documented in `docs/errors.md`.
         code: String,
         message: String,
-        /// What the message names. Empty: it was stored or told without these, or names nothing.
+        /// The values interpolated in the message. Empty if there are none, or if the rejection was
+        /// stored or sent without them.
         values: BTreeMap<String, String>,
     },
-    /// Not in the log: the client may try again.
+    /// The command is not in the log, so the client may safely retry.
     Unavailable { message: String, leader: Option<NodeId> },
-    /// The outcome is open: the command may have been carried out, or may still be. The client may
-    /// repeat it with the same ids.
+    /// The command may have been executed, or may yet be. The client may retry with the same ids.
     Unknown { message: String },
 }
 
 impl Answer {
-    /// `index`: that of the command's entry. 0: the command did not reach the log.
+    /// Builds the response for a rejection. `index` is that of the command's entry, or 0 if it
+    /// never reached the log.
     pub fn refused(index: u64, why: &Rejection) -> Self {
         if let Rejection::IslandOver { .. } = why {
-            // The cluster carries it out when it is sent again.
+            // Retryable: the cluster will execute the command when it is resent.
             return Self::unavailable(&why.to_string(), None);
         }
         let values = why.values().into_iter().map(|(name, value)| (name.to_owned(), value));
@@ -53,7 +54,7 @@ impl Answer {
         Self::Refused { index, code, message, values: values.collect() }
     }
 
-    /// A refusal before the log, in the words of this node.
+    /// Builds a rejection made locally, before the command reached the log.
     pub fn refused_here(code: &str, message: impl Into<String>) -> Self {
         let (code, message) = (code.to_owned(), message.into());
         Self::Refused { index: 0, code, message, values: BTreeMap::new() }
@@ -69,7 +70,7 @@ impl Answer {
 }
 
 pub trait TakeAnswers: Send + Sync {
-    /// Takes the answer to the command with this tag. Must not block.
+    /// Receives the response to the command with this tag. Must not block.
     fn take(&self, tag: u64, answer: Answer);
 }
 
@@ -78,12 +79,12 @@ enum To {
     Taker(Arc<dyn TakeAnswers>),
 }
 
-/// The return path for an answer. Each command gets one: if this is dropped, the answer is that the
-/// outcome is unknown.
+/// The return path for a command's response. Every command gets a response: dropping this reports
+/// the outcome as unknown.
 pub struct ReplyTo {
     tag: u64,
     to: Option<To>,
-    /// The tally, and the arrival time of the command.
+    /// The metrics to update, with the command's origin and arrival time.
     counted: Option<(Arc<SubmitTally>, Origin, Duration)>,
 }
 
@@ -94,18 +95,20 @@ impl fmt::Debug for ReplyTo {
 }
 
 impl ReplyTo {
-    /// Sends the answer to `to`, under `tag`. The receiver must limit its open commands, and so the
-    /// length of the channel.
+    /// Creates a return path that sends the response to `to` with `tag`. The receiver must limit
+    /// its in-flight commands, which bounds the channel.
     pub fn new(tag: u64, to: UnboundedSender<(u64, Answer)>) -> Self {
         Self { tag, to: Some(To::Channel(to)), counted: None }
     }
 
-    /// Sends the answer to `taker`, which must limit its open commands.
+    /// Creates a return path that passes the response to `taker`, which must limit its in-flight
+    /// commands.
     pub fn taken_by(taker: Arc<dyn TakeAnswers>, tag: u64) -> Self {
         Self { tag, to: Some(To::Taker(taker)), counted: None }
     }
 
-    /// Counts the answer under this origin. `came`: arrival time of the command, by the tally's clock.
+    /// Counts the response under `origin`. `came` is the command's arrival time on the clock of
+    /// `tally`.
     pub(super) fn count(&mut self, tally: &Arc<SubmitTally>, origin: Origin, came: Duration) {
         self.counted = Some((tally.clone(), origin, came));
     }
@@ -114,7 +117,8 @@ impl ReplyTo {
         self.send(answer, None);
     }
 
-    /// The same for one of several answers. `now`: the time by the tally's clock.
+    /// Like `answer`, with the current time on the metrics clock supplied, so that a batch reads
+    /// the clock once.
     pub(super) fn answer_at(mut self, now: Duration, answer: Answer) {
         self.send(answer, Some(now));
     }
@@ -137,7 +141,8 @@ impl ReplyTo {
 
 impl Drop for ReplyTo {
     fn drop(&mut self) {
-        // Nearly all have been answered, and need no text.
+        // Check first to avoid allocating the message, since nearly all commands have been
+        // answered.
         if self.to.is_some() {
             self.send(Answer::unknown("the node ended before it had an answer"), None);
         }

@@ -1,9 +1,12 @@
-//! What a node notices of contacts that clients put in.
+//! Node-side checks on the contacts that clients enqueue.
 //!
-//! - **Again, after their end.** The log gives whoever repeats a request the first answer, and nobody gets what the customer has
-//!   written since. So the answer says that the contact is over.
-//! - **For a number without its country code.** Unless the settings say how numbers are dialled, `044 123 45 67` is another
-//!   customer than `+380441234567`. The log names each program that writes so, once.
+//! **Re-enqueueing a closed contact.** A repeated request gets the original response, and whatever
+//! the customer has written since reaches no agent. The response therefore flags the contact as
+//! closed.
+//!
+//! **Numbers without a country code.** Unless a number plan is configured, `044 123 45 67` is a
+//! different customer from `+380441234567`. A warning is logged once for each client that sends
+//! such numbers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -24,10 +27,10 @@ use super::numbers::with_completed_numbers;
 use super::service::answer_to_wire;
 use crate::replica::State;
 
-/// The most programs that are remembered as named.
+/// Maximum number of clients remembered as already warned about.
 const NAMED_MAX: usize = 256;
 
-/// Looks at what clients put in. Clones share it.
+/// Inspects the contacts that clients enqueue. Clones share state.
 #[derive(Clone)]
 pub struct Arrivals {
     state: State,
@@ -39,13 +42,16 @@ impl Arrivals {
         Self { state, named: Arc::default() }
     }
 
-    /// Returns the submission to propose instead, if telephone numbers in it need this node's completion.
+    /// Returns a replacement submission if this node must complete its telephone numbers.
     pub fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         with_completed_numbers(&self.state, submission)
     }
 
-    /// The number of the contact that a command puts in, if it has ended as far as this node knows: a follower hears of the end
-    /// a moment later. This is asked before the command is submitted, as a new contact may end before its answer is here.
+    /// Returns the sequence number of the contact that a command enqueues, if this node knows that
+    /// it has already closed. A follower learns of this slightly late.
+    ///
+    /// Call this before submitting the command, because a new contact may close before its response
+    /// arrives.
     pub fn ended(&self, principal: &PrincipalId, command: &Command) -> Option<Seq> {
         let contact = match command {
             Command::Contact(ContactCommand::Enqueue(new)) => {
@@ -65,7 +71,8 @@ impl Arrivals {
         self.state.view().centre().closed_contact(contact).map(|closed| closed.seq)
     }
 
-    /// Whether a program writes such a number for the first time since the node has started.
+    /// Returns whether this is the first number without a country code from `principal` since
+    /// startup.
     fn is_first_without_country(&self, principal: &PrincipalId, attributes: &Attributes) -> bool {
         let mut numbers = attributes.items(|name| name == "from");
         let Some((_, number)) = numbers.next().filter(|(_, number)| lacks_country(number)) else {
@@ -87,12 +94,12 @@ impl Arrivals {
     }
 }
 
-/// Whether an answer to a command that put in a contact is the first one again, of the contact that had ended.
+/// Returns whether `answer` repeats the original response for the already closed contact `ended`.
 pub fn is_over(ended: Option<Seq>, answer: &Answer) -> bool {
     matches!(answer, Answer::Committed { reply: Reply::Enqueued { seq, .. }, .. } if ended == Some(*seq))
 }
 
-/// An answer, which says whether the contact is over.
+/// Encodes a response, flagging whether the contact has already closed.
 pub fn told(answer: Answer, over: bool) -> api::Answer {
     let mut told = answer_to_wire(answer);
     if let Some(Wire::Committed(committed)) = &mut told.answer {
@@ -101,7 +108,7 @@ pub fn told(answer: Answer, over: bool) -> api::Answer {
     told
 }
 
-/// The commands of a stream that put in contacts which had ended, by number.
+/// A stream's commands that re-enqueue closed contacts, keyed by command number.
 #[derive(Default)]
 pub struct PutAgain(BTreeMap<u64, Seq>);
 
@@ -110,7 +117,7 @@ impl PutAgain {
         self.0.extend(ended.map(|ended| (number, ended)));
     }
 
-    /// The same as [`is_over`], for the answer to a command, or for giving it up.
+    /// Applies [`is_over`] to a command's response or timeout, and forgets the command.
     pub fn is_over(&mut self, number: u64, answer: &Answer) -> bool {
         is_over(self.0.remove(&number), answer)
     }
@@ -127,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_program_that_writes_numbers_without_a_country_is_named_once() {
+    fn missing_country_code_is_logged_once_per_client() {
         let arrivals = Arrivals::new(State::alone(10));
         let [crm, desk] = ["crm", "desk"].map(|who| PrincipalId::new(who).unwrap());
         let is_named = |who: &PrincipalId, number: &str| {
@@ -139,7 +146,7 @@ mod tests {
         assert!(is_named(&desk, "380441234567"));
         assert!(!arrivals.is_first_without_country(&crm, &Attributes::default()));
 
-        // Where the centre completes numbers, nobody has to.
+        // No warning is needed if the centre completes numbers.
         let (now, admin) = (LogTime(1_795_420_800_000), PrincipalId::new("olena").unwrap());
         let init = ClusterCommand::Init {
             cluster: Label::new("test").unwrap(),

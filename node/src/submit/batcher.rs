@@ -1,4 +1,5 @@
-//! Group commit: waiting commands become log entries, as few as keep all parts of the cluster busy.
+//! Group commit: packs waiting commands into the fewest log entries that still keep the replication
+//! pipeline full.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -21,15 +22,16 @@ use crate::raft::{EntryBytes, LeaderId, NodeId, Types};
 use crate::replica::Raft;
 use crate::shutdown::Shutdown;
 
-/// Commands that are enough for an entry while others may be in flight. Applying them takes less
-/// than a millisecond. Meanwhile the next entries are on their way to the disks, and clients have
-/// the first answers. One entry for all would leave processors idle in turns.
+/// Target number of commands per entry while more entries can be in flight.
+///
+/// Such an entry applies in under a millisecond, while later entries are being written and clients
+/// already have the first responses. A single large entry would leave the CPUs idle in turn.
 const COMMANDS_ENOUGH: usize = 256;
 
 #[derive(Clone, Copy, Debug)]
 pub struct BatchLimits {
     pub commands_max: usize,
-    /// Bytes of the commands in one entry. A single command may be larger.
+    /// Maximum bytes of commands per entry. A single command may exceed this.
     pub bytes_max: usize,
 }
 
@@ -38,42 +40,44 @@ pub struct Batcher<RT: AsyncRuntime, T: BeginTerm> {
     pub raft: Raft<RT>,
     pub inbox: Arc<Inbox>,
     pub clock: LogClock<RT>,
-    /// Begins the terms of this node.
+    /// Starts this node's leadership terms.
     pub terms: T,
     pub limits: BatchLimits,
-    /// Limits the entries in flight.
+    /// Limits the number of entries in flight.
     pub places: Arc<Semaphore>,
-    /// Notified when this node may have begun to lead.
+    /// Notified when this node may have become leader.
     pub leadership: Arc<Notify>,
     pub tally: Arc<SubmitTally>,
     pub shutdown: Shutdown,
 }
 
-/// Begins a term: the leader's own entries come before the first commands. `leader` implements this
-/// trait. That module uses this one, so the batcher knows it only by the trait.
+/// Starts a term by writing the leader's own entries ahead of any commands.
+///
+/// Implemented by `leader`, which depends on this module, so the batcher knows it only through this
+/// trait.
 pub trait BeginTerm: Send + 'static {
-    /// Begins this leader's term, unless it has begun.
+    /// Starts the term of `leader`, unless it has already started.
     fn begin(&mut self, leader: LeaderId) -> impl Future<Output = Term> + Send;
 
-    /// Must be called when this node does not lead, so that its next term begins properly.
+    /// Must be called when this node is not the leader, so that its next term starts correctly.
     fn leads_no_longer(&mut self);
 }
 
-/// Whether a term is begun.
+/// The result of starting a term.
 pub enum Term {
-    /// It has begun already: commands may be written.
+    /// The term has already started, so commands may be written.
     Begun,
-    /// It begins once these commands are written.
+    /// The term starts once these commands are written.
     Begins {
-        /// The stamp of the first entry, and of these commands. With a later stamp, deadlines would
-        /// expire before them.
+        /// The timestamp of the term's first entry, to be used for these commands too. With a later
+        /// one, deadlines would expire before they are applied.
         stamp: LogTime,
-        /// The first commands, possibly none. Nobody waits for their answers.
+        /// The initial commands, possibly none. Their responses are discarded.
         first: Vec<Bytes>,
     },
-    /// It cannot begin now. The caller may ask again at once, as `begin` has waited.
+    /// The term cannot start yet. The caller may retry immediately, as `begin` has already waited.
     NotNow,
-    /// Raft has stopped, or this node ends.
+    /// Raft has stopped or the node is shutting down.
     Stopped,
 }
 
@@ -87,7 +91,7 @@ struct InFlight<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
-    /// Runs until Raft has stopped, and returns at the shutdown.
+    /// Processes commands until Raft stops. Returns only at shutdown.
     pub async fn run(mut self) {
         let (sent, in_flight) = unbounded_channel();
         drop(RT::spawn(complete(in_flight, self.tally.clone())));
@@ -118,7 +122,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
                             break;
                         }
                     }
-                    // The loop checks again whether commands wait and this node still leads.
+                    // Loop again to recheck leadership and the inbox.
                     self.leadership.notify_one();
                     continue;
                 }
@@ -144,11 +148,11 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
         }
         self.inbox.close();
         turn_away(self.inbox.drain(), None);
-        // Does not return before the shutdown, as Raft itself reports why it has stopped.
+        // Wait for shutdown, so that Raft's own error is reported as the cause.
         self.shutdown.wait().await;
     }
 
-    /// Waits for a free place in flight. None: this node stops.
+    /// Waits for a free in-flight slot. Returns `None` at shutdown.
     async fn place(&self) -> Option<OwnedSemaphorePermit> {
         let shutdown = pin!(self.shutdown.wait());
         let place = pin!(self.places.clone().acquire_owned());
@@ -158,7 +162,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
         }
     }
 
-    /// False: Raft has stopped.
+    /// Proposes one entry. Returns `false` if Raft has stopped.
     async fn propose(
         &self,
         leader: LeaderId,
@@ -171,7 +175,8 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
         self.tally.batches.count(commands.len() as u64);
         let entry = EntryBytes(encode_entry(stamp, commands).into());
         let (responder, outcome) = OneshotResponder::new_pair();
-        // Restricted to this term, so that an entry from a later one is never reported here.
+        // Restrict the write to this term, so that an entry from a later term is never reported
+        // here.
         let written = self.raft.write(entry).with_leader(leader).responder(responder).await;
         // The receiver lives as long as the batcher.
         let _ = sent.send(InFlight { outcome, replies, _place: place });
@@ -179,7 +184,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
     }
 }
 
-/// The most commands of the next entry, when `places` entries can still be in flight.
+/// Returns the command limit for the next entry, given `places` free in-flight slots.
 fn share(waiting: usize, places: usize, most: usize) -> usize {
     waiting.div_ceil(places).max(COMMANDS_ENOUGH).min(most)
 }
@@ -190,7 +195,7 @@ fn turn_away(waiting: Vec<Submitted>, leader: Option<NodeId>) {
     }
 }
 
-/// Sends answers in log order.
+/// Sends responses in log order.
 async fn complete<RT: AsyncRuntime>(
     mut in_flight: UnboundedReceiver<InFlight<RT>>,
     tally: Arc<SubmitTally>,
@@ -199,7 +204,7 @@ async fn complete<RT: AsyncRuntime>(
         match outcome.await {
             Ok(Ok(written)) => {
                 let (index, now) = (written.log_id.index, tally.now());
-                // A reply without an outcome reports it as unknown when dropped.
+                // Any reply without a result is dropped, which reports it as unknown.
                 for (reply_to, outcome) in replies.into_iter().zip(written.data.0) {
                     let answer = match outcome {
                         Ok(reply) => Answer::Committed { index, reply },
@@ -234,7 +239,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_are_large_only_if_more_commands_wait_than_small_ones_hold() {
+    fn entries_grow_only_when_backlog_exceeds_pipeline() {
         assert_eq!(share(1_024, 32, 1_024), COMMANDS_ENOUGH);
         assert_eq!(share(16_384, 32, 1_024), 512);
         assert_eq!(share(16_384, 1, 1_024), 1_024);

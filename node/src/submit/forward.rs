@@ -1,4 +1,4 @@
-//! Forwards commands to the leader, over one stream.
+//! Forwards commands to the leader over a single stream.
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -19,18 +19,18 @@ use crate::raft::NodeId;
 use crate::rpc::RpcError;
 use crate::shutdown::Shutdown;
 
-/// Commands that wait to be forwarded.
+/// Maximum number of commands waiting to be forwarded.
 const QUEUE_MAX: usize = 8_192;
 pub(super) const COMMANDS_PER_MESSAGE_MAX: usize = 1_024;
 
-/// Forwards commands to the leader. Clones share it.
+/// A handle for forwarding commands to the leader. Clones share state.
 #[derive(Clone)]
 pub struct Forwarder {
     queue: mpsc::Sender<(NodeId, Submitted)>,
 }
 
 impl Forwarder {
-    /// Forwards commands until the shutdown.
+    /// Spawns the forwarding task, which runs until shutdown.
     pub fn start<RT: AsyncRuntime>(
         peers: Peers<RT>,
         directory: Directory,
@@ -124,7 +124,7 @@ impl Link {
             };
             let words = format!("the way to the leader broke: {}", why.message());
             for reply_to in replies.into_values() {
-                // Without a connection, nothing was sent.
+                // If the connection was never established, nothing was sent.
                 reply_to.answer(match RpcError::of(&why) {
                     Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
                     _ => Answer::unknown(&words),
@@ -159,7 +159,7 @@ impl Link {
     }
 }
 
-/// Combines waiting commands into messages.
+/// Batches waiting commands into messages.
 fn messages(queue: mpsc::Receiver<Command>) -> impl futures::Stream<Item = SubmitRequest> {
     stream::unfold(queue, |mut queue| async move {
         let mut commands = Vec::new();
@@ -174,7 +174,7 @@ fn give_answers(waiting: &Mutex<WaitingForAnswers>, outcomes: Vec<Outcome>) {
     let mut waiting = waiting.lock().unwrap_or_else(PoisonError::into_inner);
     for outcome in outcomes {
         let (tag, answer) = outcome_from_wire(outcome);
-        // An unknown tag was answered before.
+        // An unknown tag has already been answered.
         if let Some(reply_to) = waiting.replies.remove(&tag) {
             reply_to.answer(answer);
         }

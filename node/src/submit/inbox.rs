@@ -1,4 +1,4 @@
-//! Bounded queue of commands for the batcher. Under load it sheds arrivals first.
+//! A bounded queue of commands for the batcher. Under load, it sheds arrivals first.
 
 use std::collections::VecDeque;
 use std::pin::pin;
@@ -12,14 +12,14 @@ use tokio::sync::Notify;
 use super::answer::{Answer, COMMAND_DEADLINE, ReplyTo};
 use crate::stopwatch::Stopwatch;
 
-/// Priority under load: arrivals are refused first. Accepted commands keep their order, as a
-/// hang-up must not overtake its arrival.
+/// A command's load-shedding class. Arrivals are rejected first. Accepted commands keep their
+/// order, because a hang-up must not overtake its arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Class {
-    /// Finishes or controls work: accept, complete, presence, administration, and the leader's own
+    /// Finishes or controls work: accept, complete, presence, administration and the leader's own
     /// commands.
     Work,
-    /// Brings new work: an enqueue, or an agent's call.
+    /// Adds new work: an enqueue or an agent's outbound call.
     Arrival,
 }
 
@@ -28,13 +28,13 @@ pub enum Class {
 pub struct Submitted {
     pub submission: Bytes,
     pub class: Class,
-    /// Whether it must be the first of its entry.
+    /// Whether the command must be the first in its entry.
     pub leads: bool,
     pub reply_to: ReplyTo,
 }
 
 impl Submitted {
-    /// `submission`: the encoded form of the command.
+    /// Wraps `submission`, the encoded form of `command`.
     pub fn new(submission: Bytes, command: &Command, reply_to: ReplyTo) -> Self {
         let Terms { is_arrival, moves_time: leads, .. } = command.terms();
         let class = if is_arrival { Class::Arrival } else { Class::Work };
@@ -44,9 +44,9 @@ impl Submitted {
 
 #[derive(Clone, Copy, Debug)]
 pub struct InboxLimits {
-    /// The number of commands. Arrivals are refused at half of it.
+    /// Maximum number of commands. Arrivals are rejected at half of this.
     pub commands_max: usize,
-    /// The bytes of commands, likewise.
+    /// Maximum bytes of commands. Arrivals are rejected at half of this.
     pub bytes_max: usize,
 }
 
@@ -55,7 +55,7 @@ struct Queue {
     /// Commands with their arrival times.
     waiting: VecDeque<(Submitted, Duration)>,
     bytes: usize,
-    /// Set when the node ends, as nothing takes commands out any more.
+    /// Set at shutdown, when the queue no longer has a consumer.
     closed: bool,
 }
 
@@ -79,20 +79,20 @@ impl Inbox {
     }
 
     fn queue(&self) -> MutexGuard<'_, Queue> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The clock by which commands come.
+    /// Returns the clock used for arrival times.
     pub(super) fn clock(&self) -> &Stopwatch {
         &self.now
     }
 
-    /// Queues a command that came at this time of the [clock](Self::clock).
+    /// Queues a command that arrived at time `came` on the [clock](Self::clock).
     ///
     /// # Errors
     ///
-    /// Returns the command, with the reason.
+    /// Returns the command and the reason if the inbox is full or closed.
     pub(super) fn put(
         &self,
         submitted: Submitted,
@@ -118,9 +118,10 @@ impl Inbox {
         Ok(())
     }
 
-    /// Takes the commands for one entry, up to these limits but at least one. A command that waited
-    /// for longer than [`COMMAND_DEADLINE`] is rejected instead: its sender was already told that
-    /// the outcome is unknown.
+    /// Takes the commands for one entry, within the limits but at least one.
+    ///
+    /// A command that has waited longer than [`COMMAND_DEADLINE`] is rejected instead, since its
+    /// outcome has already been reported as unknown.
     pub(super) fn take(&self, commands_max: usize, bytes_max: usize) -> Vec<Submitted> {
         let now = (self.now)();
         let mut late = Vec::new();
@@ -152,7 +153,7 @@ impl Inbox {
         taken
     }
 
-    /// Returns once a command waits.
+    /// Waits until the inbox is not empty.
     pub(super) async fn filled(&self) {
         loop {
             let mut filled = pin!(self.filled.notified());
@@ -168,13 +169,13 @@ impl Inbox {
         self.queue().waiting.is_empty()
     }
 
-    /// The number of waiting commands, and their bytes.
+    /// Returns the number of waiting commands and their total size in bytes.
     pub fn load(&self) -> (usize, usize) {
         let queue = self.queue();
         (queue.waiting.len(), queue.bytes)
     }
 
-    /// Refuses all further commands.
+    /// Rejects all further commands.
     pub fn close(&self) {
         self.queue().closed = true;
     }
@@ -223,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn what_waited_too_long_is_not_written_any_more() {
+    fn expired_commands_are_not_proposed() {
         let now = Arc::new(AtomicU64::new(0));
         let clock = now.clone();
         let limits = InboxLimits { commands_max: 10, bytes_max: 100 };
@@ -237,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn an_inbox_that_is_closed_takes_nothing() {
+    fn closed_inbox_rejects_commands() {
         let inbox = inbox(10);
         inbox.close();
         let refused = inbox.put(submitted(Class::Work, "late"), Duration::ZERO).unwrap_err();
@@ -245,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn arrivals_are_refused_before_work_is() {
+    fn arrivals_are_shed_before_work() {
         let inbox = inbox(4);
         assert!(put(&inbox, Class::Arrival, "1") && put(&inbox, Class::Arrival, "2"));
         assert!(!put(&inbox, Class::Arrival, "3"));
@@ -269,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn what_moves_time_begins_an_entry() {
+    fn time_changing_command_starts_new_entry() {
         let inbox = inbox(10);
         assert!(put(&inbox, Class::Work, "before"));
         let leads = Submitted { leads: true, ..submitted(Class::Work, "time") };
@@ -280,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reply_that_is_dropped_is_unknown() {
+    fn dropped_reply_reports_unknown() {
         let (to, mut answers) = mpsc::unbounded_channel();
         drop(ReplyTo::new(7, to));
         assert!(matches!(answers.try_recv(), Ok((7, crate::submit::Answer::Unknown { .. }))));

@@ -1,14 +1,14 @@
-//! The path of a command into the log, and of its answer back.
+//! The path of a command into the log, and of its response back to the client.
 //!
 //! ```text
-//!                                     ┌────────── not the leader: once ─────────┐
+//!                                     ┌──────── follower: forward once ─────────┐
 //!   stream or call ──▶ CommandRouter ─┤                                         ▼
-//!                                     └─ the leader ─▶ Inbox ─▶ Batcher ─▶ log  the leader's stream
+//!                                     └─── leader ───▶ Inbox ─▶ Batcher ─▶ log  the leader's stream
 //! ```
 //!
-//! All commands that wait when the batcher is free become log entries; no command is delayed to
-//! fill a batch. The number of entries in flight is limited. Behind them the inbox fills up in
-//! order, and refuses arrivals long before it refuses commands that finish work.
+//! Whenever the batcher is free, all waiting commands become log entries. No command is delayed to
+//! fill a batch. The number of entries in flight is limited. Beyond that, commands queue in order
+//! in the inbox, which rejects arrivals long before it rejects commands that finish work.
 
 mod answer;
 mod arrivals;

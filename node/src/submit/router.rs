@@ -1,4 +1,5 @@
-//! Routes commands: into the inbox if this node leads, otherwise to the leader, once.
+//! Routes commands to the inbox if this node is the leader, and otherwise forwards them to the
+//! leader, at most once.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,10 +25,10 @@ use crate::raft::NodeId;
 use crate::replica::{Raft, State};
 use crate::rpc::Caller;
 
-/// The time for this node to apply an entry whose answer it has from the leader.
+/// How long to wait for this node to apply an entry that the leader has already acknowledged.
 const APPLIED_WITHIN: Duration = Duration::from_secs(1);
 
-/// Accepts commands, for this node or the leader. Clones share it.
+/// Accepts commands and routes them to the leader. Clones share state.
 pub struct CommandRouter<RT: AsyncRuntime> {
     raft: Raft<RT>,
     state: State,
@@ -52,11 +53,11 @@ impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
     }
 }
 
-/// Where commands go that come together, and when they came.
+/// The destination and arrival time shared by a batch of commands.
 pub(super) struct Route {
-    /// Whether this node leads; otherwise who does, if that is known.
+    /// `Ok` if this node is the leader. Otherwise the current leader, if known.
     leads: Result<(), Option<NodeId>>,
-    /// By the clock of inbox and tally.
+    /// The arrival time, on the clock shared by the inbox and the metrics.
     came: Duration,
 }
 
@@ -68,30 +69,29 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         forwarder: Forwarder,
         neighbours: Neighbours,
     ) -> Self {
-        // By the same clock, so that one look at it is enough for both.
+        // Share the inbox's clock, so that one reading serves both.
         let tally = Arc::new(SubmitTally::new(inbox.clock().clone()));
         let arrivals = Arrivals::new(state.clone());
         Self { raft, state, inbox, forwarder, neighbours, arrivals, tally }
     }
 
-    /// Outcomes of the commands that came in here.
+    /// Returns the metrics for commands received by this node.
     pub fn tally(&self) -> &Arc<SubmitTally> {
         &self.tally
     }
 
-    /// The way of the next commands.
+    /// Returns the route for commands arriving now.
     pub(super) fn route(&self) -> Route {
         let leads = self.raft.as_leader().map(drop).map_err(|elsewhere| elsewhere.leader_id);
         Route { leads, came: self.tally.now() }
     }
 
-    /// Submits a client's command. If this node does not lead, it forwards the command to the
-    /// leader, once.
+    /// Submits a client's command. A follower forwards it to the leader, at most once.
     pub fn submit(&self, submitted: Submitted) {
         self.submit_by(&self.route(), submitted);
     }
 
-    /// The same for one of several commands.
+    /// Like `submit`, with a route computed once for a batch.
     pub(super) fn submit_by(&self, route: &Route, mut submitted: Submitted) {
         submitted.reply_to.count(&self.tally, Origin::Client, route.came);
         match route.leads {
@@ -103,13 +103,13 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         }
     }
 
-    /// Submits a command that another node has forwarded.
+    /// Submits a command forwarded by another node.
     pub(super) fn submit_forwarded(&self, route: &Route, submitted: Submitted) {
         self.submit_here(route, submitted, Origin::Peer);
     }
 
-    /// Whether this node's state has no role for a principal. The node may not have caught up, for
-    /// example after it joined, and other nodes may know the principal.
+    /// Returns whether the local state has no role for `principal`. Other nodes may still know it
+    /// if this node is lagging, for example just after joining.
     pub(super) fn is_stranger(&self, principal: &PrincipalId) -> bool {
         self.state.view().centre().roles_of(principal).is_empty()
     }
@@ -128,22 +128,23 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         }
     }
 
-    /// How a caller has come in, for the audit trail.
+    /// Returns the caller's authentication method and origin, for the audit log.
     pub(super) fn way_in(&self, caller: &Caller) -> Option<Label> {
         way_in(self.state.view().centre(), caller)
     }
 
-    /// Whether a principal is a gateway, which tells its agents' sessions apart itself.
+    /// Returns whether `principal` is a gateway, which fences its agents' sessions itself.
     pub fn is_gateway(&self, principal: &PrincipalId) -> bool {
         self.state.view().centre().roles_of(principal).contains(Role::Gateway)
     }
 
-    /// Returns the age of a late event as it may go into the log.
+    /// Returns the age of a delayed event in the form that may be written to the log.
     pub fn loggable_age(&self, age_ms: u64) -> Option<u64> {
         super::loggable_age(&self.state, age_ms)
     }
 
-    /// The number of the contact that a client puts in, if it [has ended](Arrivals::ended).
+    /// Returns the sequence number of the contact being enqueued, if it [has already
+    /// closed](Arrivals::ended).
     pub fn ended(&self, submission: &Submission) -> Option<Seq> {
         self.arrivals.ended(&submission.principal, &submission.command)
     }
@@ -153,14 +154,15 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.arrivals.complete_numbers(submission)
     }
 
-    /// The age of a contact at the entry with this index, which a follower applies in a moment.
+    /// Returns the age of a contact as of entry `index`, waiting briefly for a follower to apply
+    /// it.
     pub async fn age_at(&self, index: u64, arrived: LogTime) -> Millis {
-        // If that takes longer, the contact only seems younger.
+        // On timeout, the age is merely underestimated.
         let _ = RT::timeout(APPLIED_WITHIN, self.state.wait_applied(index)).await;
         self.state.view().centre().now().since(arrived)
     }
 
-    /// Answers a client's command without accepting it.
+    /// Responds to a client's command without submitting it.
     pub(super) fn turn_away(&self, mut reply_to: ReplyTo, answer: Answer) {
         reply_to.count(&self.tally, Origin::Client, self.tally.now());
         reply_to.answer(answer);
@@ -186,7 +188,7 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.state.halted().is_some()
     }
 
-    /// Submits a command and waits for its answer, for at most [`COMMAND_DEADLINE`].
+    /// Submits a command and waits up to [`COMMAND_DEADLINE`] for its response.
     pub async fn call(&self, submission: &Submission) -> Answer {
         if let Some(refused) = self.unreadable_to_leader(submission) {
             return refused;
@@ -195,8 +197,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.wait(completed.as_ref().unwrap_or(submission), Self::submit).await
     }
 
-    /// Refuses a command that needs later rules than the leader's software supports, as the leader
-    /// could only answer that it cannot decode it. The cluster cannot have these rules yet.
+    /// Rejects a command that needs a higher feature level than the leader supports, since the
+    /// leader could only report a decoding error. The cluster cannot be at that level yet.
     fn unreadable_to_leader(&self, submission: &Submission) -> Option<Answer> {
         let needs = submission.command.since();
         let now = self.state.view().centre().version();
@@ -205,8 +207,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         program.map(|_| Answer::refused(0, &Rejection::NeedsUpgrade { now, needs }))
     }
 
-    /// Like [`call`](Self::call), for commands that only this node may write as the leader. They
-    /// are never forwarded.
+    /// Like [`call`](Self::call), but never forwards. For commands that this node may write only as
+    /// the leader.
     pub async fn call_here(&self, submission: &Submission) -> Answer {
         self.wait(submission, Self::submit_own).await
     }
@@ -216,7 +218,7 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     }
 }
 
-/// Passes a command to `submit`, and waits for its answer for at most [`COMMAND_DEADLINE`].
+/// Passes a command to `submit` and waits up to [`COMMAND_DEADLINE`] for its response.
 pub async fn ask<RT: AsyncRuntime>(
     submit: impl FnOnce(Submitted),
     submission: &Submission,
@@ -226,7 +228,7 @@ pub async fn ask<RT: AsyncRuntime>(
     submit(Submitted::new(encoded, &submission.command, ReplyTo::new(0, to)));
     match RT::timeout(COMMAND_DEADLINE, answers.recv()).await {
         Ok(Some((_, answer))) => answer,
-        // Every command gets an answer.
+        // Should not happen: every command gets a response.
         Ok(None) => Answer::unknown("the node ended before it had an answer"),
         Err(_) => Answer::unknown("no answer in time"),
     }

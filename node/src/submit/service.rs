@@ -1,4 +1,4 @@
-//! The stream of commands, from clients and from nodes that forward them.
+//! The command stream service, for clients and for nodes that forward commands.
 
 use std::pin::pin;
 
@@ -27,14 +27,15 @@ use crate::peers::Directory;
 use crate::rpc::Caller;
 use crate::shutdown::Shutdown;
 
-/// The largest message of a client in bytes.
+/// Maximum size of a client message in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
-/// Open commands of one stream. Further ones are not read.
+/// Maximum in-flight commands per stream. Further commands are not read, which applies
+/// backpressure.
 const IN_FLIGHT_MAX: usize = 4_096;
-/// Bytes of a command, twice those of the largest. `acd` limits the content, but the log keeps the
-/// original encoding, with any unknown fields.
+/// Maximum size of an encoded command, twice that of the largest valid one. `acd` limits the
+/// contents, but the log stores the original encoding, including unknown fields.
 const SUBMISSION_BYTES_MAX: usize = 128 << 10;
-/// Messages of answers that may wait for a slow client. After that, its commands are not read.
+/// Maximum response messages buffered for a slow client. Beyond this, its commands are not read.
 const RESPONSES_WAITING_MAX: usize = 16;
 
 pub struct CommandsService<RT: AsyncRuntime> {
@@ -44,9 +45,9 @@ pub struct CommandsService<RT: AsyncRuntime> {
 }
 
 enum Client {
-    /// A node that forwards commands of clients that it has authenticated.
+    /// A node forwarding commands from clients that it has authenticated.
     Node,
-    /// Any other client, for itself.
+    /// Any other client, acting on its own behalf.
     Other(Caller),
 }
 
@@ -89,7 +90,7 @@ struct Session<RT: AsyncRuntime> {
     router: CommandRouter<RT>,
     client: Client,
     requests: Streaming<SubmitRequest>,
-    /// Answers arrive with the number of their command.
+    /// Responses arrive tagged with their command's number.
     answers_to: UnboundedSender<(u64, Answer)>,
     answers: mpsc::UnboundedReceiver<(u64, Answer)>,
     responses: mpsc::Sender<Result<SubmitResponse, Status>>,
@@ -129,15 +130,15 @@ impl<RT: AsyncRuntime> Session<RT> {
                         self.answered(more, &mut outcomes);
                     }
                 }
-                // Cannot happen, as this session holds a sender.
+                // Unreachable, as this session holds a sender.
                 Select3::First(None) => return,
-                // The caller was dismissed, and gets no answers.
+                // The caller's access was revoked, so it gets no responses.
                 Select3::Second(Ok(Some(_))) if self.responses.is_closed() => return,
                 Select3::Second(Ok(Some(SubmitRequest { commands }))) => {
                     if commands.len() > COMMANDS_PER_MESSAGE_MAX {
                         let words =
                             format!("a message has at most {COMMANDS_PER_MESSAGE_MAX} commands");
-                        // The client has disconnected, or gets the error.
+                        // If sending fails, the client has disconnected.
                         let _ = self.responses.send(Err(Status::invalid_argument(words))).await;
                         return;
                     }
@@ -147,7 +148,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                     }
                 }
                 Select3::Second(Ok(None)) => self.ended = true,
-                // The client has disconnected, so its answers are dropped.
+                // The client has disconnected, so drop its responses.
                 Select3::Second(Err(_)) => return,
                 Select3::Third(number) => {
                     self.answered((number, Answer::unknown("no answer in time")), &mut outcomes);
@@ -162,7 +163,7 @@ impl<RT: AsyncRuntime> Session<RT> {
     }
 
     fn answered(&mut self, (number, answer): (u64, Answer), outcomes: &mut Vec<Outcome>) {
-        // A command without an entry was already reported as unknown.
+        // A command that is no longer tracked was already reported as unknown.
         if let Some(tag) = self.unanswered.answered(number) {
             let over = self.put_again.is_over(number, &answer);
             outcomes.push(Outcome { tag, answer: Some(told(answer, over)) });
@@ -197,13 +198,14 @@ impl<RT: AsyncRuntime> Session<RT> {
         if let Some(why) = decoded.command.terms().sent_by.not_streamed() {
             return turn_away(reply_to, Answer::refused(0, &Rejection::WrongMethod { why }));
         }
-        // Commands of an agent's old desktop must not count once there is a new one.
+        // Require a session, so that commands from an agent's superseded desktop are fenced off.
         if matches!(decoded.command, acd::command::Command::Work(_))
             && decoded.session.is_none()
             && !self.router.is_gateway(&caller.principal)
         {
             if self.router.is_stranger(&caller.principal) {
-                // Not a refusal, as other nodes may know that it is a gateway.
+                // Report unavailability rather than rejecting, as other nodes may know that it is a
+                // gateway.
                 let words = format!(
                     "this node knows no {} yet; ask another node, or try again",
                     caller.principal
@@ -217,10 +219,11 @@ impl<RT: AsyncRuntime> Session<RT> {
         let terms = decoded.command.terms();
         let is_reencoded = terms.is_administration() || terms.since > 1;
         if terms.is_administration() {
-            // Only this node knows how they have come in.
+            // Only this node knows how the caller authenticated.
             decoded.way = self.router.way_in(caller);
         }
-        // Only a gateway sees the phone, so an agent cannot shorten their own talk time.
+        // Only a gateway, which observes the phone, may backdate work commands. Agents must not be
+        // able to shorten their own talk time.
         let may_backdate = !matches!(decoded.command, acd::command::Command::Work(_))
             || self.router.is_gateway(&caller.principal);
         let claimed_age = decoded.age.take();
@@ -228,7 +231,8 @@ impl<RT: AsyncRuntime> Session<RT> {
             .filter(|_| may_backdate)
             .and_then(|age| self.router.loggable_age(age.0))
             .map(acd::time::Millis);
-        // Where a program of an earlier release reads another command, it must not get one that was not checked here.
+        // Re-encode where an older release could decode the original bytes as a different command
+        // from the one checked here.
         let submission = match self.router.complete_numbers(&decoded) {
             Some(completed) => encode_submission(&completed).into(),
             None if is_reencoded || decoded.age != claimed_age => {
@@ -246,7 +250,8 @@ pub fn answer_to_wire(answer: Answer) -> api::Answer {
             Wire::Committed(Committed { index, reply: Some(reply_to_stored(&reply)), over: false })
         }
         Answer::Refused { index, code, message, mut values } => {
-            // First answers to requests are stored as words, and leaders of the release before tell no more.
+            // Deduplicated responses are stored as text only, and leaders on the previous release
+            // send no values, so parse them from the message.
             if values.is_empty() {
                 let read = refusal_values(&code, &message).into_iter();
                 values = read.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
@@ -261,7 +266,7 @@ pub fn answer_to_wire(answer: Answer) -> api::Answer {
     api::Answer { answer: Some(answer) }
 }
 
-/// Decodes an answer. An invalid one means that the outcome is unknown.
+/// Decodes a response. An invalid response is treated as an unknown outcome.
 pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
     match answer.and_then(|answer| answer.answer) {
         Some(Wire::Committed(Committed { index, reply, .. })) => {
@@ -281,7 +286,7 @@ pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
     }
 }
 
-/// Decodes a stream's answer, with its tag.
+/// Decodes a stream response and its tag.
 pub fn outcome_from_wire(outcome: Outcome) -> (u64, Answer) {
     (outcome.tag, answer_from_wire(outcome.answer))
 }

@@ -1,4 +1,4 @@
-//! Counters of commands and their outcomes.
+//! Metrics for commands and their outcomes.
 
 use std::fmt;
 use std::time::Duration;
@@ -7,10 +7,10 @@ use super::answer::Answer;
 use crate::stopwatch::Stopwatch;
 use crate::tally::{Counter, Histogram};
 
-/// Buckets for commands per entry: powers of two up to the default limit, and more.
+/// Buckets for commands per entry: powers of two up to the default limit, plus one larger bucket.
 const BATCH_SIZES: [u64; 12] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096];
 
-/// Buckets for latencies in µs: from half a millisecond on a loopback to the deadline.
+/// Latency buckets in µs, from half a millisecond on loopback to the command deadline.
 const LATENCIES_US: [u64; 14] = [
     500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000,
     2_000_000, 5_000_000, 10_000_000,
@@ -18,11 +18,11 @@ const LATENCIES_US: [u64; 14] = [
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// From a client of this node, or from the node's own API.
+    /// Sent by a client of this node, or by the node's own API.
     Client,
-    /// Forwarded by another node, which counts it as its client's.
+    /// Forwarded by another node, which counts it as `Client`.
     Peer,
-    /// The leader's own command.
+    /// Issued by the leader itself.
     Node,
 }
 
@@ -38,7 +38,7 @@ impl Origin {
     }
 }
 
-/// Names of the outcomes, in the order of the counters.
+/// Outcome names, in counter order.
 pub const OUTCOMES: [&str; 4] = ["committed", "refused", "unavailable", "unknown"];
 
 fn outcome(answer: &Answer) -> usize {
@@ -50,13 +50,13 @@ fn outcome(answer: &Answer) -> usize {
     }
 }
 
-/// Outcomes of a node's commands since its start.
+/// A node's command metrics since startup.
 pub struct SubmitTally {
     now: Stopwatch,
     answers: [[Counter; OUTCOMES.len()]; Origin::ALL.len()],
-    /// Commands in each entry that this node has proposed.
+    /// Number of commands per entry proposed by this node.
     pub batches: Histogram<{ BATCH_SIZES.len() }>,
-    /// Latencies in µs of clients' commands that were carried out, from arrival to answer.
+    /// Latency of committed client commands from arrival to response, in µs.
     pub latencies_us: Histogram<{ LATENCIES_US.len() }>,
 }
 
@@ -67,7 +67,7 @@ impl fmt::Debug for SubmitTally {
 }
 
 impl SubmitTally {
-    /// Starts at zero. `now` is the clock for latencies.
+    /// Creates zeroed metrics. `now` is the clock for latencies.
     pub fn new(now: Stopwatch) -> Self {
         Self {
             now,
@@ -81,7 +81,7 @@ impl SubmitTally {
         (self.now)()
     }
 
-    /// Counts the answer to a command of this origin, which took so long.
+    /// Counts a command's outcome and latency.
     pub(super) fn answered(&self, origin: Origin, took: Duration, answer: &Answer) {
         self.answers[origin as usize][outcome(answer)].count();
         if origin == Origin::Client && matches!(answer, Answer::Committed { .. }) {
@@ -89,7 +89,7 @@ impl SubmitTally {
         }
     }
 
-    /// The number of commands of this origin for each of [`OUTCOMES`].
+    /// Returns the number of commands from `origin` for each of [`OUTCOMES`].
     pub fn answers(&self, origin: Origin) -> [(&'static str, u64); OUTCOMES.len()] {
         let counters = &self.answers[origin as usize];
         std::array::from_fn(|outcome| (OUTCOMES[outcome], counters[outcome].get()))

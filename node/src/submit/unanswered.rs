@@ -1,5 +1,4 @@
-//! The open requests of one stream, oldest first. This limits their number, and detects when an
-//! outcome counts as unknown.
+//! Tracks a stream's in-flight requests, to limit their number and detect timeouts.
 
 use std::collections::VecDeque;
 
@@ -7,9 +6,10 @@ use openraft_rt::AsyncRuntime;
 
 use super::answer::COMMAND_DEADLINE;
 
-/// Requests are numbered in the order of arrival. The tags are the client's.
+/// A stream's in-flight requests, numbered in arrival order. Tags are chosen by the client.
 pub struct Unanswered<RT: AsyncRuntime> {
-    /// The tag and the deadline of each request. None: it is answered.
+    /// Each request's tag and deadline, oldest first. The tag is `None` once the request has
+    /// completed.
     requests: VecDeque<(Option<u64>, RT::Instant)>,
     /// The number of the first request in `requests`.
     first: u64,
@@ -22,14 +22,14 @@ impl<RT: AsyncRuntime> Default for Unanswered<RT> {
 }
 
 impl<RT: AsyncRuntime> Unanswered<RT> {
-    /// Adds a request that came at `now`, with the deadline [`COMMAND_DEADLINE`], and returns its
+    /// Adds a request that arrived at `now` and times out after [`COMMAND_DEADLINE`]. Returns its
     /// number.
     pub fn add(&mut self, tag: u64, now: RT::Instant) -> u64 {
         self.requests.push_back((Some(tag), now + COMMAND_DEADLINE));
         self.first + self.requests.len() as u64 - 1
     }
 
-    /// The number of requests since the oldest open one, including answered ones.
+    /// Returns the number of requests from the oldest pending one on, including completed ones.
     pub fn len(&self) -> usize {
         self.requests.len()
     }
@@ -38,7 +38,7 @@ impl<RT: AsyncRuntime> Unanswered<RT> {
         self.requests.is_empty()
     }
 
-    /// Returns the number of the oldest request once its deadline has passed.
+    /// Waits until the oldest request times out, and returns its number.
     pub async fn overdue(&self) -> u64 {
         match self.requests.front() {
             Some((_, deadline)) => RT::sleep_until(*deadline).await,
@@ -47,8 +47,8 @@ impl<RT: AsyncRuntime> Unanswered<RT> {
         self.first
     }
 
-    /// Closes a request that was answered or given up, and returns its tag. None: it was closed
-    /// before.
+    /// Marks a request as completed or timed out, and returns its tag. Returns `None` if it was
+    /// already marked.
     pub fn answered(&mut self, number: u64) -> Option<u64> {
         let at = number.checked_sub(self.first)?;
         let (waiting, _) = self.requests.get_mut(usize::try_from(at).ok()?)?;
@@ -58,7 +58,7 @@ impl<RT: AsyncRuntime> Unanswered<RT> {
             self.first += 1;
         }
         if self.requests.is_empty() {
-            // Frees the memory, too: most streams have no open requests most of the time.
+            // Free the memory, since most streams are idle most of the time.
             self.requests = VecDeque::new();
         }
         tag
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn answers_come_in_any_order_and_count_once() {
+    async fn responses_complete_once_in_any_order() {
         let mut unanswered = Unanswered::<TokioRuntime>::default();
         let numbers = [7, 7, 9].map(|tag| unanswered.add(tag, now()));
         assert_eq!(numbers, [0, 1, 2]);
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_oldest_request_is_overdue_first() {
+    async fn oldest_request_times_out_first() {
         let mut unanswered = Unanswered::<TokioRuntime>::default();
         unanswered.add(1, now());
         tokio::time::advance(COMMAND_DEADLINE / 2).await;

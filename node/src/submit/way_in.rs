@@ -1,4 +1,4 @@
-//! How somebody has come in, and from where, for the audit trail.
+//! Describes a caller's authentication method and origin for the audit log.
 
 use acd::Centre;
 use acd::text::Label;
@@ -6,8 +6,10 @@ use acd::trail;
 
 use crate::rpc::{Caller, Proof};
 
-/// The way of a caller: `certificate 3f… from 10.0.0.7`, or `password from 10.1.0.9 by web-kyiv from 10.0.0.8`. None: the
-/// cluster's rules do not have it yet.
+/// Returns a caller's authentication method and origin, such as `certificate 3f… from 10.0.0.7` or
+/// `password from 10.1.0.9 by web-kyiv from 10.0.0.8`.
+///
+/// Returns `None` if the cluster's feature level does not support this yet.
 pub fn way_in(centre: &Centre, caller: &Caller) -> Option<Label> {
     if centre.version() < trail::SINCE {
         return None;
@@ -26,7 +28,7 @@ pub fn way_in(centre: &Centre, caller: &Caller) -> Option<Label> {
         "" => proof.clone(),
         from => format!("{proof} {from}"),
     };
-    // The longest names leave no room for the rest.
+    // With very long names, drop the origin to fit the label.
     Label::new(&whole).or_else(|_| Label::new(&proof)).ok()
 }
 
@@ -42,7 +44,7 @@ mod tests {
     use crate::replica::State;
 
     #[test]
-    fn the_way_names_the_proof_and_the_address_and_who_stands_between() {
+    fn auth_origin_names_credential_address_and_gateway() {
         let (state, now) = (State::alone(10), LogTime(1_795_420_800_000));
         let olena = PrincipalId::new("olena").unwrap();
         let label = |text: &str| Label::new(text).unwrap();

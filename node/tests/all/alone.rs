@@ -1,4 +1,4 @@
-//! A cluster of one node.
+//! Tests of a single-node cluster.
 
 use std::time::Duration;
 
@@ -7,20 +7,20 @@ use node::config::Profile;
 
 use crate::common::*;
 
-/// Several times the silence that a quorum may have in this profile.
+/// Several times this profile's quorum timeout.
 const REST: Duration = Duration::from_secs(1);
 
-/// Writes a command. Returns the sum of all gaps until then.
+/// Commits a command and returns the total of all gaps in attended time so far.
 async fn gaps_after_a_command(cluster: &Cluster) -> Millis {
     cluster.reply(1, ADMIN, put_skill("any")).await;
     cluster.node(1).state().view().centre().clocks().gaps
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_votes_alone_hears_people_also_while_nothing_happens() {
+async fn idle_sole_voter_records_no_gap() {
     let how = How { sites: &["kyiv"], profile: Profile::City, ..How::default() };
     let cluster = Cluster::found_as(how).await;
-    // A stalled machine causes gaps, too, but not in every pause.
+    // A stalled machine also causes gaps, but not in every idle period.
     let mut before = gaps_after_a_command(&cluster).await;
     answered("a rest without a gap", async || {
         tokio::time::sleep(REST).await;

@@ -1,4 +1,4 @@
-//! Blocks of events, the unit of reading, checking and sending to peers.
+//! Event blocks, the unit of reading, checksumming and transfer to peers.
 
 use std::mem::take;
 use std::ops::RangeInclusive;
@@ -14,22 +14,22 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::EntryEvents;
 use crate::storage::give_way;
 
-/// The size in bytes at which a block is full: some 300 events. An entry is never split.
+/// Size in bytes at which a block is full, about 300 events. Entries are never split.
 const BLOCK_BYTES: usize = 64 << 10;
-/// Bytes before an entry.
+/// Size of an entry's length prefix.
 const LENGTH_BYTES: usize = 4;
-/// Room for an event in bytes. Most take 200 to 300 on average. Too much room costs nothing, as memory is only taken when it
-/// is written; too little means that a block is copied while it grows.
+/// Capacity reserved per event, in bytes. Events typically average 200–300. Over-reserving is free
+/// because pages are committed only when written, whereas under-reserving causes reallocation.
 const EVENT_BYTES: usize = 512;
-/// The field with the events of a [`KeptEntry`](v1::KeptEntry).
+/// The field number of `events` in [`KeptEntry`](v1::KeptEntry).
 const EVENTS_FIELD: u8 = 3;
 
-/// The range of a block, with the checksum of its bytes.
+/// A block header: its log range and the checksum of its bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BlockHead {
     pub from: u64,
     pub to: u64,
-    /// The times of the oldest and the newest entry. 0 without entries.
+    /// Timestamp of the oldest entry. Both this and `newest` are 0 in an empty block.
     pub oldest: LogTime,
     pub newest: LogTime,
     pub(super) length: u32,
@@ -68,7 +68,7 @@ pub struct Block {
 }
 
 impl Block {
-    /// Combines a head with its bytes. None: they do not match.
+    /// Creates a block from a header and its bytes. Returns `None` if they do not match.
     pub fn checked(head: BlockHead, bytes: Bytes) -> Option<Self> {
         let is_whole = bytes.len() == head.length as usize && xxh3_64(&bytes) == head.checksum;
         (is_whole && head.from <= head.to).then_some(Self { head, bytes })
@@ -82,20 +82,21 @@ impl Block {
         &self.bytes
     }
 
-    /// The entries, in log order.
+    /// Decodes the entries, in log order.
     ///
     /// # Errors
     ///
-    /// An entry cannot be decoded. As the checksum is correct, a newer release wrote it.
+    /// Fails if an entry cannot be decoded. Given a valid checksum, that means a newer release
+    /// wrote it.
     pub fn entries(&self) -> Result<Vec<Arc<EntryEvents>>, String> {
         self.messages()?.into_iter().map(|(kept, _)| entry(kept).map(Arc::new)).collect()
     }
 
-    /// The part of the block within a range. None: there is no overlap.
+    /// Returns the part of the block within `range`, or `None` if there is no overlap.
     ///
     /// # Errors
     ///
-    /// As for [`entries`](Self::entries).
+    /// See [`entries`](Self::entries).
     pub(super) fn within(&self, range: RangeInclusive<u64>) -> Result<Option<Self>, String> {
         let (from, to) = (self.head.from.max(*range.start()), self.head.to.min(*range.end()));
         if from > to {
@@ -137,7 +138,7 @@ fn entry(kept: v1::KeptEntry) -> Result<EntryEvents, String> {
     Ok(EntryEvents { index, stamp: LogTime(stamp_ms), events })
 }
 
-/// A block that is being written.
+/// A block under construction.
 pub(super) struct Writer {
     from: u64,
     oldest: Option<LogTime>,
@@ -150,7 +151,7 @@ impl Writer {
         Self { from, oldest: None, newest: LogTime(0), bytes: Vec::new() }
     }
 
-    /// Begins another block in the same memory.
+    /// Starts a new block, reusing the buffer.
     pub fn begin(&mut self, from: u64) {
         let mut bytes = take(&mut self.bytes);
         bytes.clear();
@@ -161,7 +162,7 @@ impl Writer {
         &self.bytes
     }
 
-    /// Appends an entry: its length, and the message that `write` appends.
+    /// Appends a length-prefixed entry, whose message is produced by `write`.
     fn push(&mut self, stamp: LogTime, write: impl FnOnce(&mut Vec<u8>)) {
         self.oldest.get_or_insert(stamp);
         self.newest = stamp;
@@ -169,8 +170,7 @@ impl Writer {
         let from = begins + LENGTH_BYTES;
         self.bytes.resize(from, 0);
         write(&mut self.bytes);
-        // A length fits into 4 bytes, as no log entry has 4 GiB of events: that would be 10
-        // million.
+        // The length fits in a `u32`: 4 GiB would be 10 million events in one log entry.
         let length = (self.bytes.len() - from) as u32;
         self.bytes[begins..from].copy_from_slice(&length.to_be_bytes());
     }
@@ -178,17 +178,17 @@ impl Writer {
     /// Appends an entry with its events.
     pub fn push_events(&mut self, EntryEvents { index, stamp, events }: &EntryEvents) {
         let head = v1::KeptEntry { index: *index, stamp_ms: stamp.0, events: Vec::new() };
-        // A block that is nearly full gets one more entry, which is mostly as large as the first.
+        // A nearly full block still takes one more entry, typically as large as the first.
         let room = if self.bytes.is_empty() { BLOCK_BYTES } else { 0 };
         self.push(*stamp, |bytes| {
             bytes.reserve(room + events.len() * EVENT_BYTES);
-            // There is always room in a vector.
+            // Encoding into a `Vec` cannot fail.
             let _ = head.encode(bytes);
             encode_events(events, EVENTS_FIELD, bytes);
         });
     }
 
-    /// The head of the block, if it ends here.
+    /// Returns the header for the block, ending at log index `to`.
     pub fn head(&self, to: u64) -> BlockHead {
         let Self { from, oldest, newest, ref bytes } = *self;
         let (length, checksum) = (bytes.len() as u32, xxh3_64(bytes));
@@ -200,7 +200,7 @@ impl Writer {
     }
 }
 
-/// The events of a log range as blocks, at least one.
+/// Encodes the events of a log range as one or more blocks.
 pub(super) fn blocks<'a>(
     range: RangeInclusive<u64>,
     entries: impl IntoIterator<Item = &'a EntryEvents>,

@@ -1,8 +1,8 @@
-//! Files of events: consecutive blocks of a log range. A file is written once, and rewritten only
-//! when a customer is erased.
+//! Event files, each holding the consecutive blocks of a log range. A file is written once and
+//! rewritten only when a customer is erased.
 //!
 //! ```text
-//! frame: magic, version, length, checksum | heads of the blocks | blocks
+//! frame: magic, version, length, checksum | block headers | blocks
 //! ```
 
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ use crate::storage::framed::{
     Format, TEMPORARY, path, remove_temporary, write_unsynced, write_whole,
 };
 
-/// The folder of events, in the data folder.
+/// The events subdirectory of the data directory.
 pub const EVENT_FOLDER: &str = "events";
 const SUFFIX: &str = ".events";
 
@@ -40,20 +40,20 @@ fn read_1(message: &[u8]) -> Result<Vec<BlockHead>, String> {
     if is_proper { Ok(blocks) } else { Err("its blocks do not follow each other".into()) }
 }
 
-/// When the events of a file must be durable.
+/// When an event file must become durable.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Durable {
     Now,
-    /// With the next snapshot: until then, the log can repeat them.
+    /// By the next snapshot. Until then, the log can reproduce the events.
     Later,
 }
 
-/// A file, with the positions of its blocks.
+/// An event file and the positions of its blocks.
 #[derive(Clone, Debug)]
 pub(super) struct EventFile {
     pub(super) from: u64,
     pub(super) to: u64,
-    /// Each with its offset.
+    /// Block headers with their file offsets.
     pub(super) blocks: Vec<(BlockHead, u64)>,
     pub(super) bytes: u64,
 }
@@ -70,7 +70,7 @@ impl EventFile {
         Some(Self { from, to, blocks, bytes: at })
     }
 
-    /// The log time of the newest entry. 0 without entries.
+    /// Returns the log time of the newest entry, or 0 if there is none.
     pub(super) fn newest(&self) -> u64 {
         self.blocks.iter().map(|(block, _)| block.newest.0).max().unwrap_or(0)
     }
@@ -79,7 +79,7 @@ impl EventFile {
         name(self.from, self.to)
     }
 
-    /// Reads the heads of its blocks.
+    /// Opens a file and reads its block headers.
     pub(super) fn open(disk: &dyn Disk, name: &str) -> Result<Self, StorageError> {
         let full = path(EVENT_FOLDER, name);
         let file = disk.open(&full).map_err(StorageError::io("open", &full))?;
@@ -97,7 +97,7 @@ impl EventFile {
         Ok(file)
     }
 
-    /// Writes consecutive blocks, and replaces a file with the same range.
+    /// Writes consecutive blocks, replacing any file with the same range.
     pub(super) fn write(
         disk: &dyn Disk,
         blocks: &[Block],
@@ -111,7 +111,8 @@ impl EventFile {
         let blocks = blocks.iter().map(|block| &block.bytes()[..]);
         let parts = iter::once(&head[..]).chain(blocks);
         match durable {
-            // A power cut may lose the name. That is acceptable, as peers have these events, too.
+            // The directory is not synced, so a power cut may lose the file. That is acceptable
+            // because peers also have these events.
             Durable::Now => write_whole(disk, &temporary, &name, parts)?,
             Durable::Later => write_unsynced(disk, &temporary, &name, parts)?,
         }
@@ -124,14 +125,14 @@ impl EventFile {
         file.sync().map_err(StorageError::io("sync", &full))
     }
 
-    /// Writes the same file again, durably. After a failed sync, another one may succeed although bytes are lost.
+    /// Durably rewrites the file. Simply retrying a failed sync could succeed despite lost bytes.
     pub(super) fn write_again(&self, disk: &dyn Disk) -> Result<(), StorageError> {
         let blocks = (0..self.blocks.len()).map(|at| self.block(disk, at));
         let blocks: Vec<_> = blocks.collect::<Result<_, _>>()?;
         Self::write(disk, &blocks, Durable::Now).map(drop)
     }
 
-    /// Whether all blocks are as they were written.
+    /// Returns whether all blocks match their checksums.
     pub(super) fn is_whole(&self, disk: &dyn Disk) -> bool {
         (0..self.blocks.len()).all(|at| self.block(disk, at).is_ok())
     }
@@ -151,14 +152,14 @@ impl EventFile {
     }
 }
 
-/// What stands before the blocks of a file.
+/// Encodes the file header that precedes the blocks.
 pub(super) fn head_of(blocks: &[BlockHead]) -> Vec<u8> {
     let stored =
         v1::EventFileHead { blocks: blocks.iter().copied().map(BlockHead::to_stored).collect() };
     FORMAT.frame(&stored.encode_to_vec())
 }
 
-/// The temporary and the later name of a file, in the data folder.
+/// Returns a file's temporary and final paths, relative to the data directory.
 pub(super) fn temporary_name(from: u64, to: u64) -> (String, String) {
     let name = path(EVENT_FOLDER, &name(from, to));
     (format!("{name}{TEMPORARY}"), name)
@@ -172,16 +173,16 @@ fn is_of_events(name: &str) -> bool {
     name.ends_with(SUFFIX)
 }
 
-/// The files of a data folder.
+/// The event files found in a data directory.
 #[derive(Default)]
 pub(super) struct Opened {
-    /// All usable files, by their first entry.
+    /// Usable files, keyed by first log index.
     pub(super) files: BTreeMap<u64, Arc<EventFile>>,
-    /// Damaged files before all of these, which are not deleted yet.
+    /// Corrupt files that precede all usable ones and have not been deleted yet.
     pub(super) damaged: Vec<String>,
 }
 
-/// Opens all usable files, and deletes damaged ones between them.
+/// Opens all usable files, and deletes corrupt ones that follow the first usable file.
 pub(super) fn open_files(disk: &dyn Disk) -> Opened {
     let mut opened = Opened::default();
     let names = remove_temporary(disk, EVENT_FOLDER)
@@ -202,7 +203,7 @@ pub(super) fn open_files(disk: &dyn Disk) -> Opened {
                 covered = Some(file.to);
                 opened.files.insert(file.from, Arc::new(file));
             }
-            // Such a file would never be searched for erased customers.
+            // An overlapping file would never be scanned for erased customers.
             Ok(_) => {
                 tracing::error!(
                     file = full,
@@ -224,7 +225,7 @@ pub(super) fn open_files(disk: &dyn Disk) -> Opened {
     opened
 }
 
-/// Deletes a file that cannot be used.
+/// Deletes an unusable file.
 pub(super) fn delete(disk: &dyn Disk, full: &str) {
     if let Err(error) = disk.remove(full) {
         tracing::warn!(%error, file = full, "it stays");

@@ -1,9 +1,12 @@
-//! Erasure of customers from the events, with everything that happened to their contacts.
+//! Erases customers from the event store, including every event of their contacts.
 //!
-//! Only the event that closes a contact names its customer, and there are others before and after it, perhaps in other
-//! files. So the store first finds these contacts, then deletes their other events everywhere, and the events that name
-//! the customer last: wherever a crash ends it, the next walk finds the contacts again. The state names the customer's
-//! contacts that were not over. Of others without an end here, the caller says whether they are known.
+//! Only the event that closes a contact names its customer. The contact's other events come before
+//! and after it, possibly in other files. The store therefore first finds the contacts, then
+//! deletes their other events, and deletes the naming events last, so that after a crash at any
+//! point the next scan finds the contacts again.
+//!
+//! The state lists the customer's contacts that were still open. For other contacts without a
+//! closing event here, the caller decides whether they are known.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,17 +24,18 @@ use crate::storage::records::Forgotten;
 
 pub(super) type Forgetting = Progress<Walk>;
 
-/// A walk through all files.
+/// An erasure scan over all files.
 pub(super) struct Walk {
     whom: Forgotten,
-    /// The latest entry that erased one of them.
+    /// The log index of the latest erasure.
     up_to: u64,
     part: Part,
-    /// The next file starts at this log index or later, and before it while contacts are found.
+    /// The scan position. The next file starts at or after this log index, or before it during the
+    /// `Find` phase.
     next: u64,
     strays: Strays,
-    /// The contacts of erased customers, each with the entry before which its events are deleted: what happens to an open
-    /// one after the erasure names nobody, and stays.
+    /// The contacts of erased customers, each with the log index before which its events are
+    /// deleted. Later events of a contact that was still open identify no customer and are kept.
     gone: BTreeMap<ContactId, u64>,
 }
 
@@ -59,7 +63,7 @@ impl Walk {
         }
     }
 
-    /// Whether this part deletes an event of an entry.
+    /// Returns whether the current phase deletes this event of entry `index`.
     fn deletes(&self, index: u64, event: &Event) -> bool {
         let Event::Contact { contact, .. } = event else { return false };
         self.gone.get(contact).is_some_and(|before| index < *before)
@@ -67,7 +71,7 @@ impl Walk {
     }
 }
 
-/// Whether an event names a customer to be forgotten.
+/// Returns whether an event names an erased customer.
 pub fn names_one(whom: &Forgotten, index: u64, event: &Event) -> bool {
     match event {
         Event::Contact { what: ContactEvent::Closed(record), .. } => whom.has(index, record),
@@ -76,31 +80,31 @@ pub fn names_one(whom: &Forgotten, index: u64, event: &Event) -> bool {
 }
 
 impl EventStore {
-    /// Does the next step of the erasure, without records that know contacts. Returns whether there is
-    /// more to do.
+    /// Runs the next erasure step, treating all contacts as known. Returns whether more work
+    /// remains.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: call it again later.
+    /// Returns `StorageError::Io`. The caller should retry later.
     pub fn forget(&self, whom: &Forgotten) -> Result<bool, StorageError> {
         self.forget_unknown(whom, |_| Ok(true))
     }
 
-    /// Searches everything again for the customers who were erased.
+    /// Restarts the scan for erased customers from scratch.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: call it again later.
+    /// Returns `StorageError::Io`. The caller should retry later.
     pub fn search_again(&self) -> Result<(), StorageError> {
         self.writing().begin_anew(&*self.disk)
     }
 
-    /// Like [`forget`](Self::forget). Also deletes the events of contacts that have no end here, and are
-    /// not known to be live or to have a record.
+    /// Like [`forget`](Self::forget), but also deletes the events of contacts that have no closing
+    /// event here and, according to `is_known`, are neither live nor recorded.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`], and the errors of `is_known`: call it again later.
+    /// Returns [`StorageError::Io`] or an error from `is_known`. The caller should retry later.
     pub fn forget_unknown(
         &self,
         whom: &Forgotten,
@@ -112,8 +116,7 @@ impl EventStore {
             return Ok(false);
         }
         if forgetting.walk.is_none() {
-            // The state already includes this entry, so all its events can be written to files
-            // first.
+            // This entry is already applied, so all events up to it can be flushed to files first.
             self.write_alone(newest)?;
             forgetting.walk = Some(Walk {
                 whom: whom.clone(),
@@ -156,13 +159,14 @@ impl EventStore {
         Ok(true)
     }
 
-    /// The entries of a file. A damaged file is deleted, as its content is unknown.
+    /// Reads all entries of a file. A corrupt file is deleted, because its contents cannot be
+    /// checked.
     fn all(&self, file: &EventFile) -> Result<Vec<Arc<EntryEvents>>, StorageError> {
         let mut all = Vec::new();
         for at in 0..file.blocks.len() {
             let entries = match file.block(&*self.disk, at) {
                 Ok(block) => block.entries(),
-                // The error may be temporary, such as too many open files.
+                // The error may be transient, such as too many open files.
                 Err(error @ StorageError::Io { .. }) => return Err(error),
                 Err(error) => Err(error.to_string()),
             };
@@ -179,7 +183,7 @@ impl EventStore {
         Ok(all)
     }
 
-    /// Rewrites a file without the events that the present part of a walk deletes.
+    /// Rewrites a file without the events that the scan's current phase deletes.
     fn take_out(&self, file: &EventFile, walk: &Walk) -> Result<(), StorageError> {
         let all = self.all(file)?;
         let is_gone = |entry: &EntryEvents, event: &Event| walk.deletes(entry.index, event);

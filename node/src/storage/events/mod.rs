@@ -1,21 +1,21 @@
-//! Events on disk, by log entry, for some days.
+//! On-disk event store, keyed by log entry and retained for a few days.
 //!
 //! ```text
-//! apply ──▶ recent entries, in memory ──many, or a snapshot──▶ a file of blocks ──▶ deleted when it is old, or too much
+//! apply ──▶ recent entries in memory ──threshold or snapshot──▶ file of blocks ──▶ deleted by age or size
 //!                │                                               │        ▲
-//!                └──────────────▶ watches, the timeline ◀────────┘        └── peers: what this node did not see
+//!                └──────────────▶ watches, timeline ◀────────────┘        └── backfill from peers
 //! ```
 //!
-//! Commits do not wait for events. The state machine only leaves a reference to the events of each
-//! entry, and a separate task writes them to files, which are [synced](syncing) with the next
-//! snapshot. After a crash, the log is replayed and yields what was not on the disk again. Anything
-//! still missing (the node was away, a file was damaged, the disk was full) is a known gap, which
-//! peers fill.
+//! Commands never wait for event writes. The state machine only stores a reference to each entry's
+//! events, and a separate task writes them to files, which are [synced](syncing) with the next
+//! snapshot. After a crash, replaying the log reproduces whatever had not reached the disk.
+//! Anything still missing, because the node was offline, a file was corrupt or the disk was full,
+//! is a known gap that peers fill.
 //!
-//! Cost: a lock and a reference for each applied entry; 200 bytes on disk for each event; 40 bytes
-//! of memory for each 64 KiB on disk.
+//! The cost is one lock and one reference per applied entry, 200 bytes of disk per event, and 40
+//! bytes of memory per 64 KiB on disk.
 //!
-//! All calls except [`note`](EventStore::note) block, and belong on a blocking thread.
+//! All methods except [`note`](EventStore::note) block and must run on a blocking thread.
 
 mod block;
 mod file;
@@ -48,19 +48,19 @@ use super::framed::path;
 use super::{StorageError, urgently};
 use crate::seams::{Disk, Room};
 
-/// The number of events in a file: some 6 MB, from 3,000 contacts.
+/// Number of events per file: about 6 MB, or 3,000 contacts.
 const EVENTS_PER_FILE: usize = 32_768;
-/// Events kept in memory while the disk refuses writes. Beyond that, the oldest are dropped.
+/// Maximum number of events buffered while writes fail. Beyond this, the oldest are dropped.
 const EVENTS_WAITING_MAX: usize = 8 * EVENTS_PER_FILE;
-/// The size in bytes after which another file begins, for events with many attributes.
+/// Size in bytes at which a new file is started, which matters for events with many attributes.
 const FILE_BYTES: usize = 16 << 20;
-/// The free part of the disk in percent below which the oldest events are deleted, well after the alarm: a node ends when
-/// its disk is full.
+/// Free disk percentage below which the oldest events are deleted, because a full disk stops the
+/// node. Well below the alarm threshold.
 const FREE_PERCENT_MIN: u64 = DISK_FREE_PERCENT_MIN / 2;
-/// Entries that are returned at once.
+/// Maximum number of entries returned per read.
 const ENTRIES_AT_ONCE: usize = 256;
 
-/// The events of one entry of the log.
+/// The events of one log entry.
 #[derive(Clone, Debug, PartialEq)]
 pub struct EntryEvents {
     pub index: u64,
@@ -70,41 +70,41 @@ pub struct EntryEvents {
 }
 
 impl EntryEvents {
-    /// None: the entry has no events.
+    /// Returns `None` if `events` is empty.
     pub fn of(index: u64, stamp: LogTime, events: Vec<Event>) -> Option<Arc<Self>> {
         (!events.is_empty()).then(|| Arc::new(Self { index, stamp, events }))
     }
 }
 
-/// Limits for stored events.
+/// Retention limits for stored events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeepEvents {
     /// The maximum age.
     pub time: Millis,
-    /// The total size of the files in bytes. 0: events are not stored on disk.
+    /// The maximum total file size in bytes. 0 disables storing events on disk.
     pub bytes: u64,
 }
 
-/// The events after an entry are no longer stored here.
+/// An error returned when the requested events are no longer stored on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gone;
 
-/// A range of the log whose events are missing here.
+/// A log range whose events are missing on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
     pub range: RangeInclusive<u64>,
-    /// Nothing older is stored here, so perhaps no node has these events.
+    /// Whether the gap precedes all stored events, in which case no node may have them.
     pub is_oldest: bool,
 }
 
 pub struct EventStore {
     disk: Arc<dyn Disk>,
     keep: KeepEvents,
-    /// By the first entry.
+    /// Keyed by first log index.
     files: Mutex<BTreeMap<u64, Arc<EventFile>>>,
-    /// Damaged files that were older than all of these at the start, until they are deleted.
+    /// Corrupt files found at startup that precede all usable files, pending deletion.
     damaged: Mutex<Vec<String>>,
-    /// The first entries of files that the next snapshot syncs.
+    /// First log indexes of the files to sync with the next snapshot.
     unsynced: Mutex<BTreeSet<u64>>,
     recent: Mutex<Recent>,
     /// Held while files are written or deleted.
@@ -113,19 +113,20 @@ pub struct EventStore {
     due: Notify,
     /// Notified when there may be a new gap.
     torn: Notify,
-    /// Events before this entry were deleted, and do not count as a gap.
+    /// Events before this log index were deliberately deleted and do not count as a gap.
     given_up: AtomicU64,
 }
 
-/// Entries that are in no file yet.
+/// Entries not yet written to a file.
 #[derive(Default)]
 struct Recent {
-    /// All events from this entry on are here.
+    /// The buffer has all events from this log index on.
     from: u64,
     entries: VecDeque<Arc<EntryEvents>>,
     /// The number of events in `entries`.
     events: usize,
-    /// The last entry of a snapshot that was made although events could not be written. The log does not repeat them.
+    /// The last entry of a snapshot that was taken although events could not be written. The log no
+    /// longer reproduces those events.
     owed: Option<u64>,
 }
 
@@ -145,8 +146,8 @@ fn is_nearly_full(Room { free, size }: Room) -> bool {
 }
 
 impl EventStore {
-    /// Opens the events of a data folder. Unusable files are logged and skipped, as missing events
-    /// must not prevent a start.
+    /// Opens the event store of a data directory. Unusable files are logged and skipped, because
+    /// missing events must not prevent startup.
     pub fn open(disk: Arc<dyn Disk>, keep: KeepEvents) -> Self {
         let Opened { files, damaged } =
             if keep.bytes > 0 { open_files(&*disk) } else { Opened::default() };
@@ -167,17 +168,17 @@ impl EventStore {
     }
 
     fn files(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<EventFile>>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.files.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn unsynced(&self) -> MutexGuard<'_, BTreeSet<u64>> {
-        // Likewise.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.unsynced.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn recent(&self) -> MutexGuard<'_, Recent> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.recent.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -186,18 +187,18 @@ impl EventStore {
         self.writing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether events are kept here.
+    /// Returns whether this node stores events.
     pub fn is_kept(&self) -> bool {
         self.keep.bytes > 0
     }
 
-    /// Stores the events of the entry that is being applied.
+    /// Buffers the events of the entry being applied.
     pub fn note(&self, entry: &Arc<EntryEvents>) {
         if !self.is_kept() {
             return;
         }
         let mut recent = self.recent();
-        // After a restart, the log replays entries that are in files already.
+        // After a restart, the log replays entries that are already in files.
         if entry.index < recent.from {
             return;
         }
@@ -219,31 +220,33 @@ impl EventStore {
         }
     }
 
-    /// The state starts after an entry. Earlier events are in files, or unknown here.
+    /// Records that the state was restored at index `applied`. Earlier events are either in files
+    /// or missing.
     pub fn restart(&self, applied: u64) {
         let mut recent = self.recent();
         *recent = Recent { from: recent.from.max(applied + 1), ..Recent::default() };
         drop(recent);
-        // Log time may have leapt, and the files may be too old now.
+        // Log time may have jumped, so files may have expired.
         self.due.notify_one();
         self.torn.notify_one();
     }
 
-    /// Returns when there are events to [write](Self::write_many).
+    /// Waits until there are events to [write](Self::write_many).
     pub async fn due(&self) {
         self.due.notified().await;
     }
 
-    /// Returns when there may be another [gap](Self::gaps).
+    /// Waits until there may be a new [gap](Self::gaps).
     pub async fn torn(&self) {
         self.torn.notified().await;
     }
 
-    /// Writes recent events if there are many, or if they could not be written before a snapshot.
+    /// Writes buffered events if enough have accumulated, or if they could not be written before a
+    /// snapshot.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: call it again later.
+    /// Returns `StorageError::Io`. The caller should retry later.
     pub fn write_many(&self) -> Result<(), StorageError> {
         let owed = self.recent().owed;
         if let Some(owed) = owed {
@@ -257,11 +260,11 @@ impl EventStore {
         last.map_or(Ok(()), |last| self.write(last))
     }
 
-    /// Writes all events up to an applied entry that are in no file yet.
+    /// Writes all buffered events up to the applied entry `to`.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: the events stay in memory.
+    /// Returns `StorageError::Io`, in which case the events stay in memory.
     pub fn write(&self, to: u64) -> Result<(), StorageError> {
         let _alone = self.writing();
         self.write_alone(to)
@@ -321,23 +324,24 @@ impl EventStore {
         Ok(())
     }
 
-    /// Adds a complete file.
+    /// Registers a completely written file.
     fn add(&self, file: EventFile, durable: Durable) {
         let to = file.to;
         if durable == Durable::Later {
             self.unsynced().insert(file.from);
         }
         self.files().insert(file.from, Arc::new(file));
-        // Removed after the file is complete, so that readers always find the events in one of
-        // the two.
+        // Drop the buffered events last, so that readers always find them in the buffer or the
+        // file.
         self.recent().drop_up_to(to);
         self.sync_oldest();
     }
 
-    /// Deletes expired files, and the oldest ones if the total size is too large or the disk is nearly full.
+    /// Deletes expired files, then the oldest files while the size limit is exceeded or the disk is
+    /// nearly full.
     pub fn expire(&self, now: LogTime) {
         let since = now.0.saturating_sub(self.keep.time.0);
-        // Some file systems free the room of a deleted file only later, so it is counted here.
+        // Track freed space locally, since some file systems reclaim it lazily.
         let mut room = self.disk.room().ok();
         loop {
             let _alone = self.writing();
@@ -357,7 +361,7 @@ impl EventStore {
         }
     }
 
-    /// Forgets a file. Returns whether it was also deleted from the disk.
+    /// Unregisters and deletes a file. Returns whether the deletion succeeded.
     fn remove(&self, file: &EventFile) -> bool {
         self.files().remove(&file.from);
         self.sync_oldest();

@@ -1,4 +1,4 @@
-//! Events for peers, and from peers.
+//! Event backfill to and from peers.
 
 use std::ops::RangeInclusive;
 use std::sync::atomic::Ordering;
@@ -11,12 +11,12 @@ use super::{Block, EventStore, Gap};
 use crate::storage::StorageError;
 
 impl EventStore {
-    /// Log ranges whose events are missing here although they are not expired, the latest first.
+    /// Returns the log ranges whose unexpired events are missing here, newest first.
     pub fn gaps(&self, now: LogTime) -> Vec<Gap> {
         if !self.is_kept() {
             return Vec::new();
         }
-        // Read in this order, as events that are being written are in both for a moment.
+        // Read the buffer before the files: events being flushed are briefly in both.
         let mut next = self.recent().from;
         let files = self.files();
         let mut gaps = Vec::new();
@@ -40,18 +40,18 @@ impl EventStore {
         gaps
     }
 
-    /// Whether there is space for older events from peers.
+    /// Returns whether the size limit leaves space for backfilling older events.
     pub fn has_room(&self) -> bool {
         self.bytes() < self.keep.bytes
     }
 
-    /// The log time of the oldest events that are kept.
+    /// Returns the start of the retention period, in log time.
     pub fn since(&self, now: LogTime) -> LogTime {
         LogTime(now.0.saturating_sub(self.keep.time.0))
     }
 
-    /// The last available block within a range, for a peer, cut to the range. None: there is no
-    /// block newer than `since`. `applied` is the last entry in the state.
+    /// Returns the last available block within `range`, trimmed to it, for sending to a peer.
+    /// Returns `None` if there is no block newer than `since`. `applied` is the last applied index.
     pub fn last_block(
         &self,
         range: RangeInclusive<u64>,
@@ -70,23 +70,24 @@ impl EventStore {
         if is_old { None } else { block.within(*range.start()..=to).ok()? }
     }
 
-    /// The block that contains an entry, or else the last one before it.
+    /// Returns the block containing entry `to`, or else the last block before it.
     fn last_block_up_to(&self, mut to: u64) -> Option<Block> {
         loop {
             if let Ok(block) = self.block_with(to) {
                 return Some(block);
             }
             let file = self.files().range(..=to).next_back().map(|(_, file)| file.clone())?;
-            // The file contains the entry, but cannot be read now.
+            // Skip a file that contains the entry but is currently unreadable.
             to = if file.to < to { file.to } else { file.from.checked_sub(1)? };
         }
     }
 
-    /// Stores consecutive blocks of a peer in a gap.
+    /// Fills a gap with consecutive blocks from a peer.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SegmentOutOfOrder`] if the gap no longer exists; [`StorageError::Io`].
+    /// Returns [`StorageError::SegmentOutOfOrder`] if the gap no longer exists, or
+    /// [`StorageError::Io`].
     pub fn fill(&self, blocks: Vec<Block>) -> Result<(), StorageError> {
         let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(()) };
         let (from, to) = (first.head.from, last.head.to);
@@ -105,7 +106,7 @@ impl EventStore {
                 what: "a newer program's events".into(),
             });
         }
-        // The peer may not have erased all customers yet.
+        // The peer may not have finished erasing customers.
         forgetting.begin_anew(&*self.disk)?;
         self.put(blocks, Durable::Now)
     }

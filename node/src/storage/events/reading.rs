@@ -1,4 +1,4 @@
-//! Reads events, forwards by entry or backwards by time.
+//! Reads events forwards by log index or backwards by time.
 
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
@@ -12,11 +12,12 @@ use super::{ENTRIES_AT_ONCE, EntryEvents, EventStore, Gone};
 use crate::storage::StorageError;
 
 impl EventStore {
-    /// The next entries with events after an index, at least one. Empty: there are no newer events.
+    /// Returns the next entries with events after `index`. The result is empty only if there are no
+    /// newer events.
     ///
     /// # Errors
     ///
-    /// [`Gone`]: the next events are not available here.
+    /// Returns `Gone` if the next events are not available on this node.
     pub fn after(&self, index: u64) -> Result<Vec<Arc<EntryEvents>>, Gone> {
         if !self.is_kept() {
             return Err(Gone);
@@ -41,12 +42,13 @@ impl EventStore {
         }
     }
 
-    /// The entry after which all events are stored here. None: events are not stored.
+    /// Returns the log index after which the stored events have no gaps, or `None` if events are
+    /// not stored.
     pub fn kept_after(&self) -> Option<u64> {
         if !self.is_kept() {
             return None;
         }
-        // Read in this order, as events that are being written are in both for a moment.
+        // Read the buffer before the files: events being flushed are briefly in both.
         let mut next = self.recent().from;
         for file in self.files().values().rev() {
             match file.from < next {
@@ -58,7 +60,7 @@ impl EventStore {
         Some(next.saturating_sub(1))
     }
 
-    /// The block that contains an entry.
+    /// Returns the block containing entry `index`.
     pub(super) fn block_with(&self, index: u64) -> Result<Block, Gone> {
         loop {
             let file = self.files().range(..=index).next_back().map(|(_, file)| file.clone());
@@ -70,14 +72,14 @@ impl EventStore {
         }
     }
 
-    /// Reads a block of a file. None: the file was replaced.
+    /// Reads a block of a file. Returns `None` if the file has been replaced.
     fn read(&self, file: &Arc<EventFile>, at: usize) -> Result<Option<Block>, Gone> {
         let is_there =
             || self.files().get(&file.from).is_some_and(|there| Arc::ptr_eq(there, file));
         if let Ok(block) = file.block(&*self.disk, at) {
             return Ok(Some(block));
         }
-        // The file may have been rewritten just now.
+        // The file may have just been rewritten.
         let _alone = self.writing();
         if !is_there() {
             return Ok(None);
@@ -105,8 +107,8 @@ impl EventStore {
         })
     }
 
-    /// Passes the events of a period to `see`, the latest entry first, until it breaks. Missing
-    /// events are skipped, as are files that start at `before` or later.
+    /// Calls `see` for each entry in the period, newest first, until it breaks. Skips missing
+    /// events and blocks that start at or after `before`.
     pub fn visit_back(
         &self,
         time: Range<LogTime>,
@@ -143,13 +145,13 @@ impl EventStore {
         }
     }
 
-    /// The log time of the oldest stored event. None: there are no events.
+    /// Returns the log time of the oldest stored event, if any.
     pub fn oldest(&self) -> Option<LogTime> {
         let in_files = oldest(&self.files());
         in_files.or_else(|| self.recent().entries.front().map(|entry| entry.stamp))
     }
 
-    /// The total size of the files in bytes.
+    /// Returns the total size of the files in bytes.
     pub fn bytes(&self) -> u64 {
         self.files().values().map(|file| file.bytes).sum()
     }

@@ -1,7 +1,7 @@
-//! Contacts that have events and no end.
+//! Finds contacts that have events but no closing event.
 //!
-//! A node may get the latest events of a contact from a peer that has not erased the customer yet, and the older ones from
-//! a peer that has, or the other way round. Then the event that names the customer never comes.
+//! A node may backfill some of a contact's events from a peer that has already erased the customer,
+//! and the rest from a peer that has not. The event that names the customer may then never arrive.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,16 +12,16 @@ use acd::time::LogTime;
 
 use super::EntryEvents;
 
-/// A search for such contacts, from the latest entry to the oldest.
+/// A scan for contacts without a closing event, from the newest entry to the oldest.
 #[derive(Default)]
 pub(super) struct Strays {
-    /// Contacts whose end was found, and which had arrived before the oldest entry so far.
+    /// Closed contacts that arrived before the oldest entry scanned so far.
     ended: BTreeMap<ContactId, LogTime>,
     found: BTreeSet<ContactId>,
 }
 
 impl Strays {
-    /// Goes on with earlier entries, which are in log order.
+    /// Continues the scan with earlier entries, given in log order.
     pub(super) fn search(&mut self, entries: &[Arc<EntryEvents>]) {
         for event in entries.iter().rev().flat_map(|entry| entry.events.iter().rev()) {
             match event {
@@ -40,7 +40,7 @@ impl Strays {
         }
     }
 
-    /// The contacts without an end so far.
+    /// Returns the contacts found so far without a closing event.
     pub(super) fn found(&self) -> impl Iterator<Item = &ContactId> {
         self.found.iter()
     }

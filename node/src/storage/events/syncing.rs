@@ -1,16 +1,19 @@
-//! When events become durable.
+//! Durability of event files.
 //!
-//! A sync makes the log wait for the disk, and there are twice as many bytes of events as of log. So files of events
-//! are synced before the next snapshot, one at a time. Until then the log has these events, too: after a power cut,
-//! files that are not whole are deleted at the start, and the log repeats their events.
+//! A sync makes the log wait for the disk, and events take twice as many bytes as the log. Event
+//! files are therefore synced only before the next snapshot, one at a time. Until then the log can
+//! reproduce their events: after a power cut, incomplete files are deleted at startup and the log
+//! is replayed.
 //!
-//! If the disk refuses events, the snapshot is made all the same, as backups and peers need it. The events stay in memory,
-//! and are written when the disk takes them. If a node alone in its cluster ended before, only the log would have them. So
-//! meanwhile it takes [no snapshots](EventStore::needs_log), and refuses backups.
+//! If events cannot be written, the snapshot is still taken, because backups and peers need it. The
+//! events stay in memory until the disk accepts them. In a single-node cluster, only the log would
+//! have them if the node stopped in the meantime, so such a node takes [no
+//! snapshots](EventStore::needs_log) and rejects backups until then.
 //!
-//! Only the oldest file is synced at once, before there is a later one. So if the first files after a snapshot are missing
-//! at the start, no power cut has taken them: they have expired, and the log does not repeat them. A damaged file before the
-//! others shows that they have not. So it is deleted last.
+//! Only the oldest file is synced immediately, before a later one exists. So if the first files
+//! after a snapshot are missing at startup, they expired rather than being lost in a power cut, and
+//! the log does not reproduce them. A corrupt file before the others shows that they did not
+//! expire, which is why it is deleted last.
 
 use std::mem::take;
 use std::sync::{Arc, PoisonError};
@@ -21,12 +24,12 @@ use crate::storage::StorageError;
 use crate::storage::framed::sync_names;
 
 impl EventStore {
-    /// Writes all events up to an entry that are in no file yet, and syncs one file. Returns whether there may be more
-    /// to sync.
+    /// Writes all buffered events up to entry `to` and syncs one file. Returns whether more files
+    /// may need syncing.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: events cannot be written now.
+    /// Returns `StorageError::Io` if events cannot currently be written.
     pub fn sync_next(&self, to: u64) -> Result<bool, StorageError> {
         let _alone = self.writing();
         let written = self.write_alone(to);
@@ -41,23 +44,25 @@ impl EventStore {
         Ok(self.sync_one(to))
     }
 
-    /// Whether events could not be written before a snapshot, so that the log should be kept. It should not on a disk that is
-    /// nearly full, as the node ends when there is no more room.
+    /// Returns whether the log should be retained because events could not be written before a
+    /// snapshot. Always `false` on a nearly full disk, since running out of space stops the node.
     pub fn needs_log(&self) -> bool {
         let is_owed = self.recent().owed.is_some();
         is_owed && !self.disk.room().is_ok_and(is_nearly_full)
     }
 
-    /// Syncs the oldest file. Must be called before a later one is written, and before an older one is deleted.
+    /// Syncs the oldest file. Must be called before a later file is written and before an older one
+    /// is deleted.
     pub(super) fn sync_oldest(&self) {
         let oldest = self.files().first_key_value().map(|(from, _)| *from);
         while oldest.is_some_and(|oldest| self.sync_one(oldest)) {}
     }
 
-    /// Syncs the next file up to an entry, and after the last one the names of all. False: there was none.
+    /// Syncs the next unsynced file up to entry `to`, and the directory after the last such file.
+    /// Returns `false` if there was nothing to sync.
     fn sync_one(&self, to: u64) -> bool {
         let Some(next) = self.unsynced().range(..=to).next().copied() else { return false };
-        // It may have been deleted.
+        // The file may have been deleted.
         let file = self.files().get(&next).cloned();
         let synced = file.map_or(Ok(()), |file| {
             file.sync(&*self.disk).or_else(|_| file.write_again(&*self.disk))
@@ -65,16 +70,17 @@ impl EventStore {
         self.unsynced().remove(&next);
         let is_last = self.unsynced().range(..=to).next().is_none();
         let named = if is_last { sync_names(&*self.disk, EVENT_FOLDER) } else { Ok(()) };
-        // A file that cannot be synced does not keep the others from it.
+        // One failed sync must not block the other files.
         if let Err(error) = synced.and(named) {
             tracing::warn!(%error, "events may not be on the disk yet; peers have them, too");
         }
         true
     }
 
-    /// Checks the files after the snapshot with which the node starts. `applied` is the snapshot's last entry. Must be
-    /// called before the log repeats their events. Files that a power cut has left incomplete are deleted, with all
-    /// that follow.
+    /// Verifies the files written after the startup snapshot, whose last entry is `applied`. A file
+    /// left incomplete by a power cut is deleted together with all later files.
+    ///
+    /// Must be called before the log is replayed.
     pub fn check_unsynced(&self, applied: Option<u64>) {
         if !self.is_kept() {
             return;
@@ -87,11 +93,12 @@ impl EventStore {
             (before, files.range(first..).map(|(_, file)| file.clone()).collect::<Vec<_>>())
         };
         let damaged = take(&mut *self.damaged.lock().unwrap_or_else(PoisonError::into_inner));
-        // Without an older file, also a damaged one, those before the first one have expired, as the oldest one is synced.
+        // The oldest file is always synced, so without an older file, even a corrupt one, anything
+        // before the first file has expired.
         let before = before.or((!damaged.is_empty()).then_some(first));
         let mut next = before.map(|next| next.max(first));
         let is_good = |file: &&Arc<EventFile>| {
-            // Otherwise the one between them has lost its name.
+            // A gap means that the file in between lost its directory entry.
             let follows = next.is_none_or(|next| file.from <= next);
             next = Some(file.to + 1);
             follows && file.is_whole(&*self.disk)
@@ -102,14 +109,15 @@ impl EventStore {
             let files = lost.len();
             tracing::warn!(files, "events were not on the disk; the log repeats them");
         }
-        // The latest first: if the node ends meanwhile, the next start finds the same first one.
+        // Delete newest first, so that after a crash the next startup finds the same first bad
+        // file.
         for file in lost.iter().rev() {
             self.remove(file);
         }
         damaged.iter().rev().for_each(|file| delete(&*self.disk, file));
         let covered = self.files().last_key_value().map_or(0, |(_, file)| file.to + 1);
         self.recent().from = covered;
-        // The log also repeats the events of customers who were erased since.
+        // Replaying the log also reproduces the events of customers erased since.
         if forgetting.done > covered.max(first)
             && let Err(error) = forgetting.begin_anew(&*self.disk)
         {

@@ -27,7 +27,7 @@ fn open(folder: &tempfile::TempDir, keep: KeepEvents) -> EventStore {
     EventStore::open(Arc::new(RealDisk::new(folder.path())), keep)
 }
 
-/// An entry with one event: a contact waits again.
+/// Returns an entry with a single `Queued` event.
 fn entry(index: u64) -> Arc<EntryEvents> {
     let contact = ContactId::new(&format!("call-{}", index % 7)).unwrap();
     let queue = QueueId::new("loans").unwrap();
@@ -41,7 +41,7 @@ fn note(store: &EventStore, range: RangeInclusive<u64>) {
     }
 }
 
-/// Writes files with the events of the entries 1 to 3, 4 to 6, and 7 to 9.
+/// Writes three files, for entries 1–3, 4–6 and 7–9.
 fn write_three_files(store: &EventStore) {
     for to in [3, 6, 9] {
         note(store, to - 2..=to);
@@ -49,7 +49,7 @@ fn write_three_files(store: &EventStore) {
     }
 }
 
-/// The indexes of the entries after one, as a watcher reads them.
+/// Returns the indexes of the entries after `after`, read as a watcher would.
 fn read(store: &EventStore, mut after: u64) -> Result<Vec<u64>, Gone> {
     let mut all = Vec::new();
     loop {
@@ -68,7 +68,7 @@ fn files(folder: &tempfile::TempDir) -> Vec<std::path::PathBuf> {
 }
 
 #[test]
-fn what_happened_is_read_in_order_from_any_place_also_after_a_restart() {
+fn events_are_read_in_order_from_any_cursor_across_restarts() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     note(&store, 1..=3_000);
@@ -78,7 +78,7 @@ fn what_happened_is_read_in_order_from_any_place_also_after_a_restart() {
     assert_eq!(store.after(1_234).unwrap()[0], entry(1_235), "whole");
     assert_eq!(read(&store, 3_000), Ok(vec![]));
 
-    // The log replays everything after its snapshot, which is before the end of the files.
+    // The log replays everything after its snapshot, which overlaps the files.
     let store = open(&folder, KEEP);
     store.restart(1_500);
     note(&store, 1_501..=3_100);
@@ -87,7 +87,7 @@ fn what_happened_is_read_in_order_from_any_place_also_after_a_restart() {
 }
 
 #[test]
-fn entries_in_which_nothing_happened_are_no_gap() {
+fn entries_without_events_are_not_gaps() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     note(&store, 5..=6);
@@ -102,7 +102,7 @@ fn entries_in_which_nothing_happened_are_no_gap() {
 }
 
 #[test]
-fn a_node_that_was_away_gets_from_a_peer_what_it_lacks() {
+fn returning_node_backfills_missing_events() {
     let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (here, there) = (open(&here, KEEP), open(&there, KEEP));
     note(&there, 1..=4_000);
@@ -122,7 +122,7 @@ fn a_node_that_was_away_gets_from_a_peer_what_it_lacks() {
         blocks.insert(0, block);
     }
     assert_eq!(to, 1_000);
-    // The connection broke before the oldest events arrived.
+    // The connection drops before the oldest events arrive.
     let later = blocks.split_off(1);
     here.fill(later).unwrap();
     let [Gap { range, .. }] = &here.gaps(NOW)[..] else { panic!("one is left") };
@@ -134,7 +134,7 @@ fn a_node_that_was_away_gets_from_a_peer_what_it_lacks() {
 }
 
 #[test]
-fn what_a_peer_lacks_itself_does_not_hide_what_it_has_below() {
+fn peer_serves_events_below_its_own_gap() {
     let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (here, there) = (open(&here, KEEP), open(&there, KEEP));
     note(&there, 1..=1_000);
@@ -160,7 +160,7 @@ fn what_a_peer_lacks_itself_does_not_hide_what_it_has_below() {
 }
 
 #[test]
-fn a_node_that_joined_asks_for_what_was_before_unless_it_is_too_old() {
+fn new_node_backfills_only_unexpired_events() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     store.restart(500);
@@ -173,7 +173,7 @@ fn a_node_that_joined_asks_for_what_was_before_unless_it_is_too_old() {
 }
 
 #[test]
-fn what_is_old_or_too_much_is_deleted() {
+fn files_are_deleted_by_age_and_size() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     for n in 0..4 {
@@ -195,7 +195,7 @@ fn what_is_old_or_too_much_is_deleted() {
 }
 
 #[test]
-fn a_damaged_file_is_a_gap_and_the_others_are_as_good_as_before() {
+fn corrupt_file_becomes_gap_without_affecting_others() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     for n in 0..3 {
@@ -209,7 +209,7 @@ fn a_damaged_file_is_a_gap_and_the_others_are_as_good_as_before() {
         fs::write(file, bytes).unwrap();
     };
     let files = files(&folder);
-    // Damage in the events while the node runs, and in the head before it starts.
+    // Corrupt the events while running, and a header before startup.
     change(&files[1], |length| length - 10);
     assert_eq!(store.after(100), Err(Gone));
     assert_eq!(read(&store, 200).unwrap().len(), 100);
@@ -222,7 +222,7 @@ fn a_damaged_file_is_a_gap_and_the_others_are_as_good_as_before() {
 }
 
 #[test]
-fn a_power_cut_at_any_byte_of_a_file_costs_no_event() {
+fn power_cut_at_any_byte_loses_no_event() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     note(&store, 1..=3);
@@ -250,12 +250,12 @@ fn a_power_cut_at_any_byte_of_a_file_costs_no_event() {
 }
 
 #[test]
-fn the_log_repeats_events_that_a_power_cut_has_taken_before_the_next_snapshot() {
+fn log_replay_restores_unsynced_events_after_power_cut() {
     let damages: [fn(&std::path::Path); 4] = [
         |file| fs::remove_file(file).unwrap(),
         |file| fs::write(file, "").unwrap(),
         |file| {
-            // The length is there, and the last bytes are not.
+            // The length is right, but the last bytes were never written.
             let mut bytes = fs::read(file).unwrap();
             *bytes.last_mut().unwrap() = 0xff;
             fs::write(file, bytes).unwrap();
@@ -283,18 +283,18 @@ fn the_log_repeats_events_that_a_power_cut_has_taken_before_the_next_snapshot() 
 }
 
 #[test]
-fn a_file_that_cannot_be_synced_does_not_keep_the_others_from_it() {
+fn failed_sync_does_not_block_other_files() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     write_three_files(&store);
-    // The oldest file is synced already.
+    // The oldest file is already synced.
     fs::remove_file(&files(&folder)[1]).unwrap();
     assert!((0..2).all(|_| store.sync_next(9).unwrap()));
     assert!(!store.sync_next(9).unwrap());
 }
 
 #[test]
-fn a_file_with_a_changed_or_missing_byte_never_makes_other_events() {
+fn corrupt_or_truncated_file_never_yields_wrong_events() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     write_three_files(&store);
@@ -309,14 +309,14 @@ fn a_file_with_a_changed_or_missing_byte_never_makes_other_events() {
     let cut = (0..good.len()).map(|length| good[..length].to_vec());
     let whole: Vec<_> = (4..=6).map(entry).collect();
     for (number, bytes) in changed.chain(cut).enumerate() {
-        // The node runs.
+        // Corruption while the node is running.
         fs::write(file, &good).unwrap();
         let store = open(&folder, KEEP);
         fs::write(file, &bytes).unwrap();
         let told = store.after(3);
         assert!(told == Err(Gone) || told.as_ref() == Ok(&whole), "{number}: {told:?}");
         drop(store);
-        // It starts.
+        // Corruption at startup.
         fs::write(file, &bytes).unwrap();
         let store = open(&folder, KEEP);
         assert_eq!(store.after(3), Err(Gone), "{number}");
@@ -326,7 +326,7 @@ fn a_file_with_a_changed_or_missing_byte_never_makes_other_events() {
 }
 
 #[test]
-fn a_disk_that_takes_nothing_costs_the_oldest_events_and_no_more_memory() {
+fn unwritable_disk_drops_oldest_events_to_bound_memory() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join(EVENT_FOLDER), "in the way").unwrap();
     let store = open(&folder, KEEP);
@@ -345,7 +345,7 @@ fn a_disk_that_takes_nothing_costs_the_oldest_events_and_no_more_memory() {
 }
 
 #[test]
-fn the_latest_comes_first_for_a_timeline() {
+fn timeline_visits_newest_first() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     note(&store, 1..=2_000);
@@ -358,7 +358,7 @@ fn the_latest_comes_first_for_a_timeline() {
     assert_eq!(seen, (1_100..1_600).rev().collect::<Vec<_>>());
 }
 
-/// The end of a contact, which names its customer.
+/// Returns an entry that closes a contact and names its customer.
 fn closed(index: u64, number: u64, customer: &str) -> Arc<EntryEvents> {
     let mut record = contact(number);
     record.attributes = record.attributes.behind("from", customer).unwrap();
@@ -368,7 +368,7 @@ fn closed(index: u64, number: u64, customer: &str) -> Arc<EntryEvents> {
 }
 
 #[test]
-fn a_file_that_is_written_block_by_block_is_read_like_any_other() {
+fn streamed_file_reads_like_any_other() {
     let folder = tempfile::tempdir().unwrap();
     let disk = RealDisk::new(folder.path());
     let entries: Vec<_> = (10..2_010).map(|index| closed(index, index, "+380441234567")).collect();
@@ -383,7 +383,7 @@ fn a_file_that_is_written_block_by_block_is_read_like_any_other() {
 }
 
 #[test]
-fn events_are_written_also_if_the_first_ones_do_not_tell_how_long_the_others_are() {
+fn events_are_written_when_size_estimate_is_wrong() {
     let folder = tempfile::tempdir().unwrap();
     let long = (321..=640).map(|index| closed(index, index, "+380441234567"));
     let entries: Vec<_> = (1..=320).map(entry).chain(long).collect();
@@ -397,7 +397,7 @@ fn events_are_written_also_if_the_first_ones_do_not_tell_how_long_the_others_are
 }
 
 #[test]
-fn events_that_are_too_many_for_a_file_take_two() {
+fn oversized_batch_is_split_into_two_files() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
     let long = "x".repeat(4_000);
@@ -408,11 +408,11 @@ fn events_that_are_too_many_for_a_file_take_two() {
 }
 
 #[test]
-fn an_erased_customer_is_taken_out_with_all_that_happened_to_their_contacts() {
+fn erasure_removes_all_events_of_customer_contacts() {
     const ERASED: &str = "+380441234567";
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
-    // The third of seven contacts is the customer's. Later they call again.
+    // The third of seven contacts belongs to the customer, who later calls again.
     note(&store, 1..=50);
     store.write(30).unwrap();
     store.note(&closed(51, 3, ERASED));
@@ -436,10 +436,11 @@ fn an_erased_customer_is_taken_out_with_all_that_happened_to_their_contacts() {
 }
 
 #[test]
-fn the_events_of_an_erased_contact_go_although_the_one_that_names_the_customer_never_came() {
+fn erasure_removes_contacts_without_closing_event() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder, KEEP);
-    // One peer had not erased contacts 3 and 5 yet. Another one had, and sent the ends of the others.
+    // One peer had not yet erased contacts 3 and 5. Another had, and sent only the other contacts'
+    // closing events.
     note(&store, 1..=20);
     store.write(20).unwrap();
     store.note(&closed(21, 4, "+380441111111"));
@@ -458,7 +459,7 @@ fn the_events_of_an_erased_contact_go_although_the_one_that_names_the_customer_n
 }
 
 #[test]
-fn what_happened_to_an_open_contact_until_its_customer_was_erased_goes() {
+fn erasure_removes_earlier_events_of_open_contact() {
     let admin = PrincipalId::new("olena").unwrap();
     let init = ClusterCommand::Init {
         cluster: Label::new("Test").unwrap(),
@@ -472,7 +473,7 @@ fn what_happened_to_an_open_contact_until_its_customer_was_erased_goes() {
         ClusterCommand::Erase { key: 5, customers, recordings, contacts }
     };
     let open_one = vec![ContactId::new("call-3").unwrap()];
-    // What happens to it later stays, although somebody else is erased then.
+    // The contact's later events are kept, despite the erasure of another customer.
     let all = [(1, init), (60, erase(1, open_one)), (69, erase(2, Vec::new()))];
     let mut centre = Centre::new();
     for (index, command) in all {
@@ -488,10 +489,10 @@ fn what_happened_to_an_open_contact_until_its_customer_was_erased_goes() {
 }
 
 #[test]
-fn an_erased_customer_is_taken_out_again_when_the_log_repeats_the_events_of_a_lost_file() {
+fn erasure_is_repeated_after_log_replay() {
     const ERASED: &str = "+380441234567";
     let whom = Forgotten::listed(Erasures::of_all(5, [hashed(5, ERASED)], 60));
-    // The first file is of the snapshot, and only the last one has events of the customer.
+    // The snapshot covers the first file, and only the last file has the customer's events.
     for lost in [1, 2] {
         let folder = tempfile::tempdir().unwrap();
         let store = open(&folder, KEEP);
@@ -523,14 +524,14 @@ fn an_erased_customer_is_taken_out_again_when_the_log_repeats_the_events_of_a_lo
 }
 
 #[test]
-fn an_erasure_that_was_interrupted_at_any_step_leaves_no_event_behind() {
+fn interrupted_erasure_leaves_no_events() {
     const ERASED: &str = "+380441234567";
     let whom = Forgotten::listed(Erasures::of_all(5, [hashed(5, ERASED)], 60));
     let (mut steps, mut is_over) = (0, false);
     while !is_over {
         let folder = tempfile::tempdir().unwrap();
         let store = open(&folder, KEEP);
-        // The event that names the customer is in a file between others with events of the contact.
+        // The event naming the customer is in a file between two others with the contact's events.
         note(&store, 1..=20);
         store.write(20).unwrap();
         store.note(&closed(21, 3, ERASED));

@@ -1,11 +1,12 @@
-//! Writes the events of a log range block by block.
+//! Streams the events of a log range to a file, block by block.
 //!
-//! A file has some 6 MB of events. Put together first, they would go through the memory several times, and the system
-//! clears new memory before. So each block is written when it is full, and all blocks take the same memory, which stays in
-//! the processor's cache.
+//! A file holds about 6 MB of events. Assembling it in memory first would mean several passes over
+//! freshly zeroed pages. Instead, each block is written as soon as it is full, reusing one buffer
+//! that stays in the CPU cache.
 //!
-//! The head of the file has the length of each block, and is written last. How long the head itself is must be known first.
-//! It follows from the number of digits of these lengths, and the blocks are mostly alike.
+//! The file header lists the block lengths and is written last, but its size must be known up
+//! front. That size depends on the encoded width of the lengths, which is predictable because
+//! blocks are mostly alike.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -19,13 +20,13 @@ use crate::seams::Disk;
 use crate::storage::framed::write_unsynced_by;
 use crate::storage::{StorageError, give_way};
 
-/// Events that mostly fill a block. An entry is never split.
+/// Number of events that typically fill a block. Entries are never split.
 const EVENTS_PER_BLOCK: usize = 320;
-/// The size of a file in bytes if all of its blocks are as long as the first one. The others may be longer, up to
-/// [`FILE_BYTES`].
+/// Target file size in bytes, assuming that all blocks are as long as the first. Longer blocks may
+/// take the file up to [`FILE_BYTES`].
 const PLANNED_BYTES: usize = FILE_BYTES / 4 * 3;
 
-/// The entries of a block, and its range.
+/// The entries and log range of a block to be written.
 struct Planned<'a> {
     from: u64,
     to: u64,
@@ -44,7 +45,7 @@ impl Planned<'_> {
         writer.head(self.to)
     }
 
-    /// The head that it gets if it has this length.
+    /// Returns the header that the block would have at this length.
     fn head(&self, length: u32) -> BlockHead {
         let stamp =
             |entry: Option<&Arc<EntryEvents>>| entry.map_or(LogTime(0), |entry| entry.stamp);
@@ -54,7 +55,7 @@ impl Planned<'_> {
     }
 }
 
-/// Divides a log range into blocks, at least one.
+/// Divides a log range into one or more blocks.
 fn plan(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<Planned<'_>> {
     let (mut from, mut rest, mut all) = (*range.start(), entries, Vec::new());
     loop {
@@ -74,7 +75,8 @@ fn plan(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<Planned
     }
 }
 
-/// The length of the file's head, if all blocks have as many bytes for an event as the first one.
+/// Estimates the size of the file header, assuming that all blocks have the first block's bytes per
+/// event.
 fn head_bytes(planned: &[Planned<'_>], first: BlockHead) -> usize {
     let events = planned.first().map_or(1, Planned::events).max(1);
     let length = |block: &Planned<'_>| first.length as usize * block.events() / events;
@@ -83,8 +85,10 @@ fn head_bytes(planned: &[Planned<'_>], first: BlockHead) -> usize {
 }
 
 impl EventFile {
-    /// Writes the events of a log range into a file that is not synced: all of them, or the first ones if a file has no room
-    /// for more. None: later events are not as long as the first ones made expect. There is no file then.
+    /// Writes the events of a log range to an unsynced file, or as many of them as fit in one file.
+    ///
+    /// Returns `None`, leaving no file, if the size estimate based on the first block turns out to
+    /// be wrong.
     pub(super) fn write_entries(
         disk: &dyn Disk,
         range: RangeInclusive<u64>,

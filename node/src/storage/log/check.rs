@@ -1,47 +1,47 @@
-//! Checks the files of a log before they are used, and distinguishes the normal remains of a crash
-//! from damage.
+//! Validates a log's files before use, and distinguishes torn writes left by a crash from
+//! corruption.
 //!
-//! # `raft-log` alone
+//! # Why `raft-log` is not enough
 //!
-//! On open it reads the chunk files (`r-….wal`) record by record. If the last record of the last
-//! chunk ends too early, or there are only zeros from its first byte on, it cuts the file there;
-//! everything else is an error. A trailing chunk whose first record is not complete is *removed*,
-//! whatever follows that record. With values whose length is not checked by itself, one flipped
-//! byte in a length makes any record of the last chunk "end too early", and everything from there
-//! on, acknowledged or not, is gone without a word. It also opens a log of which the newest chunk
-//! is missing, ignores chunks under wrong names, and makes a new log where there is none.
+//! On open, `raft-log` reads the chunk files (`r-….wal`) record by record. If the last record of
+//! the last chunk is incomplete or all zeros, it truncates the file there. Anything else is an
+//! error. A trailing chunk whose first record is incomplete is *removed*, whatever follows that
+//! record. Unless lengths have their own checksum, one flipped byte in a length makes any record of
+//! the last chunk look incomplete, and everything from there on is silently discarded, acknowledged
+//! or not. `raft-log` also opens a log whose newest chunk is missing, ignores misnamed chunks, and
+//! creates a new log if there is none.
 //!
-//! So this module reads the files first, and tells `raft-log` not to cut anything.
+//! This module therefore reads the files first, and `raft-log` is configured never to truncate.
 //!
 //! # Verdicts
 //!
-//! | found | verdict |
+//! | finding | verdict |
 //! |---|---|
-//! | the file ends inside the last record, and all heads of its values check out as far as they are there | torn: cut off |
-//! | zeros from the first byte of a record to the end of the last chunk | torn: cut off |
-//! | zeros from a block border inside a record to the end of the last chunk, and what is before the border is torn by the first line | torn: cut off |
-//! | trailing chunks that are empty or zeros | torn: removed |
-//! | a last chunk that ends inside its first record, behind a chunk that is whole | torn: removed |
-//! | anything else that is no sequence of valid records: a checksum or head that does not match, an unknown type, any of the above in a chunk that is not the last, a gap between chunks, entries missing between the purged ones and the last | damaged |
-//! | a log that is shorter than it was known to be (see [`super::FileLog::mark`]) | damaged |
+//! | the file ends inside the last record, and all value headers present are valid | torn: truncated |
+//! | zeros from the start of a record to the end of the last chunk | torn: truncated |
+//! | zeros from a block boundary inside a record to the end of the last chunk, and the part before the boundary is torn as in the first row | torn: truncated |
+//! | trailing chunks that are empty or all zeros | torn: removed |
+//! | a last chunk that ends inside its first record, following a complete chunk | torn: removed |
+//! | anything else that is not a sequence of valid records: a bad checksum or header, an unknown type, any of the above in a chunk other than the last, a gap between chunks, entries missing between the purged ones and the last | corrupt |
+//! | a log that is shorter than its durable mark (see [`super::FileLog::mark`]) | corrupt |
 //!
-//! "Torn" is safe because nothing in it was acknowledged: records are acknowledged after a sync
-//! that covers them, a sync makes all bytes before it durable, and a record that is durable is
-//! neither short nor zeros. The first record of a chunk is written after the sync of the chunk
-//! before, so a torn chunk has no successor with anything in it.
+//! Discarding torn data is safe because none of it was acknowledged. Records are acknowledged only
+//! after a sync that covers them, a sync makes all preceding bytes durable, and a durable record is
+//! neither short nor zeroed. A chunk's first record is written only after the previous chunk is
+//! synced, so a torn chunk has no non-empty successor.
 //!
-//! # Limits
+//! # Limitations
 //!
-//! - A file that lost its end, or whose end became zeros, *after* it was synced looks like a torn
-//!   write, as far as it is longer than the mark says. The mark is written when a log is opened
-//!   and closed and when somebody asks for it; what was synced since is not covered.
-//! - A head that was changed and still checks out: one in 2³² changes at random.
-//! - Blocks of one unsynced write may reach the disk in any order. If a later one did and an
-//!   earlier one did not, there are zeros with something behind them. That is called damage,
-//!   though nothing acknowledged is lost: it cannot be told apart from a block that was wiped.
-//! - Purged chunks are removed oldest first, in one sync of the folder. A file system that loses
-//!   the first removal and keeps the second (none that journals does) leaves a gap, which is
-//!   called damage as well.
+//! - If a file's tail is lost or zeroed *after* being synced, the part beyond the mark looks like a
+//!   torn write. The mark is written on open, on close and on request, so later syncs are not
+//!   covered.
+//! - A random change to a header goes undetected with a probability of 1 in 2³².
+//! - The blocks of one unsynced write may reach the disk in any order, leaving zeros followed by
+//!   data. This is reported as corruption although nothing acknowledged is lost, because it is
+//!   indistinguishable from a wiped block.
+//! - Purged chunks are removed oldest first, with a single directory sync. A file system that loses
+//!   the first removal but keeps the second (no journalling file system does) leaves a gap, which
+//!   is also reported as corruption.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, ErrorKind, Read, Seek, SeekFrom};
@@ -56,42 +56,42 @@ use crate::storage::StorageError;
 
 /// The lock file of a log.
 const LOCK: &str = "LOCK";
-/// The block size of file systems. After a power cut, ext4 may show a file at its full length, with
-/// zeros for blocks that were never written.
+/// The file system block size. After a power cut, ext4 may show a file at its full length, with
+/// zeros in blocks that were never written.
 const BLOCK_BYTES: u64 = 4096;
-/// The highest type of a record. Types are numbers from 0.
+/// The highest record type. Types are numbered from 0.
 const RECORD_TYPE_MAX: u8 = 5;
 
-/// The result of a check.
+/// The result of checking a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// Remains of a crash, which must be removed before the log is used.
+    /// Torn writes, which must be removed before the log is used.
     pub torn: Vec<Torn>,
-    /// The end of the log without them, in bytes since the log's beginning.
+    /// The end of the log excluding torn writes, in bytes from its start.
     pub end: u64,
     pub records: u64,
 }
 
-/// Remains of a crash.
+/// A torn write left by a crash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Torn {
     /// An incomplete record at the end.
     Record {
         file: PathBuf,
-        /// The new length of the file, which is the offset of the record.
+        /// The length to truncate the file to, which is the record's offset.
         keep: u64,
     },
     /// A file without a complete record.
     Chunk { file: PathBuf },
 }
 
-/// Reads a log without changes, and passes each complete record to `see`, in order. The caller must
-/// hold the lock of the log.
+/// Reads a log without modifying it, and passes each complete record to `see` in order. The caller
+/// must hold the log's lock.
 ///
 /// # Errors
 ///
-/// [`StorageError::LogDamaged`], [`StorageError::StrangeFile`], [`StorageError::NewerVersion`],
-/// [`StorageError::OlderVersion`], [`StorageError::Io`].
+/// Returns [`StorageError::LogDamaged`], [`StorageError::StrangeFile`],
+/// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`] or [`StorageError::Io`].
 pub(super) fn check<RT: AsyncRuntime>(
     folder: &Path,
     see: &mut dyn FnMut(Record<RT>),
@@ -118,7 +118,7 @@ pub(super) fn check<RT: AsyncRuntime>(
             if at + 1 < count {
                 return Err(chunk.damaged(walked.end, "a record is cut short in the middle"));
             }
-            // A later, unwritten chunk was created after the complete records in this one. The
+            // Any later, unwritten chunk was created after this chunk's complete records. The
             // incomplete ones were never synced.
             found.torn.push(if walked.records == 0 {
                 Torn::Chunk { file: chunk.path.clone() }
@@ -136,7 +136,7 @@ pub(super) fn check<RT: AsyncRuntime>(
     Ok(found)
 }
 
-/// Removes the remains of a crash, durably.
+/// Durably removes torn writes.
 pub(super) fn clear(folder: &Path, torn: &[Torn]) -> Result<(), StorageError> {
     for torn in torn {
         match torn {
@@ -166,12 +166,12 @@ pub(super) fn name(path: &Path) -> String {
 
 struct Chunk {
     path: PathBuf,
-    /// The bytes of the log before this chunk.
+    /// The chunk's offset in the log, in bytes.
     start: u64,
     length: u64,
 }
 
-/// The chunks of a log in order.
+/// Lists a log's chunks in order.
 fn chunks(folder: &Path) -> Result<Vec<Chunk>, StorageError> {
     let failed = |error| StorageError::io("list", &name(folder))(error);
     let mut chunks = Vec::new();
@@ -198,7 +198,7 @@ fn chunks(folder: &Path) -> Result<Vec<Chunk>, StorageError> {
 
 struct Walked {
     records: u64,
-    /// The end of the valid records, as an offset in the file.
+    /// The file offset at which the valid records end.
     end: u64,
     torn: bool,
 }
@@ -217,7 +217,7 @@ impl Chunk {
         open().map_err(StorageError::io("open", &name(&self.path)))
     }
 
-    /// Whether the file is empty or has only zeros.
+    /// Returns whether the file is empty or all zeros.
     fn is_unwritten(&self) -> Result<bool, StorageError> {
         let failed = |error| StorageError::io("read", &name(&self.path))(error);
         let mut file = self.open_at(0)?;
@@ -231,7 +231,7 @@ impl Chunk {
         }
     }
 
-    /// The offset after the last non-zero byte from `at` on, or `at` if there is none.
+    /// Returns the offset after the last non-zero byte at or after `at`, or `at` if there is none.
     fn written_to(&self, at: u64) -> Result<u64, StorageError> {
         let failed = |error| StorageError::io("read", &name(&self.path))(error);
         let mut file = self.open_at(at)?;
@@ -277,7 +277,7 @@ impl Chunk {
         Ok(Walked { records, end, torn: false })
     }
 
-    /// Checks that an unreadable record may be a torn write.
+    /// Fails unless the unreadable record at `at` could be a torn write.
     fn must_be_torn<RT: AsyncRuntime>(
         &self,
         at: u64,
@@ -299,8 +299,8 @@ impl Chunk {
         }
     }
 
-    /// Whether the record at `at` would be torn if the file ended at `border`. A complete but
-    /// damaged record there may have been acknowledged.
+    /// Returns whether the record at `at` would be torn if the file ended at `border`. A complete
+    /// but corrupt record does not qualify, as it may have been acknowledged.
     fn ends_early_at<RT: AsyncRuntime>(&self, at: u64, border: u64) -> Result<bool, StorageError> {
         if border >= self.length {
             return Ok(false);
@@ -315,7 +315,8 @@ impl Chunk {
         }
     }
 
-    /// Checks the type of a record that ends within its type, where no value has been checked yet.
+    /// Validates the type field of a truncated record, in case it ends before any value header
+    /// could be checked.
     fn must_begin_like_a_record(&self, at: u64) -> Result<(), StorageError> {
         let mut first = Vec::new();
         let read = self.open_at(at)?.take(4).read_to_end(&mut first);
@@ -351,13 +352,12 @@ impl<R: Read> Read for Counted<R> {
     }
 }
 
-/// The entries of the log, according to its records.
+/// The log's extent, as reconstructed from its records.
 #[derive(Default)]
 struct State {
     last: Option<StoredLogId>,
     purged: Option<StoredLogId>,
-    /// The indexes of the entries that were seen and not truncated: the first, and the one after
-    /// the last.
+    /// The half-open index range of entries seen and not truncated.
     seen: Option<(u64, u64)>,
 }
 
@@ -401,12 +401,12 @@ impl State {
         Ok(())
     }
 
-    /// Checks that all entries between the purged ones and the last exist. If a file is missing at
-    /// the front of the log, the next checkpoint still counts its entries.
+    /// Checks that all entries between the purged ones and the last are present. This detects a
+    /// missing leading file, whose entries the next checkpoint still accounts for.
     fn verify(&self, chunk: &Chunk) -> Result<(), StorageError> {
         let there = self.seen.unwrap_or((next(self.last), next(self.last)));
         let expected = (next(self.purged), next(self.last));
-        // Purged entries may still exist until their file is removed.
+        // Purged entries remain until their file is removed.
         if there.0 <= expected.0 && there.1 == expected.1 {
             return Ok(());
         }

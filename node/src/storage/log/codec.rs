@@ -1,18 +1,18 @@
-//! The values in log records: messages of `quorumcall.stored.v1`, each in a small frame.
+//! Encodes the values in log records as `quorumcall.stored.v1` messages, each in a small frame.
 //!
 //! ```text
 //! kind 1 | version 1 | length 4 | check 4 | message
 //! ```
 //!
-//! `raft-log` puts values between the type of a record and its checksum (CRC-32), one behind the
-//! other, without saying how long the record is. If the length of a value is damaged, the reader
-//! runs into the end of the file and cannot tell this from a write that a crash cut short. So each
-//! head here has a check of its own (half of the XXH3-64 of the other fields): behind a head that
-//! checks out there are `length` bytes, or the file ends too early; a damaged head is an error at
-//! once. `kind` comes first and is read first, so that a record whose *type* is damaged is noticed
-//! before anything is read by the wrong plan. That kinds are neither 0 nor 1 keeps them apart from
-//! the flags and version numbers that `raft-log` itself puts there. [`super::check`] builds on all
-//! of this.
+//! `raft-log` concatenates values between a record's type and its CRC-32 without storing the
+//! record's length. If a value's length is corrupt, the reader hits the end of the file and cannot
+//! tell this from a torn write. Each header therefore has its own check (half of the XXH3-64 of the
+//! other fields). A valid header is followed by `length` bytes unless the file is truncated, and a
+//! corrupt header fails immediately.
+//!
+//! `kind` is read first, so that a corrupt record *type* is detected before anything is parsed with
+//! the wrong layout. Kinds are never 0 or 1, which distinguishes them from the flags and version
+//! numbers that `raft-log` writes in the same position. [`super::check`] relies on all of this.
 
 use std::io::{self, Read, Write};
 
@@ -34,14 +34,14 @@ use crate::storage::framed::known_versions;
 pub(super) type Record<RT> = RaftLogRecord<Types<RT>>;
 
 const HEAD_BYTES: usize = 10;
-/// The longest message in bytes. An entry has at most 10,000 commands, and batches between peers
+/// Maximum message size in bytes. An entry has at most 10,000 commands, and batches between peers
 /// are much smaller.
 const MESSAGE_BYTES_MAX: usize = 64 << 20;
 
 struct Values<T: 'static> {
     kind: u8,
     what: &'static str,
-    /// The readable versions with their readers, oldest first. The last one is written.
+    /// The readable versions and their readers, oldest first. The last version is the one written.
     readers: &'static [(u8, Reader<T>)],
 }
 
@@ -63,14 +63,14 @@ fn read_vote_1(message: Bytes) -> Result<Vote, Malformed> {
     Ok(vote_from_stored(stored))
 }
 
-/// The reasons why a value cannot be read, other than an early end of the file.
+/// A decoding error other than premature end of file.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum BadValue {
     #[error("there is no {what} where one belongs")]
     Other { what: &'static str },
     #[error("the head of a {what} is damaged")]
     Head { what: &'static str },
-    /// The value has another version.
+    /// The value has an unsupported version.
     #[error("a {what} is of version {version}; this program knows {known}")]
     Version { what: &'static str, version: u8, newer: bool, known: String },
     #[error("a {0}")]
@@ -106,8 +106,8 @@ impl<T> Values<T> {
     fn read(&self, mut from: impl Read) -> io::Result<T> {
         let what = self.what;
         let mut head = [0; HEAD_BYTES];
-        // The kind is read alone, as another value may be shorter than a head. That must not look
-        // like an incomplete value.
+        // Read the kind on its own: a value of another kind may be shorter than a header, which
+        // must not look like truncation.
         from.read_exact(&mut head[..1])?;
         if head[0] != self.kind {
             return Err(BadValue::Other { what }.into());
@@ -148,7 +148,7 @@ fn head_check(head: &[u8; HEAD_BYTES]) -> [u8; 4] {
     (hash as u32).to_be_bytes()
 }
 
-// -- As raft-log wants it -----------------------------------------------------------------------
+// -- raft-log trait implementations ---------------------------------------------------------------
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct StoredLogId(pub LogId);
@@ -211,10 +211,10 @@ impl<RT: AsyncRuntime> raft_log::Types for Types<RT> {
     }
 }
 
-/// A lower bound for an entry's size in a file, so that a file never holds entries that count for
-/// more than its own size.
+/// Returns a lower bound on an entry's size on disk, so that the entries in a file never count for
+/// more than the file's size.
 pub(super) fn file_bytes(payload: &Payload) -> u64 {
-    /// The type of the record, the heads of log id and payload, and the checksum.
+    /// The record type, the log id and payload headers, and the checksum.
     const AROUND: u64 = 4 + 2 * HEAD_BYTES as u64 + 8;
     AROUND
         + match payload {
@@ -224,11 +224,11 @@ pub(super) fn file_bytes(payload: &Payload) -> u64 {
         }
 }
 
-/// The approximate memory of a payload.
+/// Returns the approximate memory usage of a payload.
 pub(super) fn payload_bytes(payload: &Payload) -> u64 {
-    /// The tree node and the containers of the bytes.
+    /// The tree node and the byte containers.
     const OVERHEAD: u64 = 128;
-    /// Address, site and incarnation of a member.
+    /// A member's address, site and incarnation.
     const MEMBER: u64 = 128;
     OVERHEAD
         + match payload {
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read_back_and_nothing_behind_it() {
+    fn values_round_trip_without_overreading() {
         let id = StoredLogId(LogId::new(LeaderId { term: 9, node_id: 3 }, 1 << 40));
         let vote =
             StoredVote(Vote { leader_id: LeaderId { term: 9, node_id: 3 }, committed: true });
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn no_entry_counts_for_more_than_its_record() {
+    fn payload_size_never_exceeds_record_size() {
         let members = |count: u64| {
             let member = Member { address: "a:1".into(), site: "b".into(), incarnation: 7 };
             let members = (1..=count).map(|node| (node, member.clone()));
@@ -292,9 +292,9 @@ mod tests {
         }
     }
 
-    /// Existing disks have these bytes.
+    /// Existing disks depend on this encoding.
     #[test]
-    fn the_bytes_of_values_do_not_change() {
+    fn value_encoding_is_stable() {
         let hex = |bytes: &[u8]| bytes.iter().map(|b| format!("{b:02x}")).collect::<String>();
         let mut id = Vec::new();
         StoredLogId(LogId::new(LeaderId { term: 2, node_id: 3 }, 4)).encode(&mut id).unwrap();
@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_head_never_looks_like_an_end_that_came_too_early() {
+    fn corrupt_header_is_never_reported_as_truncation() {
         let good = written(b"payload");
         for at in 0..HEAD_BYTES {
             for value in 0..=u8::MAX {
@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn an_end_that_came_too_early_is_called_that() {
+    fn truncated_value_is_unexpected_eof() {
         let good = written(b"payload");
         for length in 0..good.len() {
             let error = StoredPayload::decode(&good[..length]).unwrap_err();
@@ -326,9 +326,9 @@ mod tests {
         }
     }
 
-    // -- The version before -----------------------------------------------------------------------
+    // -- Version compatibility --------------------------------------------------------------------
 
-    /// Payloads one version later, which reverses each entry.
+    /// A hypothetical next payload version that stores each entry reversed.
     const NEXT: Values<Payload> =
         Values { readers: &[(1, payload_from_bytes), (2, reversed)], ..PAYLOADS };
 
@@ -338,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_of_the_version_before_is_still_read() {
+    fn previous_value_version_is_readable() {
         let hello = Payload::Normal(EntryBytes(Bytes::from_static(b"hello")));
         assert_eq!(NEXT.read(&written(b"hello")[..]).unwrap(), hello);
 

@@ -1,4 +1,4 @@
-//! Reads a log from disk without opening it or changing anything.
+//! Read-only access to a log on disk, without opening it.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
@@ -15,10 +15,10 @@ use crate::storage::StorageError;
 
 const LOCK: &str = "LOCK";
 
-/// A lock on a log, so that no other process can open it. Locking changes nothing.
+/// A lock that prevents other processes from opening a log. Taking it does not modify the log.
 pub struct Held<RT> {
     disk: RealDisk,
-    /// None if the log has no lock file. Then no process has it open.
+    /// `None` if there is no lock file, in which case no process has the log open.
     _lock: Option<chunked_wal::WalLock>,
     runtime: PhantomData<fn() -> RT>,
 }
@@ -26,24 +26,24 @@ pub struct Held<RT> {
 #[derive(Clone, Debug, Default)]
 pub struct Contents {
     pub vote: Option<Vote>,
-    /// The last entry that this node knew as committed when it last noted this.
+    /// The last entry that this node recorded as committed.
     pub committed: Option<LogId>,
     /// The last purged entry.
     pub purged: Option<LogId>,
-    /// The last entry, or the last purged one if there are no others.
+    /// The last entry, or the last purged entry if the log is empty.
     pub last: Option<LogId>,
-    /// The entries after the purged ones, by index.
+    /// The unpurged entries, by index.
     pub entries: BTreeMap<u64, Entry>,
     pub found: Found,
 }
 
 impl<RT: AsyncRuntime> Held<RT> {
-    /// Locks the log of a data folder.
+    /// Locks the log of a data directory.
     ///
     /// # Errors
     ///
-    /// [`StorageError::LogInUse`] if a node runs on it; [`StorageError::LogDamaged`] if there is no
-    /// log; [`StorageError::Io`].
+    /// Returns [`StorageError::LogInUse`] if a node is running on it, [`StorageError::LogDamaged`]
+    /// if there is no log, or [`StorageError::Io`].
     pub fn hold(disk: &RealDisk) -> Result<Self, StorageError> {
         let folder = disk.root().join(LOG_FOLDER);
         let name = check::name(&folder);
@@ -58,12 +58,12 @@ impl<RT: AsyncRuntime> Held<RT> {
         Ok(Self { disk: disk.clone(), _lock: lock, runtime: PhantomData })
     }
 
-    /// Reads the whole log. Blocks. Needs memory for all entries that are not purged: some 100 MB
-    /// at most with the default settings.
+    /// Reads the whole log, blocking. All unpurged entries are loaded into memory, at most about
+    /// 100 MB with the default settings.
     ///
     /// # Errors
     ///
-    /// As for [`FileLog::open`].
+    /// See [`FileLog::open`].
     pub fn read(&self) -> Result<Contents, StorageError> {
         let folder = self.disk.root().join(LOG_FOLDER);
         if durable_mark::read(&self.disk)?.is_none() {
@@ -72,7 +72,7 @@ impl<RT: AsyncRuntime> Held<RT> {
         }
         let mut contents = Contents::default();
         let found = FileLog::<RT>::look(&self.disk, &folder, &mut |record| contents.see(record))?;
-        // Only whole files are purged, so purged entries may still exist.
+        // Only whole files are deleted, so purged entries may still be present.
         let first = contents.purged.map_or(0, |id| id.index + 1);
         contents.entries = contents.entries.split_off(&first);
         contents.found = found;
@@ -103,8 +103,8 @@ impl Contents {
             WALRecord::Action(RaftLogAction::PurgeUpto(upto)) => {
                 self.purged = self.purged.max(Some(upto.0));
                 self.last = self.last.max(self.purged);
-                // Purged entries are dropped at once, as the log on disk may be much longer than
-                // the rest.
+                // Drop purged entries immediately, since the log on disk may be much longer than
+                // what remains.
                 self.entries = self.entries.split_off(&(upto.0.index + 1));
             }
         }

@@ -1,4 +1,4 @@
-//! The behaviour of a log with damaged files.
+//! Tests for logs with corrupt files.
 
 use std::fs;
 use std::os::unix::fs::FileExt;
@@ -23,8 +23,8 @@ fn cut(path: &Path, length: u64) {
     fs::OpenOptions::new().write(true).open(path).unwrap().set_len(length).unwrap();
 }
 
-/// A chunk with every kind of record, of which the test chooses the last. Returned with the offsets
-/// of the records, and the end.
+/// Creates a chunk with every kind of record, with `last` selecting the final one. Also returns the
+/// record offsets and the end offset.
 async fn every_kind(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
@@ -44,9 +44,9 @@ async fn every_kind(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
         _ => unreachable!("there are five kinds of actions"),
     }
     if matches!(last, 2 | 4) {
-        // These are not on the disk yet.
+        // These records are not on disk yet.
         log.mark().unwrap();
-        // Other checks find the damage, without the mark.
+        // Reset the mark, so that the other checks must find the corruption.
         durable_mark::write(&disk, 0).unwrap();
     }
     let (folder, disk) = crashed(&disk);
@@ -64,10 +64,10 @@ fn look(disk: &RealDisk) -> Result<check::Found, StorageError> {
     check::<TokioRuntime>(&disk.root().join(LOG_FOLDER), &mut |_| {})
 }
 
-/// The reason for these checks: `raft-log` writes text values with their length only, and drops
-/// entries if a length is damaged.
+/// Demonstrates why these checks exist: `raft-log` does not protect the length prefix of a string,
+/// and drops entries if it is corrupt.
 #[test]
-fn raft_log_alone_drops_acknowledged_entries_when_a_length_is_changed() {
+fn plain_raft_log_drops_entries_on_corrupt_length() {
     use std::sync::mpsc::{SyncSender, sync_channel};
 
     #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -109,7 +109,7 @@ fn raft_log_alone_drops_acknowledged_entries_when_a_length_is_changed() {
 }
 
 #[tokio::test]
-async fn no_changed_byte_is_taken_for_a_crash() {
+async fn corrupt_byte_is_never_treated_as_torn_write() {
     for last in 0..5 {
         let (_folder, disk, boundaries) = every_kind(last).await;
         let path = &chunk_files(&disk)[0];
@@ -117,10 +117,10 @@ async fn no_changed_byte_is_taken_for_a_crash() {
         let whole = look(&disk).unwrap();
         assert_eq!((whole.torn.len(), whole.end), (0, good.len() as u64));
         let last_record = boundaries[boundaries.len() - 2] as usize;
-        // The records before the last one are the same each time.
+        // The records before the last are the same in every iteration.
         let first = if last == 0 { 0 } else { last_record };
         for at in first..good.len() {
-            // All changes for the last record, where a crash would leave its remains, and some
+            // Try every value in the last record, where torn writes occur, and single-bit flips
             // elsewhere.
             let near_end = at >= last_record;
             let values = (1..=u8::MAX).filter(|change| near_end || change.count_ones() == 1);
@@ -138,7 +138,7 @@ async fn no_changed_byte_is_taken_for_a_crash() {
 }
 
 #[tokio::test]
-async fn a_write_that_was_cut_short_loses_the_incomplete_record_only() {
+async fn torn_write_loses_only_the_incomplete_record() {
     for last in 0..5 {
         let (_folder, disk, boundaries) = every_kind(last).await;
         let path = &chunk_files(&disk)[0];
@@ -155,7 +155,7 @@ async fn a_write_that_was_cut_short_loses_the_incomplete_record_only() {
             };
             assert_eq!(found.torn, expected, "{length} bytes");
 
-            // The same with zeros up to the old end of the file.
+            // Repeat with zeros up to the original end of the file.
             cut(path, keep);
             cut(path, good.len() as u64);
             let found = look(&disk).unwrap();
@@ -166,7 +166,7 @@ async fn a_write_that_was_cut_short_loses_the_incomplete_record_only() {
 }
 
 #[tokio::test]
-async fn zeros_inside_a_record_or_with_something_behind_them_are_damage() {
+async fn zeros_inside_record_or_before_data_are_corruption() {
     let (_folder, disk, boundaries) = every_kind(1).await;
     let path = &chunk_files(&disk)[0];
     let good = fs::read(path).unwrap();
@@ -181,10 +181,9 @@ async fn zeros_inside_a_record_or_with_something_behind_them_are_damage() {
     }
 }
 
-/// A possible result of a power cut on ext4: the file has its new length, but the later blocks were
-/// never written.
+/// A power cut on ext4 can leave a file at its new length with the later blocks unwritten.
 #[tokio::test]
-async fn a_record_whose_later_blocks_were_never_written_is_cut_off() {
+async fn record_with_unwritten_blocks_is_truncated() {
     const BLOCK: usize = 4096;
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
@@ -209,7 +208,7 @@ async fn a_record_whose_later_blocks_were_never_written_is_cut_off() {
         // Data after the zeros.
         put(path, good.len() - 1, &[1]);
         assert_eq!(look(&disk).unwrap_err().code(), "E-LOG-DAMAGED", "zeros from {border} on");
-        // A change in acknowledged data.
+        // Corruption in acknowledged data.
         fs::write(path, &torn).unwrap();
         put(path, acknowledged - 20, &[good[acknowledged - 20] ^ 1]);
         assert_eq!(look(&disk).unwrap_err().code(), "E-LOG-DAMAGED", "zeros from {border} on");
@@ -224,7 +223,7 @@ async fn a_record_whose_later_blocks_were_never_written_is_cut_off() {
 }
 
 #[tokio::test]
-async fn a_log_goes_on_after_its_incomplete_record_was_cut_off() {
+async fn log_is_usable_after_torn_record_is_truncated() {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..3).map(|index| entry(1, index, 20))).await;
@@ -232,7 +231,7 @@ async fn a_log_goes_on_after_its_incomplete_record_was_cut_off() {
     let path = &chunk_files(&disk)[0];
     let length = fs::metadata(path).unwrap().len();
     cut(path, length - 1);
-    // Checking changes nothing.
+    // Verification is read-only.
     for _ in 0..2 {
         let found = Log::verify(&disk).unwrap();
         assert_eq!((found.records, found.torn.len()), (3, 1));
@@ -248,7 +247,7 @@ async fn a_log_goes_on_after_its_incomplete_record_was_cut_off() {
 }
 
 #[tokio::test]
-async fn a_log_of_many_files_is_refused_when_one_is_damaged_or_missing() {
+async fn log_with_corrupt_or_missing_chunk_is_rejected() {
     let (_original, disk) = new_disk();
     let mut log = Log::open_or_create(&disk, settings(600)).unwrap();
     append(&mut log, (0..40).map(|index| entry(1, index, 50))).await;
@@ -266,7 +265,7 @@ async fn a_log_of_many_files_is_refused_when_one_is_damaged_or_missing() {
         // The file is empty.
         fs::write(path, []).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} empty");
-        // The file has another name.
+        // The file is misnamed.
         let (_folder, copy) = crashed(&disk);
         let path = &chunk_files(&copy)[at];
         fs::rename(path, path.with_extension("bak")).unwrap();
@@ -281,7 +280,7 @@ async fn a_log_of_many_files_is_refused_when_one_is_damaged_or_missing() {
         }
         fs::write(path, &good[..good.len() - 1]).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} cut");
-        // A byte is changed.
+        // A byte is corrupt.
         put(path, 0, &good);
         for position in 0..good.len() {
             put(path, position, &[good[position] ^ 0x04]);
@@ -292,7 +291,7 @@ async fn a_log_of_many_files_is_refused_when_one_is_damaged_or_missing() {
 }
 
 #[tokio::test]
-async fn a_new_file_that_was_not_begun_is_removed() {
+async fn unwritten_trailing_chunk_is_removed() {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..3).map(|index| entry(1, index, 20))).await;
@@ -312,7 +311,7 @@ async fn a_new_file_that_was_not_begun_is_removed() {
 }
 
 #[tokio::test]
-async fn a_file_that_was_begun_has_a_whole_one_before_it() {
+async fn started_chunk_requires_complete_predecessor() {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..3).map(|index| entry(1, index, 20))).await;
@@ -328,7 +327,7 @@ async fn a_file_that_was_begun_has_a_whole_one_before_it() {
 }
 
 #[tokio::test]
-async fn a_log_that_is_gone_is_not_taken_for_a_new_one() {
+async fn missing_log_is_not_treated_as_new() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(1)).await.unwrap();
@@ -340,7 +339,7 @@ async fn a_log_that_is_gone_is_not_taken_for_a_new_one() {
 }
 
 #[tokio::test]
-async fn a_log_without_its_mark_is_refused() {
+async fn log_without_mark_is_rejected() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(1)).await.unwrap();
@@ -354,7 +353,7 @@ async fn a_log_without_its_mark_is_refused() {
 }
 
 #[tokio::test]
-async fn a_crash_while_the_first_log_is_made_leaves_a_folder_that_can_be_opened() {
+async fn crash_during_log_creation_is_recoverable() {
     let (_folder, disk) = new_disk();
     drop(create(&disk));
     fs::remove_file(disk.root().join("log-mark")).unwrap();
@@ -367,11 +366,11 @@ async fn a_crash_while_the_first_log_is_made_leaves_a_folder_that_can_be_opened(
 }
 
 #[tokio::test]
-async fn a_log_of_a_newer_program_is_refused_with_words() {
+async fn newer_log_version_is_rejected_with_explanation() {
     let (_folder, disk, boundaries) = every_kind(1).await;
     let path = &chunk_files(&disk)[0];
     let mut bytes = fs::read(path).unwrap();
-    // The log id of the last record, in a frame of version 2 with a valid check.
+    // Rewrite the last record's log id as version 2, with a valid header check.
     let at = boundaries[boundaries.len() - 2] as usize + 4;
     bytes[at + 1] = 2;
     let check = xxhash_rust::xxh3::xxh3_64(&bytes[at..at + 6]) as u32;

@@ -1,18 +1,17 @@
-//! Durable mark: the position up to which the log was synced, saved outside of the log.
+//! The durable mark: the position up to which the log was synced, stored outside the log.
 //!
-//! A log that lost its end looks like one with a torn last write, and a lost log looks like a new
-//! one. The mark is beside the log's folder and holds the position that was known to be durable, so
-//! both cases are detected. Without it, a node that lost its log would vote again in terms in which
-//! it has voted already.
+//! A log that lost its tail looks like one with a torn last write, and a lost log looks like a new
+//! one. The mark, stored next to the log directory, exposes both cases. Without it, a node that
+//! lost its log could vote twice in the same term.
 //!
-//! It is written when the log opens and closes, and by [`super::FileLog::mark`]. Writing it at each
-//! sync would double the cost of a sync.
+//! The mark is written when the log is opened and closed, and by [`super::FileLog::mark`]. Writing
+//! it on every sync would double the cost of a sync.
 
 use super::super::framed::{self, Format};
 use crate::seams::Disk;
 use crate::storage::StorageError;
 
-/// The file of the mark, beside the log's folder.
+/// The mark's file name, next to the log directory.
 pub const MARK: &str = "log-mark";
 const MARK_TEMPORARY: &str = "log-mark.tmp";
 
@@ -22,7 +21,8 @@ const FORMAT: Format<u64> = Format {
     damaged: |file, what| StorageError::LogDamaged { file, at: 0, what },
 };
 
-/// The durable position, in bytes since the log's beginning. None: the log was never opened.
+/// Returns the durable position in bytes from the start of the log, or `None` if the log was never
+/// opened.
 pub(super) fn read(disk: &dyn Disk) -> Result<Option<u64>, StorageError> {
     match disk.open(MARK) {
         Ok(file) => Ok(Some(FORMAT.read(&*file, MARK)?.0)),

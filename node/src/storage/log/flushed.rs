@@ -1,4 +1,4 @@
-//! Reports syncs of `raft-log`'s thread to openraft.
+//! Reports completed syncs from `raft-log`'s thread to openraft.
 
 use std::io;
 use std::sync::{Arc, OnceLock};
@@ -9,32 +9,32 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use crate::raft::Types;
 use crate::tally::Histogram;
 
-/// Histogram buckets for writes, in µs: from a fast disk's fdatasync to a delay that costs the
-/// leader of any profile its leadership if most other voters have it.
+/// Write latency buckets in µs. They range from a fast disk's `fdatasync` to a delay that, on most
+/// of the other voters, deposes the leader in any profile.
 const FLUSH_US: [u64; 14] = [
     250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 64_000, 128_000, 256_000, 512_000,
     1_000_000, 4_000_000,
 ];
 
-/// The times until writes were durable, in µs.
+/// A histogram of the time until writes are durable, in µs.
 pub type FlushTimes = Histogram<{ FLUSH_US.len() }>;
 
 pub(super) fn flush_times() -> FlushTimes {
     Histogram::new(FLUSH_US)
 }
 
-/// The first failure of a log. After it, the memory is ahead of the disk, so the log must not
-/// answer any request.
+/// Latches the log's first failure. After a failure, memory is ahead of the disk, so the log must
+/// not serve any request.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Broken(Arc<OnceLock<String>>);
 
 impl Broken {
     pub fn note(&self, error: &io::Error) {
-        // Only the first failure matters.
+        // Keep only the first failure.
         let _ = self.0.set(error.to_string());
     }
 
-    /// Returns an error after a failure.
+    /// Returns an error if the log has failed.
     pub fn check(&self) -> io::Result<()> {
         match self.0.get() {
             None => Ok(()),
@@ -43,11 +43,12 @@ impl Broken {
     }
 }
 
-/// Tells openraft that a sync is done. Dropping it reports a failure, as the writer has ended.
+/// A pending sync notification for openraft. Dropping it reports a failure, since that means the
+/// writer has stopped.
 pub(super) struct Flushed<RT: AsyncRuntime> {
     tell: Option<IOFlushed<Types<RT>>>,
     broken: Broken,
-    /// The time at which the write was handed over to the disk.
+    /// When the write was submitted.
     since: RT::Instant,
     times: Arc<FlushTimes>,
 }
@@ -70,7 +71,7 @@ impl<RT: AsyncRuntime> Flushed<RT> {
                 Ok(())
             }
             Err(error) => {
-                // The first failure is the cause of all others.
+                // Report the first failure, which is the root cause.
                 let first = self.broken.check();
                 self.broken.note(&error);
                 first.and(Err(error))
@@ -87,7 +88,7 @@ impl<RT: AsyncRuntime> Drop for Flushed<RT> {
     }
 }
 
-/// The error of changes that `raft-log` has dropped.
+/// Returns the error for changes that `raft-log` has dropped.
 pub(super) fn stopped() -> io::Error {
     io::Error::new(io::ErrorKind::BrokenPipe, "the writer of the log has stopped")
 }

@@ -1,8 +1,8 @@
-//! Group commit: appends that wait at the same time share a sync.
+//! Group commit: concurrent appends share a sync.
 //!
-//! `raft-log` writes and syncs on a thread of its own, one request after the other. It could
-//! collect appends only by sleeping before each sync. Instead, an append only wakes that thread,
-//! which then takes all waiting appends whenever it can begin a sync:
+//! `raft-log` writes and syncs on its own thread, one request at a time, and could batch appends
+//! only by sleeping before each sync. Instead, an append just wakes that thread, which takes all
+//! pending appends whenever it is ready to start a sync:
 //!
 //! ```text
 //! append A ── wake ─▶ write A ─▶ sync A and B ─▶ sync C and D ─▶ …
@@ -10,11 +10,11 @@
 //!                append C, D ────────────────┘
 //! ```
 //!
-//! So a command alone takes one wake-up of that thread, and one answer. If the last sync was for one
-//! append alone, one request writes and syncs the next append.
+//! An isolated command thus costs one wake-up and one response. If the previous sync covered a
+//! single append, the next append is written and synced in one request.
 //!
-//! That thread must never wait for the log's lock, as the owner of the lock may wait for that thread.
-//! If the log is in use, its user begins the sync afterwards.
+//! The `raft-log` thread must never block on the log's lock, because the lock holder may be waiting
+//! for that thread. If the log is locked, the holder starts the sync on release.
 
 use std::io;
 use std::mem::take;
@@ -28,28 +28,28 @@ use super::Shared;
 use super::flushed::{Flushed, stopped};
 use crate::raft::Types;
 
-/// The bytes of appends that may wait while a sync is under way, or a chunk if that is less. Each
-/// chunk that they fill takes three requests of the 1,024 for which there is room, so the thread of
-/// `raft-log` always finds room for its own.
+/// Maximum bytes of appends that may wait during a sync, capped at one chunk. Each chunk that they
+/// fill takes three of the 1,024 request slots, so the `raft-log` thread always has a slot for its
+/// own request.
 const WAITING_BYTES_MAX: u64 = 128 << 10;
 
-/// A log of `raft-log` with its lock. None: it is closed.
+/// A `raft-log` instance behind its lock, or `None` once closed.
 type Locked<RT> = RwLock<Option<RaftLog<Types<RT>>>>;
 
-/// The log, locked for changes.
+/// A write guard on the log.
 type InUse<'a, RT> = RwLockWriteGuard<'a, Option<RaftLog<Types<RT>>>>;
 
-/// The changes of a log that are not durable yet.
+/// The log changes that are not yet durable.
 pub(super) struct Syncs<RT: AsyncRuntime> {
-    /// The requests that the thread of `raft-log` has not completed.
+    /// Number of requests that the `raft-log` thread has not completed.
     under_way: usize,
-    /// The bytes of appends that these requests make durable.
+    /// Bytes of appends covered by those requests.
     bytes_under_way: u64,
-    /// Those who wait for the next sync.
+    /// Callbacks waiting for the next sync.
     waiting: Vec<Flushed<RT>>,
-    /// The bytes of their appends.
+    /// Bytes of appends waiting for the next sync.
     bytes_waiting: u64,
-    /// Whether only one change waited for the last sync.
+    /// Whether the last sync covered a single change.
     was_alone: bool,
 }
 
@@ -67,11 +67,11 @@ impl<RT: AsyncRuntime> Default for Syncs<RT> {
 
 impl<RT: AsyncRuntime> Shared<RT> {
     fn syncs(&self) -> MutexGuard<'_, Syncs<RT>> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.syncs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits while a chunk's bytes are on their way to the disk.
+    /// Applies backpressure: waits until less than a chunk's worth of bytes is pending.
     pub(super) async fn room(&self) {
         loop {
             let ended = self.sync_ended.notified();
@@ -86,7 +86,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         }
     }
 
-    /// Makes an append durable, together with others.
+    /// Schedules an append for the next group sync.
     pub(super) fn sync_together(
         self: &Arc<Self>,
         log: &mut RaftLog<Types<RT>>,
@@ -103,19 +103,19 @@ impl<RT: AsyncRuntime> Shared<RT> {
             (syncs.under_way == 0, may_get_company, syncs.bytes_waiting > bytes_max)
         };
         if is_idle && may_get_company {
-            // It writes what is there, and its end begins the sync.
+            // Write without syncing. Completion of this request starts the sync.
             self.syncs().under_way += 1;
             log.flush(false, Some(self.request(Vec::new(), 0)))
         } else if is_idle || is_much {
-            // If idle, this append is probably alone, or the last request has ended while the log was
-            // in use. The next one might, too.
+            // If idle, either this append is probably alone, or the last request completed while
+            // the log was locked, as the next one might too.
             self.sync_waiting(log)
         } else {
             Ok(())
         }
     }
 
-    /// Makes a change durable, and all that wait with it. Its sync follows the one that is under way.
+    /// Syncs a change together with all waiting changes, directly after any sync in progress.
     pub(super) fn sync_now(
         self: &Arc<Self>,
         log: &mut RaftLog<Types<RT>>,
@@ -134,7 +134,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
             syncs.was_alone = syncs.waiting.len() == 1;
             (take(&mut syncs.waiting), bytes)
         };
-        // `syncs` is free here: a log that has failed drops the request at once.
+        // `syncs` must be unlocked here, because a failed log drops the request immediately.
         log.flush(true, Some(self.request(waiting, bytes)))
     }
 
@@ -147,14 +147,15 @@ impl<RT: AsyncRuntime> Shared<RT> {
         syncs.under_way == 0 && !syncs.waiting.is_empty()
     }
 
-    /// Begins the next sync, if appends wait and none is under way. Called after each request, and
-    /// after each use of the log, as the request may have ended meanwhile.
+    /// Starts the next sync if appends are waiting and none is in progress. Called after each
+    /// request, and after each use of the log in case a request completed meanwhile.
     pub(super) fn begin_sync(self: &Arc<Self>) {
         self.begin_sync_with(|log| log.try_write().ok());
     }
 
-    /// The same after a read from the disk. Blocks until other readers are done: while several peers
-    /// catch up, their reads overlap, and each would leave the sync to the next.
+    /// Like `begin_sync`, for use after a disk read, but blocks until other readers finish. While
+    /// several peers catch up, their reads overlap and each would otherwise leave the sync to the
+    /// next.
     pub(super) fn begin_sync_after_others(self: &Arc<Self>) {
         self.begin_sync_with(|log| log.write().ok());
     }
@@ -164,26 +165,27 @@ impl<RT: AsyncRuntime> Shared<RT> {
             let Some(mut log) = lock(&self.log) else { return };
             let Some(log) = log.as_mut() else { return };
             if self.is_sync_due() {
-                // Those who wait are told of an error.
+                // Errors are delivered to the waiters.
                 let _ = self.sync_waiting(log);
             }
         }
     }
 }
 
-/// A request to the thread of `raft-log`. Dropping it reports a failure, as that thread has ended.
+/// A request to the `raft-log` thread. Dropping it reports a failure, since that means the thread
+/// has stopped.
 pub struct Request<RT: AsyncRuntime> {
-    /// Those whose changes are durable afterwards.
+    /// Callbacks for the changes that this request makes durable.
     waiting: Vec<Flushed<RT>>,
-    /// The bytes of their appends.
+    /// Bytes of appends covered by this request.
     bytes: u64,
-    /// None: the request has ended.
+    /// `None` once the request has completed.
     log: Option<Arc<dyn Requests>>,
 }
 
-/// A log with requests under way, for any runtime.
+/// A log with requests in flight, with the runtime type erased.
 trait Requests: Send + Sync {
-    /// Notes the end of a request with this many bytes of appends, and begins the next sync.
+    /// Records the completion of a request covering `bytes` of appends, and starts the next sync.
     fn ended(self: Arc<Self>, bytes: u64, result: &io::Result<()>);
 }
 
@@ -195,7 +197,7 @@ impl<RT: AsyncRuntime> Requests for Shared<RT> {
             syncs.bytes_under_way -= bytes;
             match result {
                 Ok(()) => Vec::new(),
-                // There are no later syncs.
+                // No further syncs will run, so fail all waiters.
                 Err(_) => {
                     syncs.bytes_waiting = 0;
                     take(&mut syncs.waiting)
@@ -204,7 +206,7 @@ impl<RT: AsyncRuntime> Requests for Shared<RT> {
         };
         tell(failed, result);
         if let Err(error) = result {
-            // Perhaps nobody was told, as a later request has those who wait.
+            // Latch the error here too: the waiters may all belong to a later request.
             self.broken.note(error);
         }
         self.sync_ended.notify_waiters();
@@ -217,12 +219,12 @@ impl<RT: AsyncRuntime> Request<RT> {
         let Some(log) = self.log.take() else { return };
         let waiting = take(&mut self.waiting);
         match result {
-            // The disk works again before anybody is told.
+            // Start the next sync before notifying, to keep the disk busy.
             Ok(()) => {
                 log.ended(self.bytes, result);
                 tell(waiting, result);
             }
-            // The first error is the one that is remembered.
+            // Notify first, because only the first error is latched.
             Err(_) => {
                 tell(waiting, result);
                 log.ended(self.bytes, result);
@@ -245,8 +247,8 @@ impl<RT: AsyncRuntime> Drop for Request<RT> {
     }
 }
 
-/// Reports a sync to those who waited for it. The latest append comes first, which tells openraft of
-/// all earlier ones, so that it wakes up once.
+/// Notifies the waiters of a sync, newest first. The newest append implies all earlier ones, so
+/// openraft wakes only once.
 fn tell<RT: AsyncRuntime>(waiting: Vec<Flushed<RT>>, result: &io::Result<()>) {
     for flushed in waiting.into_iter().rev() {
         flushed.tell(match result {
@@ -275,7 +277,7 @@ mod tests {
     /// The result of an append's sync.
     type Synced = BoxFuture<'static, io::Result<()>>;
 
-    /// A log with a request under way, which the test [ends](end).
+    /// Creates a log with a request in flight, which the test [completes](end).
     fn busy(settings: LogSettings) -> (TempDir, Log) {
         let (folder, disk) = new_disk();
         let log = Log::open_or_create(&disk, settings).expect("a new log");
@@ -283,31 +285,30 @@ mod tests {
         (folder, log)
     }
 
-    /// The same with an append that waits.
+    /// Like `busy`, with one append waiting.
     async fn busy_with_append() -> (TempDir, Log, Synced) {
         let (folder, mut log) = busy(LogSettings::default());
         let synced = append(&mut log, 0).await;
         (folder, log, synced)
     }
 
-    /// Ends a request without bytes of appends.
+    /// Completes a request that covers no appends.
     fn end(log: &Log, result: &io::Result<()>) {
         log.shared.clone().ended(0, result);
     }
 
-    /// The syncs of the thread of `raft-log`.
+    /// Returns the number of syncs performed by the `raft-log` thread.
     fn syncs(log: &Log) -> u64 {
         let syncs = log.shared.read(|log| Ok(log.stat().flush_metrics.sync_batch_count));
         syncs.expect("a log that works")
     }
 
-    /// The requests that this thread has completed.
+    /// Returns the number of requests completed by the `raft-log` thread.
     fn requests(log: &Log) -> u64 {
         let requests = log.shared.read(|log| Ok(log.stat().flush_metrics.write_request_count));
         requests.expect("a log that works")
     }
 
-    /// Appends an entry.
     async fn append(log: &mut Log, index: u64) -> Synced {
         let (tell, told) = Types::<TokioRuntime>::oneshot();
         log.append([entry(1, index, 10)], IOFlushed::signal(tell)).await.expect("a log that works");
@@ -315,7 +316,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn appends_during_a_sync_share_the_next_one() {
+    async fn appends_during_sync_share_the_next_sync() {
         let (_folder, mut log) = busy(LogSettings::default());
         let before = syncs(&log);
         let mut appended = Vec::new();
@@ -331,7 +332,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn appends_one_after_the_other_take_one_request_each() {
+    async fn sequential_appends_take_one_request_each() {
         let (_folder, disk) = new_disk();
         let mut log = create(&disk);
         let before = requests(&log);
@@ -342,11 +343,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_append_that_is_in_the_way_of_a_sync_begins_it() {
+    async fn append_starts_the_sync_that_it_blocked() {
         let (_folder, mut log) = busy(LogSettings::default());
         let before = requests(&log);
         let first = append(&mut log, 0).await;
-        // The request ends while the next append has the log.
+        // The request completes while the next append holds the lock.
         log.shared.syncs().under_way -= 1;
         let second = append(&mut log, 1).await;
         for synced in [first, second] {
@@ -356,7 +357,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_sync_that_finds_the_log_in_use_begins_afterwards() {
+    async fn sync_starts_after_lock_is_released() {
         let (_folder, log, synced) = busy_with_append().await;
         let in_use = log.shared.read(|_| {
             end(&log, &Ok(()));
@@ -367,7 +368,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_read_from_the_disk_begins_the_sync_that_it_held_up_although_others_read() {
+    async fn disk_read_starts_delayed_sync_despite_other_readers() {
         let (_folder, log, synced) = busy_with_append().await;
         log.shared.syncs().under_way -= 1;
         log.shared.cached_from.store(u64::MAX, Ordering::Relaxed);
@@ -375,7 +376,7 @@ mod tests {
         let entries = thread::scope(|scope| {
             let other = log.shared.log.read().expect("a log that works");
             let read = scope.spawn(|| block_on(reader.try_get_log_entries(..)));
-            // Readers are not let in while somebody waits to change the log.
+            // New readers are blocked while a writer is waiting.
             while !read.is_finished() && log.shared.log.try_read().is_ok() {
                 thread::yield_now();
             }
@@ -387,7 +388,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn appends_that_wait_for_a_sync_fail_with_it() {
+    async fn waiting_appends_fail_with_the_sync() {
         let (_folder, mut log, synced) = busy_with_append().await;
         end(&log, &Err(io::Error::other("the disk is gone")));
         assert_eq!(synced.await.expect_err("a failure").to_string(), "the disk is gone");
@@ -396,13 +397,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn requests_that_are_dropped_after_a_failure_tell_its_cause() {
+    async fn dropped_request_reports_root_cause() {
         let (_folder, log) = busy(LogSettings::default());
         let Shared { broken, flush_times, .. } = &*log.shared;
         let (tell, told) = Types::<TokioRuntime>::oneshot();
         let flushed = Flushed::new(IOFlushed::signal(tell), broken.clone(), flush_times.clone());
         log.shared.syncs().under_way += 1;
-        // The first request only writes, so nobody waits for it.
+        // The first request only writes, so it has no waiters.
         end(&log, &Err(io::Error::other("the disk is full")));
         drop(log.shared.request(vec![flushed], 0));
         let failure = told.await.expect("an answer").expect_err("a failure");
@@ -410,7 +411,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_append_waits_while_the_bytes_of_a_file_are_on_their_way() {
+    async fn append_waits_while_a_full_chunk_is_pending() {
         let (_folder, mut log) = busy(settings(1_000));
         log.shared.syncs().bytes_under_way += 1_000;
         let shared = log.shared.clone();

@@ -1,22 +1,24 @@
-//! Raft's log and votes in files: [`raft_log`] behind openraft's storage traits.
+//! File storage for the Raft log and votes: [`raft_log`] behind openraft's storage traits.
 //!
-//! There is one writer, guarded by a lock. `raft-log` syncs on its own thread. Each append is reported
-//! to [`openraft::storage::IOFlushed`] after the sync that covers it. Raft's task, and with it the heartbeats,
-//! waits for the disk only for a vote, for a truncation, and while a whole file's bytes are on their way (see
-//! `queue`). The last bounds the memory, and if it takes long, a leader loses the leadership to a node whose disk works.
+//! There is a single writer, guarded by a lock. `raft-log` syncs on its own thread, and each append
+//! is reported to [`openraft::storage::IOFlushed`] after the sync that covers it. The Raft task,
+//! and therefore the heartbeats, waits for the disk only for votes, for truncations, and while a
+//! whole chunk of bytes is pending (see `queue`). That last wait bounds memory use, and if it lasts
+//! long, a leader loses leadership to a node with a working disk.
 //!
-//! Cost of an append: one encoding, and a wake-up of that thread if it is idle; then at most two writes
-//! and one `fdatasync` for all waiting appends (see `group_commit`). Readers share the lock. Entries in
-//! memory are read directly; older ones, for a peer that is far behind, on a blocking thread.
+//! An append costs one encoding and, if the sync thread is idle, one wake-up. All waiting appends
+//! then share at most two writes and one `fdatasync` (see `group_commit`). Readers share the lock.
+//! Cached entries are read directly. Older entries, needed by a peer that is far behind, are read
+//! on a blocking thread.
 //!
-//! Memory: the last entries, up to the size of a chunk file and one append. `raft-log` cannot read
-//! the chunk that is being written, but may drop its entries when the memory limit is reached: it
-//! mistakes them for older ones if their term is before that of the previous chunk's last entry,
-//! which happens after two changes of leader. So the limit is large enough never to be reached.
-//! Writers wait while a chunk's bytes are on their way to the disk.
+//! The cache holds the newest entries, up to one chunk plus one append. `raft-log` cannot read the
+//! open chunk from disk, yet may evict its entries at the cache limit: it mistakes them for older
+//! entries if their term precedes that of the previous chunk's last entry, which happens after two
+//! leader changes. The limit is therefore set so that it is never reached, and writers wait while a
+//! chunk's worth of bytes is pending.
 //!
-//! A failed write or sync is final: all later requests fail, including reads. The content of the
-//! disk is unknown then, and the memory is ahead of it.
+//! A failed write or sync is fatal: all later requests fail, including reads, because the disk
+//! contents are unknown and memory is ahead of them.
 
 pub mod check;
 mod codec;
@@ -53,20 +55,19 @@ use super::StorageError;
 use crate::raft::Types;
 use crate::seams::RealDisk;
 
-/// The folder of the log, in the data folder.
+/// The log subdirectory of the data directory.
 pub const LOG_FOLDER: &str = "log";
 
-/// The limit for entries in memory, far more than the cache size allows.
+/// Maximum number of cached entries. The cache's byte limit is reached long before this.
 const CACHE_ITEMS_MAX: usize = 4 << 20;
-/// The number of appended entries after which `cached_from` is updated.
+/// Number of appended entries between updates of `cached_from`.
 const CACHE_LOOK_EVERY: u64 = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogSettings {
-    /// The size in bytes of a chunk file, after which a new one begins. The log is purged by whole
-    /// chunks.
+    /// Size in bytes at which a new chunk file is started. The log is purged in whole chunks.
     pub chunk_bytes: usize,
-    /// The largest append in bytes. Peers send 1 MiB and one more entry.
+    /// Maximum size of an append in bytes. Peers send 1 MiB plus one entry.
     pub append_bytes: usize,
 }
 
@@ -76,33 +77,33 @@ impl Default for LogSettings {
     }
 }
 
-/// Raft's log and votes in files. Clones share the log.
+/// File storage for the Raft log and votes. Clones share the log.
 pub struct FileLog<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
     open: Arc<Open<RT>>,
 }
 
-/// Closes the log with its last clone. The thread of `raft-log` shares the rest, and could not wait for
-/// its own end.
+/// Closes the log when the last clone is dropped. Kept apart from `Shared`, which the `raft-log`
+/// thread also holds, because that thread cannot join itself.
 struct Open<RT: AsyncRuntime>(Arc<Shared<RT>>);
 
 struct Shared<RT: AsyncRuntime> {
-    /// None: it is closed.
+    /// `None` once closed.
     log: RwLock<Option<RaftLog<Types<RT>>>>,
     syncs: Mutex<Syncs<RT>>,
-    /// Notified when changes are durable, or have failed.
+    /// Notified when changes become durable or fail.
     sync_ended: Notify,
     queue: Mutex<Queue<RT>>,
     /// The size of a chunk file.
     chunk_bytes: u64,
-    /// The bytes that surely fit into the open one.
+    /// A lower bound on the bytes that still fit in the open chunk.
     room_in_chunk: AtomicU64,
     folder: PathBuf,
-    /// The data folder.
+    /// The data directory.
     disk: RealDisk,
     /// Held while the mark is written.
     marking: Mutex<()>,
-    /// A lower bound for the entries in memory: they start at this index or later.
+    /// A lower bound on the index of the first cached entry.
     cached_from: AtomicU64,
     broken: Broken,
     flush_times: Arc<FlushTimes>,
@@ -115,14 +116,14 @@ impl<RT: AsyncRuntime> Clone for FileLog<RT> {
 }
 
 impl<RT: AsyncRuntime> FileLog<RT> {
-    /// Opens the log of a node's data folder, and removes the remains of a crash; see [`check`].
-    /// Blocks: it reads the whole log twice.
+    /// Opens the log in a node's data directory and removes torn writes (see [`check`]). Blocks
+    /// while reading the whole log twice.
     ///
     /// # Errors
     ///
-    /// [`StorageError::LogDamaged`] and [`StorageError::StrangeFile`]: see [`check`]; the former
-    /// also if there is no log; [`StorageError::LogInUse`]; [`StorageError::NewerVersion`];
-    /// [`StorageError::OlderVersion`]; [`StorageError::Io`].
+    /// Returns [`StorageError::LogDamaged`] if the log is corrupt or missing, or
+    /// `StorageError::StrangeFile`, [`StorageError::LogInUse`], [`StorageError::NewerVersion`],
+    /// [`StorageError::OlderVersion`] or [`StorageError::Io`].
     pub fn open(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
         if durable_mark::read(data)?.is_none() {
             let file = check::name(&data.root().join(LOG_FOLDER));
@@ -132,9 +133,11 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         Self::open_or_create(data, settings)
     }
 
-    /// Opens a log, or creates one if there never was one. This is for a new data folder without a
-    /// [`DiskIdentity`](crate::storage::DiskIdentity). The marker is written last, so that each
-    /// folder with a marker has a log, and a node that lost its log does not vote twice.
+    /// Opens the log, creating it if it never existed.
+    ///
+    /// This is for a new data directory without a [`DiskIdentity`](crate::storage::DiskIdentity).
+    /// The marker is written last, so every directory with a marker has a log, and a node that lost
+    /// its log cannot vote twice.
     ///
     /// # Errors
     ///
@@ -143,7 +146,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         let folder = data.root().join(LOG_FOLDER);
         let name = check::name(&folder);
         if folder.to_str().is_none() {
-            // `raft-log` needs the path as text.
+            // `raft-log` takes the path as a string.
             let error = io::Error::new(io::ErrorKind::InvalidInput, "its path is not UTF-8");
             return Err(StorageError::io("use", &name)(error));
         }
@@ -181,12 +184,12 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         Ok(log)
     }
 
-    /// Reads a log that no process has open, and reports its contents and the remains of a crash.
-    /// Changes nothing. Blocks.
+    /// Checks a log that no process has open, and reports its extent and any torn writes. Blocks,
+    /// and modifies nothing.
     ///
     /// # Errors
     ///
-    /// As for [`open`](Self::open).
+    /// See [`open`](Self::open).
     pub fn verify(data: &RealDisk) -> Result<check::Found, StorageError> {
         let folder = data.root().join(LOG_FOLDER);
         let config = config(&folder, LogSettings::default());
@@ -205,7 +208,8 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         Ok(found)
     }
 
-    /// The size of the chunk files in bytes, including pending writes. Blocks, like all readers, while a file begins.
+    /// Returns the size of the chunk files in bytes, including pending writes. Like all readers,
+    /// blocks during chunk rotation.
     pub fn on_disk_size(&self) -> u64 {
         let size = {
             let log = self.shared.log.read().unwrap_or_else(PoisonError::into_inner);
@@ -215,26 +219,27 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         size
     }
 
-    /// The times from the hand-over of a write until it was durable, in µs, since the log was
-    /// opened: appends, votes, truncations and purges.
+    /// Returns the latency from submission to durability, in µs, of all appends, votes, truncations
+    /// and purges since the log was opened.
     pub fn flush_times(&self) -> &FlushTimes {
         &self.shared.flush_times
     }
 
-    /// Syncs the log and saves the position, so that a later loss is detected when the log is
-    /// opened. This also happens when the log opens, and when its last clone is dropped. Call it
-    /// now and then, such as after each snapshot. Blocks for some syncs.
+    /// Syncs the log and saves the durable position, so that a later loss is detected on open.
+    ///
+    /// This also happens when the log is opened and when its last clone is dropped. Call it
+    /// periodically, for example after each snapshot. Blocks for several syncs.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn mark(&self) -> Result<(), StorageError> {
         self.shared.mark()
     }
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    /// Reads the log after all changes that wait. An error of `look` is returned as it is. Blocks.
+    /// Applies all queued changes, then runs `look` on the log, passing its error through. Blocks.
     fn read<T>(
         self: &Arc<Self>,
         look: impl FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
@@ -251,7 +256,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
         found
     }
 
-    /// Changes the log after all changes that wait. An error of `change` is returned as it is. Blocks.
+    /// Applies all queued changes, then runs `change` on the log, passing its error through.
+    /// Blocks.
     fn write<T>(
         self: &Arc<Self>,
         change: impl FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<T>,
@@ -270,13 +276,14 @@ impl<RT: AsyncRuntime> Shared<RT> {
 
     fn mark(self: &Arc<Self>) -> Result<(), StorageError> {
         let name = check::name(&self.folder);
-        // A node that stops may still be writing an earlier mark. Two at a time would share the temporary file, and an empty one
-        // could get the mark's name: the log would count as damaged.
+        // A stopping node may still be writing an earlier mark. Concurrent writers would share the
+        // temporary file and could publish an empty one, making the log appear corrupt.
         let _alone = self.marking.lock().unwrap_or_else(PoisonError::into_inner);
-        // The lock is free while the disk works: appends must go on, or this node would miss heartbeats.
+        // Release the log's lock during the sync: appends must continue, or this node would miss
+        // heartbeats.
         let sync = || {
             let (tell, told) = Types::<RT>::oneshot();
-            // It is no write of Raft's, and not timed with them.
+            // This is not a Raft write, so keep it out of the latency histogram.
             let (tell, times) = (IOFlushed::signal(tell), Arc::new(flush_times()));
             let flushed = Flushed::new(tell, self.broken.clone(), times);
             let end = self.write(|log| {
@@ -299,17 +306,18 @@ impl<RT: AsyncRuntime> Shared<RT> {
 impl<RT: AsyncRuntime> Drop for Open<RT> {
     fn drop(&mut self) {
         let Self(shared) = self;
-        // The error has no receiver. Acknowledged data is durable without the mark.
+        // There is no caller to return the error to. Acknowledged data is durable even without the
+        // mark.
         if let Err(error) = shared.mark() {
             tracing::warn!(%error, "the log is closed without a mark");
         }
-        // The lock is free when the log waits for its thread.
+        // Release the lock before dropping the log, which joins its thread.
         let log = shared.log.write().unwrap_or_else(PoisonError::into_inner).take();
         drop(log);
     }
 }
 
-/// The error after a thread has panicked under the lock.
+/// Returns the error for a poisoned lock.
 fn half_done() -> io::Error {
     io::Error::other("a change of the log was left half done by a fault of the program")
 }
@@ -323,18 +331,18 @@ fn config(folder: &Path, settings: LogSettings) -> raft_log::Config {
         wal: chunked_wal::Config {
             dir: check::name(folder),
             read_buffer_size: Some(1 << 20),
-            // Records have at least 13 bytes, so the size limit applies first.
+            // Records are at least 13 bytes, so the size limit is reached first.
             chunk_max_records: Some(8 << 20),
             chunk_max_size: Some(settings.chunk_bytes),
-            // `check` has cut the remains of a crash.
+            // `check` has already removed torn writes.
             truncate_incomplete_record: Some(false),
-            // `group_commit` collects the appends, and limits them.
+            // `group_commit` does the batching and limiting.
             flush_batch_wait: None,
             flush_batch_max_items: Some(1),
             flush_queue_max_bytes: Some(usize::MAX),
         },
         log_cache_max_items: Some(CACHE_ITEMS_MAX),
-        // Counts at least the size of the entries in a file; see `codec::file_bytes`.
+        // A whole chunk always fits. See `codec::file_bytes`.
         log_cache_capacity: Some(settings.chunk_bytes + settings.append_bytes),
     }
 }
@@ -367,7 +375,7 @@ fn must_reach(marked: Option<u64>, found: &check::Found, folder: &str) -> Result
     Ok(())
 }
 
-/// Converts an error of `raft-log`, which refuses requests with [`io::ErrorKind::InvalidInput`].
+/// Converts a `raft-log` error. `raft-log` rejects requests with [`io::ErrorKind::InvalidInput`].
 fn refused(folder: &str, action: &'static str, error: io::Error) -> StorageError {
     if error.kind() == io::ErrorKind::InvalidInput {
         StorageError::LogRefused { file: folder.into(), action, what: error.to_string() }
@@ -376,7 +384,7 @@ fn refused(folder: &str, action: &'static str, error: io::Error) -> StorageError
     }
 }
 
-/// The first entry in memory. The cache holds the end of the log without gaps.
+/// Returns the index of the first cached entry. The cache holds a contiguous tail of the log.
 fn cached_from<RT: AsyncRuntime>(log: &RaftLog<Types<RT>>) -> u64 {
     let end = log.log_state().last().map_or(0, |last| last.0.index + 1);
     end.saturating_sub(log.stat().payload_cache_item_count)

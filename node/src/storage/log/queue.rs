@@ -1,9 +1,11 @@
-//! A queue of changes, so that Raft's task, and with it the heartbeats, does not wait for the disk.
+//! A queue of log changes that keeps the Raft task, and therefore the heartbeats, from blocking on
+//! the disk.
 //!
-//! Raft changes the log at once if nobody else uses it and the change surely fits into the open chunk file. But a
-//! change that fills a file also begins the next one, and syncs the folder for it; and a reader of older entries
-//! keeps the log while it reads the disk. Then the change waits here with all that follow, and a thread that may
-//! block is called for them. Each user of the log makes the changes that wait first, so that they keep their order.
+//! A change is applied inline if the log is unlocked and the change is certain to fit in the open
+//! chunk. Otherwise it could block: filling a chunk starts the next one and syncs the directory,
+//! and a reader of old entries holds the lock during disk I/O. The change and all later ones are
+//! then queued for a blocking thread. Every user of the log drains the queue first, which preserves
+//! order.
 
 use std::collections::VecDeque;
 use std::hint::spin_loop;
@@ -18,22 +20,22 @@ use raft_log::RaftLog;
 use super::{Shared, closed, half_done};
 use crate::raft::Types;
 
-/// More bytes than an entry takes besides its payload, and than any change without entries.
+/// An upper bound on the per-entry overhead, and on the size of any change without entries.
 pub(super) const RECORD_BYTES: u64 = 256;
-/// The attempts to lock the log: some µs in all. The thread that syncs has it for less, after each sync, and a call of
-/// another thread costs more.
+/// Number of lock attempts, a few µs in total. The sync thread holds the lock for less than that
+/// after each sync, and handing off to another thread costs more.
 const LOCK_TRIES: usize = 64;
 
-/// A change of the log. It tells those who wait for it of a failure, also when it is dropped.
+/// A change to the log. It reports failure to its waiters, including when dropped.
 type Change<RT> =
     Box<dyn FnOnce(&Arc<Shared<RT>>, &mut RaftLog<Types<RT>>) -> io::Result<()> + Send>;
 
-/// The changes that wait for the log.
+/// Changes waiting to be applied to the log.
 pub(super) struct Queue<RT: AsyncRuntime> {
-    /// With their bytes.
+    /// Each change with its size in bytes.
     changes: VecDeque<(u64, Change<RT>)>,
     bytes: u64,
-    /// Whether a thread was called for them.
+    /// Whether a blocking task has been spawned to drain the queue.
     is_called: bool,
 }
 
@@ -44,7 +46,7 @@ impl<RT: AsyncRuntime> Default for Queue<RT> {
 }
 
 impl<RT: AsyncRuntime> Queue<RT> {
-    /// The next change to make.
+    /// Pops the next change.
     fn next(&mut self) -> Option<Change<RT>> {
         let Some((bytes, change)) = self.changes.pop_front() else {
             self.is_called = false;
@@ -55,12 +57,12 @@ impl<RT: AsyncRuntime> Queue<RT> {
     }
 }
 
-/// The bytes that surely fit into the open file.
+/// Returns the number of bytes certain to fit in the open chunk.
 pub(super) fn room_in_chunk<RT: AsyncRuntime>(log: &RaftLog<Types<RT>>, chunk_bytes: u64) -> u64 {
     chunk_bytes.saturating_sub(log.stat().open_chunk.size)
 }
 
-/// Takes a lock unless somebody keeps it.
+/// Tries to take a lock, spinning briefly.
 fn lock_soon<T>(try_lock: impl Fn() -> TryLockResult<T>) -> TryLockResult<T> {
     for _ in 1..LOCK_TRIES {
         match try_lock() {
@@ -73,25 +75,25 @@ fn lock_soon<T>(try_lock: impl Fn() -> TryLockResult<T>) -> TryLockResult<T> {
 
 impl<RT: AsyncRuntime> Shared<RT> {
     fn queue(&self) -> MutexGuard<'_, Queue<RT>> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code under this lock panics midway.
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether changes wait.
+    /// Returns whether any changes are queued.
     pub(super) fn has_queued(&self) -> bool {
         !self.queue().changes.is_empty()
     }
 
-    /// The bytes of the changes that wait.
+    /// Returns the total size of the queued changes in bytes.
     pub(super) fn queued_bytes(&self) -> u64 {
         self.queue().bytes
     }
 
-    /// Changes the log, now or soon, without blocking. The change adds at most this many bytes.
+    /// Applies or queues a change without blocking. `bytes` is an upper bound on its size.
     ///
     /// # Errors
     ///
-    /// Those of the change if it was made at once.
+    /// Returns the change's error if it was applied immediately.
     pub(super) fn change(
         self: &Arc<Self>,
         bytes: u64,
@@ -115,7 +117,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Ok(())
     }
 
-    /// Gives the change back if it would have to wait, or to begin a file.
+    /// Applies the change immediately, or returns it if it would block or start a new chunk.
     fn change_at_once<F>(self: &Arc<Self>, bytes: u64, change: F) -> Result<io::Result<()>, F>
     where
         F: FnOnce(&Arc<Self>, &mut RaftLog<Types<RT>>) -> io::Result<()>,
@@ -140,14 +142,14 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Ok(changed)
     }
 
-    /// Makes the changes that wait. Blocks.
+    /// Applies all queued changes. Blocks.
     pub(super) fn make_changes(self: &Arc<Self>) {
         {
             let mut log = self.log.write().ok();
             match log.as_deref_mut().and_then(Option::as_mut) {
                 Some(log) => self.make_changes_in(log),
                 None => {
-                    // Nobody can make them any more. Dropped when the queue is free.
+                    // The changes can no longer be applied. Drop them after unlocking the queue.
                     let left = take(&mut *self.queue());
                     drop(left);
                 }
@@ -156,7 +158,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self.begin_sync();
     }
 
-    /// The same for the owner of the log.
+    /// Applies all queued changes, for a caller that already holds the lock.
     pub(super) fn make_changes_in(self: &Arc<Self>, log: &mut RaftLog<Types<RT>>) {
         let mut has_changed = false;
         while let Some(change) = self.next_change() {
@@ -168,17 +170,18 @@ impl<RT: AsyncRuntime> Shared<RT> {
         }
         if has_changed {
             self.room_in_chunk.store(room_in_chunk(log, self.chunk_bytes), Ordering::Relaxed);
-            // Not every change is followed by a sync, and none is after a failure.
+            // Notify here, since not every change is followed by a sync, and none is after a
+            // failure.
             self.sync_ended.notify_waiters();
         }
     }
 
-    /// The next change to make. The queue is free while it is made.
+    /// Pops the next change, releasing the queue lock before the change is applied.
     fn next_change(&self) -> Option<Change<RT>> {
         self.queue().next()
     }
 
-    /// Reads the log after all changes that wait, without blocking.
+    /// Reads the log after all queued changes are applied, without blocking the runtime.
     pub(super) async fn look<T, F>(self: &Arc<Self>, look: F) -> io::Result<T>
     where
         F: FnOnce(&RaftLog<Types<RT>>) -> io::Result<T> + Send + 'static,
@@ -194,7 +197,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         }
     }
 
-    /// Gives the question back if it would have to wait.
+    /// Runs `look` immediately, or returns it if it would block.
     fn look_at_once<T, F>(self: &Arc<Self>, look: F) -> Result<io::Result<T>, F>
     where
         F: FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
@@ -229,7 +232,7 @@ mod tests {
     use super::super::tests::{Log, all, create, entry, id, new_disk, settings, vote};
     use super::*;
 
-    /// Appends entries, and does not wait for the disk.
+    /// Appends entries without waiting for the disk.
     fn append(
         log: &mut Log,
         first: u64,
@@ -242,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn raft_goes_on_while_somebody_reads_from_the_disk() {
+    fn disk_read_does_not_block_raft() {
         let (_folder, disk) = new_disk();
         let mut log = create(&disk);
         block_on(append(&mut log, 0, 2)).expect("a disk that works");
@@ -255,7 +258,7 @@ mod tests {
         assert_eq!(shared.queue().changes.len(), 3);
         drop(in_use);
 
-        // What comes next keeps its place.
+        // Later changes keep their order.
         let synced_next = append(&mut log, 4, 1);
         block_on(log.save_vote(&vote(2))).expect("a disk that works");
         let expected: Vec<_> = (1..5).map(|index| entry(1, index, 50)).collect();
@@ -266,11 +269,11 @@ mod tests {
     }
 
     #[test]
-    fn changes_that_fill_a_file_are_left_to_a_thread_that_may_block() {
+    fn chunk_rotation_runs_on_blocking_thread() {
         let (_folder, disk) = new_disk();
         let mut log = Log::open_or_create(&disk, settings(10_000)).expect("a new log");
         let shared = log.shared.clone();
-        // The closed files, and the room in the open one.
+        // Returns the number of closed chunks and the space left in the open one.
         let look = || {
             let closed = shared.read(|log| Ok(log.stat().closed_chunks.len()));
             let room = shared.room_in_chunk.load(Ordering::Relaxed);
@@ -279,7 +282,7 @@ mod tests {
         assert!(matches!(look(), (0, 9_000..)), "{:?}", look());
         block_on(append(&mut log, 0, 10)).expect("a disk that works");
         assert!(matches!(look(), (0, 6_000..7_000)), "{:?}", look());
-        // Too much by the estimate, so the room is measured.
+        // This exceeds the estimated space, so the actual space is measured.
         block_on(append(&mut log, 10, 40)).expect("a disk that works");
         assert!(matches!(look(), (0, 3_000..6_000)), "{:?}", look());
         block_on(append(&mut log, 50, 100)).expect("a disk that works");
@@ -288,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn an_append_that_waits_for_other_changes_goes_on_without_a_sync() {
+    fn append_blocked_by_queue_resumes_without_sync() {
         let (_folder, disk) = new_disk();
         let mut log = Log::open_or_create(&disk, settings(600)).expect("a new log");
         let shared = log.shared.clone();
@@ -304,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn changes_that_wait_fail_with_the_log() {
+    fn queued_changes_fail_with_the_log() {
         let (_folder, disk) = new_disk();
         let mut log = create(&disk);
         let shared = log.shared.clone();

@@ -1,4 +1,4 @@
-//! openraft's storage traits for the log.
+//! Implements openraft's storage traits for the log.
 
 use std::fmt::Debug;
 use std::io;
@@ -21,7 +21,7 @@ use super::queue::RECORD_BYTES;
 use super::{CACHE_LOOK_EVERY, FileLog, Shared, check, refused};
 use crate::raft::{Entry, LogId, Types, Vote};
 
-/// Bytes of entries for one message to a peer. The last entry may exceed this.
+/// Bytes of entries per message to a peer. The last entry may exceed the limit.
 const READ_BYTES_MAX: u64 = 1 << 20;
 
 /// Reads entries until they exceed `bytes_max`.
@@ -54,7 +54,7 @@ fn gap(expected: u64, found: LogId) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, what)
 }
 
-/// The first index, and the one after the last.
+/// Converts a range to half-open bounds.
 fn bounds(range: &impl RangeBounds<u64>) -> (u64, u64) {
     let from = match range.start_bound() {
         Bound::Included(from) => *from,
@@ -102,7 +102,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Flushed::new(tell, self.broken.clone(), self.flush_times.clone())
     }
 
-    /// Changes the log, and waits until the change is durable.
+    /// Applies a change and waits until it is durable.
     async fn durably<F>(self: &Arc<Self>, action: &'static str, change: F) -> io::Result<()>
     where
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
@@ -113,7 +113,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         flushed.and_then(|result| result).map_err(|error| self.failed(action, error))
     }
 
-    /// Changes the log without entries, and tells when that is durable.
+    /// Applies a change that appends no entries, and notifies `tell` once it is durable.
     fn change_and_sync<F>(
         self: &Arc<Self>,
         action: &'static str,
@@ -141,8 +141,8 @@ impl<RT: AsyncRuntime> RaftLogReader<Types<RT>> for FileLog<RT> {
         self.entries(from, to, u64::MAX).await
     }
 
-    /// Reads in pieces, so that a replay after a restart does not need memory for all entries. The
-    /// entries are committed, and so do not change between pieces.
+    /// Reads in batches, so that replay after a restart does not hold all entries in memory. The
+    /// entries are committed, so they cannot change between batches.
     async fn entries_stream<RB>(
         &mut self,
         range: RB,
@@ -159,8 +159,8 @@ impl<RT: AsyncRuntime> RaftLogReader<Types<RT>> for FileLog<RT> {
                 match log.entries(from, to, READ_BYTES_MAX).await {
                     Ok(entries) => {
                         let (begin, last) = (entries.first()?.log_id, entries.last()?.log_id);
-                        // The first entries may be purged, but later ones must follow without a
-                        // gap.
+                        // Leading entries may have been purged, but later batches must be
+                        // contiguous.
                         if from != first && begin.index != from {
                             return Some((vec![Err(gap(from, begin))], None));
                         }
@@ -200,20 +200,20 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         self.clone()
     }
 
-    /// Durable on return.
+    /// The vote is durable on return.
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let vote = StoredVote(*vote);
         self.shared.durably("save a vote", move |log| log.save_vote(vote).map(drop)).await
     }
 
-    /// Written to disk with the next change. After a crash, an older value may be there, which Raft
-    /// allows.
+    /// The value is persisted with the next change. A crash may leave an older value, which Raft
+    /// permits.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let Some(committed) = committed.map(StoredLogId) else { return Ok(()) };
         self.shared.change(RECORD_BYTES, move |shared, log| {
             let state = log.log_state();
-            // A snapshot may commit entries that the log does not have. The following purge then
-            // records this.
+            // A snapshot may commit entries that the log does not have. The subsequent purge
+            // records that.
             let is_there = state.last().is_some_and(|last| last.0.index >= committed.0.index);
             if is_there && Some(&committed) > state.committed() && Some(&committed) <= state.last()
             {
@@ -228,15 +228,15 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         self.shared.look(|log| Ok(log.log_state().committed().map(|id| id.0))).await
     }
 
-    /// Readable on return, and durable when `callback` is told. Waits while 64 MiB are on their way
-    /// to the disk.
+    /// The entries are readable on return, and durable once `callback` is notified. Waits while 64
+    /// MiB are pending.
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types<RT>>) -> io::Result<()>
     where
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
         self.shared.room().await;
-        // One entry takes no memory of its own.
+        // A single entry needs no allocation.
         let entries: InlineBatch<Entry> = entries.into_iter().collect();
         let bytes: u64 = entries.as_ref().iter().map(|entry| file_bytes(&entry.payload)).sum();
         let around = entries.as_ref().len() as u64 * RECORD_BYTES;
@@ -257,7 +257,7 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         })
     }
 
-    /// Durable on return.
+    /// The truncation is durable on return.
     async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> io::Result<()> {
         let keep = last_log_id.map_or(0, |id| id.index + 1);
         let truncate = move |log: &mut RaftLog<Types<RT>>| {
@@ -269,11 +269,13 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         self.shared.durably("truncate", truncate).await
     }
 
-    /// Durable after the next sync, which this begins, and before any later change. Then files with only purged
-    /// entries are removed. After a crash before it, the log still has entries that the snapshot covers.
+    /// Purges the log and starts a sync. The purge becomes durable before any later change, after
+    /// which fully purged chunks are removed. A crash before then leaves entries that the snapshot
+    /// covers.
     ///
-    /// A snapshot may end after the log but with an earlier term, if a leader wrote entries here
-    /// that no other node has. `raft-log` would continue after those, so they are truncated first.
+    /// A snapshot may end beyond the log yet have an earlier term, if a leader wrote entries here
+    /// that no other node has. `raft-log` would continue after those entries, so they are truncated
+    /// first.
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
         let upto = StoredLogId(log_id);
         let purge = move |log: &mut RaftLog<Types<RT>>| {

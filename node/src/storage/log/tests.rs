@@ -1,4 +1,4 @@
-//! The behaviour of a log after crashes, without damage.
+//! Crash tests for an uncorrupted log.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -62,7 +62,7 @@ pub(super) fn new_disk() -> (tempfile::TempDir, RealDisk) {
     (folder, disk)
 }
 
-/// A copy of the disk in its present state, as after a crash.
+/// Copies the disk in its current state, simulating a crash.
 pub(super) fn crashed(disk: &RealDisk) -> (tempfile::TempDir, RealDisk) {
     let (folder, copy) = new_disk();
     fs::create_dir_all(folder.path().join(LOG_FOLDER)).unwrap();
@@ -85,7 +85,7 @@ pub(super) fn chunk_files(disk: &RealDisk) -> Vec<PathBuf> {
 }
 
 #[tokio::test]
-async fn what_was_acknowledged_is_there_after_a_crash() {
+async fn acknowledged_writes_survive_crash() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(3)).await.unwrap();
@@ -101,7 +101,7 @@ async fn what_was_acknowledged_is_there_after_a_crash() {
 }
 
 #[tokio::test]
-async fn a_new_log_is_empty() {
+async fn new_log_is_empty() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     assert_eq!(log.read_vote().await.unwrap(), None);
@@ -112,12 +112,12 @@ async fn a_new_log_is_empty() {
 }
 
 #[tokio::test]
-async fn a_truncated_end_is_replaced_by_another_leaders() {
+async fn truncated_tail_is_replaced_by_new_leader() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..5).map(|index| entry(1, index, 4))).await;
     log.truncate_after(Some(id(1, 2))).await.unwrap();
-    // There are no such entries, so nothing happens.
+    // Truncating again is a no-op.
     log.truncate_after(Some(id(1, 2))).await.unwrap();
     append(&mut log, [entry(2, 3, 4)]).await;
 
@@ -144,7 +144,7 @@ async fn each_write_is_timed_until_it_is_durable() {
 }
 
 #[tokio::test]
-async fn a_log_may_be_purged_past_its_end_by_a_snapshot() {
+async fn snapshot_can_purge_past_end_of_log() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, [entry(1, 0, 4)]).await;
@@ -161,7 +161,7 @@ async fn a_log_may_be_purged_past_its_end_by_a_snapshot() {
 }
 
 #[tokio::test]
-async fn what_is_committed_is_remembered_over_an_orderly_stop() {
+async fn commit_index_survives_clean_shutdown() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, [entry(1, 0, 4), entry(1, 1, 4)]).await;
@@ -172,7 +172,7 @@ async fn what_is_committed_is_remembered_over_an_orderly_stop() {
 }
 
 #[test]
-fn marks_can_be_made_at_the_same_time() {
+fn concurrent_marks_are_safe() {
     let (_folder, disk) = new_disk();
     let log = create(&disk);
     std::thread::scope(|scope| {
@@ -203,7 +203,7 @@ async fn purging_removes_whole_files_and_keeps_the_rest_readable() {
 }
 
 #[tokio::test]
-async fn entries_that_left_the_memory_are_read_from_the_files() {
+async fn evicted_entries_are_read_from_disk() {
     let (_folder, disk) = new_disk();
     let tiny = LogSettings { chunk_bytes: 2_000, append_bytes: 1_000 };
     let mut log = Log::open_or_create(&disk, tiny).unwrap();
@@ -218,11 +218,11 @@ async fn entries_that_left_the_memory_are_read_from_the_files() {
     assert_eq!(log.try_get_log_entries(998..).await.unwrap(), entries[998..]);
 }
 
-/// A leader of term 3 fills a file with entries that no other node has. The leader of term 4
-/// replaces them by older ones of term 2. These go to the next file, and by their terms they
-/// precede the end of the last one.
+/// The leader of term 3 fills a chunk with entries that no other node has. The leader of term 4
+/// replaces them with older entries of term 2. These go into the next chunk, although by term they
+/// precede the end of the previous one.
 #[tokio::test]
-async fn all_entries_of_the_open_file_are_there_after_two_changes_of_leader() {
+async fn open_chunk_stays_readable_after_two_leader_changes() {
     let (_folder, disk) = new_disk();
     let settings = LogSettings { chunk_bytes: 20_000, append_bytes: 1_000 };
     let mut log = Log::open_or_create(&disk, settings).unwrap();
@@ -234,7 +234,7 @@ async fn all_entries_of_the_open_file_are_there_after_two_changes_of_leader() {
     }
     log.truncate_after(Some(id(1, 0))).await.unwrap();
 
-    // The shortest entries, of which the most fit into a file.
+    // Use the smallest entries, to fit as many as possible into a chunk.
     let mut expected = vec![entry(1, 0, 4)];
     while chunk_files(&disk).len() < 3 {
         let next = expected.len() as u64;
@@ -249,12 +249,12 @@ async fn all_entries_of_the_open_file_are_there_after_two_changes_of_leader() {
 }
 
 #[tokio::test]
-async fn a_snapshot_replaces_what_a_failed_leader_of_a_later_term_wrote() {
+async fn snapshot_replaces_uncommitted_entries_of_later_term() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, [entry(1, 0, 4), entry(3, 1, 4), entry(3, 2, 4)]).await;
     log.save_committed(Some(id(1, 0))).await.unwrap();
-    // The snapshot ends after the log, with an earlier term than the log's last one.
+    // The snapshot ends beyond the log, but with an earlier term than the log's last entry.
     log.save_committed(Some(id(2, 5))).await.unwrap();
     log.purge(id(2, 5)).await.unwrap();
     let state = log.get_log_state().await.unwrap();
@@ -266,7 +266,7 @@ async fn a_snapshot_replaces_what_a_failed_leader_of_a_later_term_wrote() {
 }
 
 #[tokio::test]
-async fn a_read_for_a_peer_is_bounded_by_bytes_and_never_empty() {
+async fn peer_read_is_size_limited_and_never_empty() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..10).map(|index| entry(1, index, 400 << 10))).await;
@@ -277,7 +277,7 @@ async fn a_read_for_a_peer_is_bounded_by_bytes_and_never_empty() {
 }
 
 #[tokio::test]
-async fn a_stream_reads_a_long_log_in_pieces() {
+async fn stream_reads_long_log_in_batches() {
     let (_folder, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..10).map(|index| entry(1, index, 400 << 10))).await;
@@ -290,7 +290,7 @@ async fn a_stream_reads_a_long_log_in_pieces() {
 }
 
 #[tokio::test]
-async fn one_process_has_the_log() {
+async fn log_cannot_be_opened_twice() {
     let (_folder, disk) = new_disk();
     let log = create(&disk);
     assert_eq!(open(&disk).err().map(|e| e.code()), Some("E-LOG-IN-USE"));
@@ -299,7 +299,7 @@ async fn one_process_has_the_log() {
 }
 
 #[tokio::test]
-async fn who_waits_for_a_sync_is_told_when_the_writer_is_gone() {
+async fn sync_waiter_is_notified_when_writer_stops() {
     let (tell, told) = Types::<TokioRuntime>::oneshot();
     let times = Arc::new(flush_times());
     drop(flushed::Flushed::<TokioRuntime>::new(IOFlushed::signal(tell), Default::default(), times));

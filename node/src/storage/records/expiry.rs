@@ -1,7 +1,7 @@
-//! Expiry of records.
+//! Record expiry.
 //!
-//! A record expires some time after it was written. Only the passages on a contact's way, which are written while it is open,
-//! stay for as long as the contact's own record.
+//! A record expires a fixed time after it was written. The exception is a contact's history chunks,
+//! which are written while it is open and kept as long as the contact's own record.
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ use xxhash_rust::xxh3::xxh3_128;
 use super::{By, LoggedRecord, PAGE_MAX, Query, RecordStore, Unrecorded};
 use crate::storage::StorageError;
 
-/// The times before which records of each kind are deleted. 0: none are.
+/// The cutoff times before which records of each kind are deleted. 0 disables deletion.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Expiry {
     pub contacts: LogTime,
@@ -25,8 +25,8 @@ pub struct Expiry {
 }
 
 impl Expiry {
-    /// The expiry by the cluster's retention rules. It advances once a day, so that each segment is
-    /// rewritten at most once a day.
+    /// Computes the cutoffs from the cluster's retention policy. They advance once a day, so that
+    /// each segment is rewritten at most daily.
     pub fn at(now: LogTime, keep: Retention) -> Self {
         let Retention { contacts, audit, counters } = keep;
         let before = |kept: Option<Millis>| {
@@ -36,12 +36,13 @@ impl Expiry {
         Self { contacts: before(contacts), audit: before(audit), counters: before(counters) }
     }
 
-    /// Whether a record is not kept any longer. Passages stay for as long as their contact, so their own age does not tell.
+    /// Returns whether a record has expired. Always `false` for history chunks, which expire with
+    /// their contact.
     pub fn is_over(&self, logged: &LoggedRecord) -> bool {
         logged.record.passage().is_none() && self.is_older(logged)
     }
 
-    /// Whether a record was written before the time from which on its kind is kept.
+    /// Returns whether a record predates the cutoff for its kind.
     fn is_older(&self, logged: &LoggedRecord) -> bool {
         let before = match &logged.record {
             Record::Contact(_) | Record::Amendment(_) => self.contacts,
@@ -51,7 +52,7 @@ impl Expiry {
         logged.stamp < before
     }
 
-    /// The time before which all records that a search may find were deleted.
+    /// Returns the time before which all records matching `by` have been deleted.
     pub(super) fn of(&self, by: &By) -> LogTime {
         let Self { contacts, audit, counters } = *self;
         match by {
@@ -72,15 +73,17 @@ impl Expiry {
         }
     }
 
-    /// Distinguishes segments that were rewritten with different expiries: their heads then have
-    /// different lengths, whatever remains. 0: nothing was deleted.
+    /// Returns a fingerprint of the cutoffs, or 0 if nothing was deleted. Segments rewritten with
+    /// different cutoffs must be distinguishable even if the same records remain, because their
+    /// headers differ in length.
     pub(super) fn mark(&self) -> u128 {
         let Self { contacts, audit, counters } = self;
         let times = [contacts, audit, counters].map(|time| time.0.to_be_bytes()).concat();
         if *self == Self::default() { 0 } else { xxh3_128(&times) }
     }
 
-    /// Whether this expiry may delete more records of this period than `done` did.
+    /// Returns whether this expiry may delete more records between `oldest` and `newest` than
+    /// `done` did.
     pub(super) fn takes_more(&self, done: &Self, oldest: LogTime, newest: LogTime) -> bool {
         let kinds = [
             (self.contacts, done.contacts),
@@ -90,7 +93,7 @@ impl Expiry {
         kinds.iter().any(|(before, done)| before > done && *done <= newest && oldest < *before)
     }
 
-    /// The later time of both, for each kind.
+    /// Returns the later of the two cutoffs for each kind.
     pub(super) fn and(&self, other: &Self) -> Self {
         Self {
             contacts: self.contacts.max(other.contacts),
@@ -101,12 +104,15 @@ impl Expiry {
 }
 
 impl RecordStore {
-    /// Deletes the expired records of one segment. Returns whether there may be more. From this call
-    /// on, no search finds any of them. `unrecorded` is called if there are old passages.
+    /// Deletes the expired records of one segment, and returns whether more may remain.
+    ///
+    /// All expired records are hidden from searches from this call on. `unrecorded` is called only
+    /// if there are old history chunks.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`], [`StorageError::Index`], [`StorageError::Unindexed`]: call it again later.
+    /// Returns [`StorageError::Io`], [`StorageError::Index`] or `StorageError::Unindexed`. The
+    /// caller should retry later.
     pub fn expire(
         &self,
         expiry: Expiry,
@@ -123,7 +129,7 @@ impl RecordStore {
             }
             let placed = match self.segments.all(segment) {
                 Ok((_, placed)) => placed,
-                // An error does not delay the other segments.
+                // One failing segment must not delay the others.
                 Err(error @ StorageError::Io { .. }) => {
                     failed = failed.or(Some(error));
                     continue;
@@ -144,7 +150,7 @@ impl RecordStore {
                 }
             };
             let is_done = done == expiry;
-            // A file with spared passages is looked at again in any case.
+            // A segment with spared history chunks is revisited anyway.
             if is_done || kept.len() < before {
                 self.replace(segment, &kept, done)?;
             }
@@ -158,7 +164,7 @@ impl RecordStore {
         failed.map_or(Ok(false), Err)
     }
 
-    /// The records that stay, and up to when all others are deleted.
+    /// Returns the records to keep, and the cutoffs up to which all others have been deleted.
     fn without_expired(
         &self,
         records: impl Iterator<Item = LoggedRecord>,
@@ -170,7 +176,7 @@ impl RecordStore {
         for logged in records {
             if expiry.is_older(&logged) {
                 let Some((contact, passage)) = logged.record.passage() else { continue };
-                // Ids are used again.
+                // Contact ids are reused, so include the arrival time.
                 let of = (contact.clone(), passage.arrived);
                 let is_kept = match known.get(&of) {
                     Some(is_kept) => *is_kept,
@@ -187,7 +193,7 @@ impl RecordStore {
         Ok((kept, done))
     }
 
-    /// Whether the record of a contact that is closed stays, or may still come from a peer.
+    /// Returns whether a closed contact's record is retained or may still be backfilled.
     fn is_kept(
         &self,
         (contact, arrived): &(ContactId, LogTime),
@@ -205,14 +211,14 @@ impl RecordStore {
         let (from, to) = (later.start, later.end);
         match self.find(&Query { by, from, to, limit, after: None }) {
             Ok(page) => Ok(page.records.iter().any(is_its)),
-            // Nobody can tell.
+            // Undecidable, so keep the chunk.
             Err(StorageError::SegmentDamaged { .. }) => Ok(true),
             Err(error) => Err(error),
         }
     }
 
     fn spared(&self) -> MutexGuard<'_, BTreeMap<u64, Expiry>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.spared.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,4 +1,4 @@
-//! Finds records by the index, page by page.
+//! Paginated record search using the index.
 
 use std::fmt::Write;
 use std::sync::PoisonError;
@@ -17,36 +17,36 @@ enum Order {
     NewestFirst,
 }
 
-/// A search for records. Results are in the order of time.
+/// A record query. Results are ordered by time.
 #[derive(Clone, Debug)]
 pub struct Query {
     pub by: By,
-    /// The earliest time, included.
+    /// The start time, inclusive.
     pub from: LogTime,
-    /// The latest time, excluded.
+    /// The end time, exclusive.
     pub to: LogTime,
-    /// The most records on a page, up to [`PAGE_MAX`].
+    /// The page size, at most [`PAGE_MAX`].
     pub limit: usize,
-    /// The cursor of the previous page: its [`Page::next`].
+    /// The previous page's [`Page::next`] cursor.
     pub after: Option<String>,
 }
 
 /// A page of search results.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Page {
-    /// The records, by time and log position.
+    /// The records, ordered by time and log position.
     pub records: Vec<LoggedRecord>,
-    /// The cursor for [`Query::after`]. None: this is the last page.
+    /// The cursor for [`Query::after`], or `None` on the last page.
     pub next: Option<String>,
 }
 
 impl RecordStore {
-    /// The records of a contact, the oldest first, at most [`PAGE_MAX`]. There is more than one
-    /// only if its id was reused after the contact was forgotten.
+    /// Returns up to [`PAGE_MAX`] records of a contact, oldest first. There is more than one
+    /// contact record only if the id was reused after the contact left the state.
     ///
     /// # Errors
     ///
-    /// As for [`find`](Self::find).
+    /// See [`find`](Self::find).
     pub fn contact(&self, id: &ContactId) -> Result<Vec<LoggedRecord>, StorageError> {
         let page = self.find(&Query {
             by: By::Contact(id.clone()),
@@ -58,11 +58,11 @@ impl RecordStore {
         Ok(page.records)
     }
 
-    /// Visits all matching records, the oldest first, a page at a time.
+    /// Visits all matching records, oldest first, reading a page at a time.
     ///
     /// # Errors
     ///
-    /// As for [`find`](Self::find).
+    /// See [`find`](Self::find).
     pub fn find_each(
         &self,
         by: By,
@@ -80,9 +80,10 @@ impl RecordStore {
         }
     }
 
-    /// The narrowest keys by which these contacts can be found now. After an upgrade, records may
-    /// lack new kinds of keys until they are indexed again. The caller must look for the contacts
-    /// among those that are found.
+    /// Returns the narrowest currently usable key that covers `by`.
+    ///
+    /// After an upgrade, records may lack new kinds of keys until they are reindexed. The caller
+    /// must then filter the results.
     pub fn findable(&self, mut by: By) -> By {
         while self.index.lacks_kind(&by.prefix())
             && let Some(wider) = by.wider()
@@ -92,27 +93,28 @@ impl RecordStore {
         by
     }
 
-    /// A page of the matching records.
+    /// Returns a page of matching records.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Unindexed`] if the caller must try again later; [`StorageError::BadCursor`],
-    /// [`StorageError::SegmentDamaged`], [`StorageError::Index`], [`StorageError::Io`].
+    /// Returns [`StorageError::Unindexed`] if the caller should retry later, or
+    /// [`StorageError::BadCursor`], [`StorageError::SegmentDamaged`], [`StorageError::Index`] or
+    /// [`StorageError::Io`].
     pub fn find(&self, query: &Query) -> Result<Page, StorageError> {
         self.look_up(query, Order::OldestFirst, Err)
     }
 
-    /// Like [`find`](Self::find), from the latest record back to the oldest.
+    /// Like [`find`](Self::find), but newest first.
     ///
     /// # Errors
     ///
-    /// As for [`find`](Self::find).
+    /// See [`find`](Self::find).
     pub fn find_back(&self, query: &Query) -> Result<Page, StorageError> {
         self.look_up(query, Order::NewestFirst, Err)
     }
 
-    /// Like [`find`](Self::find), but logs and skips damaged records. Also returns whether there
-    /// were none.
+    /// Like [`find`](Self::find), but logs and skips corrupt records. Also returns `true` if none
+    /// were skipped.
     ///
     /// # Errors
     ///
@@ -130,16 +132,17 @@ impl RecordStore {
         Ok((page, is_whole))
     }
 
-    /// The earliest time that is searched. The index still has keys of expired records, and would
-    /// read them one by one.
+    /// Returns the earliest time to search. This skips the keys of expired records, which remain in
+    /// the index and would otherwise be read one by one.
     fn earliest(&self, query: &Query, order: Order) -> LogTime {
         let oldest = || self.segments.oldest(&query.by).max(query.from);
         match query.by {
-            // These have few keys, and are looked up often.
+            // These lookups are frequent and match few keys.
             By::Contact(_) | By::Passages(_) | By::Customer(_) => query.from,
-            // The page before was behind them.
+            // The cursor is already past the expired keys.
             _ if query.after.is_some() && order == Order::OldestFirst => query.from,
-            // Passages may stay after their time, but none are among these. What is over may still be in the files.
+            // These never match history chunks, which can outlive the cutoff, so expired records
+            // still on disk can be skipped too.
             By::Principal(_)
             | By::Audit
             | By::States(_)
@@ -175,7 +178,7 @@ impl RecordStore {
         let _unchanged = self.replaced.read().unwrap_or_else(PoisonError::into_inner);
         let prefix = query.by.prefix();
         let key = |at: &[u8]| [&prefix[..], at].concat();
-        // Prefixes of the keys at these times, and so sorted before them.
+        // These bounds are prefixes of the keys at those times, so they sort before them.
         let mut after = key(&first_at(self.earliest(query, order))[..8]);
         let mut to = key(&first_at(query.to)[..8]);
         if let Some(cursor) = &query.after {
@@ -190,7 +193,7 @@ impl RecordStore {
 
         let mut records = Vec::new();
         let mut next = None;
-        // One more result than fits shows whether there is a next page.
+        // Fetch one extra result to detect whether there is a next page.
         while records.len() < limit {
             let wanted = limit - records.len() + 1;
             let found = match order {
@@ -198,7 +201,7 @@ impl RecordStore {
                 Order::NewestFirst => self.search(|index| index.scan_back(&after, &to, wanted))?,
             };
             let more = found.len() == wanted;
-            // The search goes on from the last key.
+            // Continue from the last key.
             let last = match order {
                 Order::OldestFirst => &mut after,
                 Order::NewestFirst => &mut to,
@@ -223,9 +226,9 @@ impl RecordStore {
     }
 }
 
-/// One page of the records on several, each once, up to where all of these go.
+/// Merges several pages into one without duplicates, up to the point that all of them cover.
 fn merged(pages: Vec<Page>, order: Order, limit: usize) -> Page {
-    // Cursors are in the order of the records.
+    // Cursors sort in record order.
     let ends = pages.iter().filter_map(|page| page.next.clone());
     let end = if order == Order::OldestFirst { ends.min() } else { ends.max() };
     let is_before_end = |record: &LoggedRecord| {
@@ -249,19 +252,19 @@ fn merged(pages: Vec<Page>, order: Order, limit: usize) -> Page {
     Page { records, next }
 }
 
-/// The cursor of a page that ends with this record.
+/// Returns the cursor of a page that ends with `record`.
 pub(crate) fn cursor_of(record: &LoggedRecord) -> String {
     cursor(&place_in_log(record))
 }
 
-/// The cursor of a page that ends before a time.
+/// Returns the cursor of a page that ends just before `time`.
 pub(crate) fn cursor_at(time: LogTime) -> String {
     cursor(&first_at(time))
 }
 
 #[cfg(test)]
 thread_local! {
-    /// The number of cursors that were written on this thread.
+    /// Number of cursors formatted on this thread.
     pub(crate) static CURSORS_WRITTEN: std::cell::Cell<usize> = const { std::cell::Cell::new(0) };
 }
 

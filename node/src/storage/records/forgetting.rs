@@ -1,7 +1,7 @@
-//! Erasure of customers from the records.
+//! Erases customers from the records.
 //!
-//! The state names erased customers by keyed hashes. Each node compares its own records with these:
-//! at once in its answers, and in the background on its disk.
+//! The state identifies erased customers by keyed hashes. Each node matches its own records against
+//! them: immediately in query results, and in the background on disk.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, MutexGuard, PoisonError};
@@ -19,7 +19,7 @@ use super::{Expiry, RecordStore};
 use crate::storage::StorageError;
 use crate::storage::forgotten::Progress;
 
-/// The erased customers.
+/// The set of erased customers.
 #[derive(Clone, Default)]
 pub struct Forgotten(Arc<Erasures>);
 
@@ -32,26 +32,27 @@ impl Forgotten {
         Self(Arc::new(erasures))
     }
 
-    /// The entry before which the events of a contact must be forgotten that the state names of an erased customer. The
-    /// contact may go on since. None: the state does not name it.
+    /// Returns the log index before which a contact's events must be erased, or `None` if the state
+    /// does not list the contact under an erased customer. The contact may have continued after
+    /// that index.
     pub(in crate::storage) fn of_contact(&self, contact: &ContactId) -> Option<u64> {
         self.0.of_contact(contact)
     }
 
-    /// The latest entry that erased a customer.
+    /// Returns the log index of the latest erasure.
     pub(in crate::storage) fn newest(&self) -> u64 {
         self.0.iter().map(|erasure| erasure.index).max().unwrap_or(0)
     }
 
-    /// The entry before which records of a contact's customer must be forgotten. None: no record
-    /// must.
+    /// Returns the log index before which the records of the contact's customer must be erased, or
+    /// `None` if the customer was not erased.
     fn up_to(&self, contact: &ContactRecord) -> Option<u64> {
         let key = self.0.key().filter(|_| !self.0.is_empty())?;
         let customers = contact.customers_as_written();
         customers.iter().filter_map(|customer| self.0.of(hashed(key, customer))).max()
     }
 
-    /// Whether a contact's record must be forgotten.
+    /// Returns whether a contact record written at `index` must be erased.
     pub fn has(&self, index: u64, contact: &ContactRecord) -> bool {
         self.up_to(contact).is_some_and(|up_to| index < up_to)
     }
@@ -59,24 +60,26 @@ impl Forgotten {
 
 pub(super) type Forgetting = Progress<Walk>;
 
-/// A walk through the segments.
+/// An erasure scan over the segments.
 ///
-/// Only a contact's own record names its customer, and its amendments are before and after it, perhaps in other segments.
-/// So the walk first finds these contacts, then deletes their amendments everywhere, and their records last: wherever a
-/// crash ends it, the next walk finds the contacts again. [`Strays`] are amendments whose contact another node had deleted
-/// before it sent its records.
+/// Only a contact's own record names its customer. Its amendments come before and after it,
+/// possibly in other segments. The scan therefore first finds the contacts, then deletes their
+/// amendments, and deletes their records last, so that after a crash at any point the next scan
+/// finds the contacts again. [`Strays`] are amendments whose contact record another node had
+/// deleted before sending its records.
 pub(super) struct Walk {
     whom: Forgotten,
     part: Part,
-    /// The segments that are left for this part.
+    /// The segments remaining in the current phase.
     left: Vec<u64>,
-    /// The contacts of erased customers, and when their amendments were made: an id may have been used before.
+    /// The contacts of erased customers, each with the period of its amendments, since contact ids
+    /// can be reused.
     gone: BTreeMap<ContactId, Period>,
-    /// The segments with records of these contacts.
+    /// The segments that hold these contacts' records.
     named_in: Vec<u64>,
-    /// None: records are missing, and nobody knows whose they are.
+    /// `None` if records are missing, in which case strays cannot be identified.
     strays: Option<Strays>,
-    /// A segment that could not be read, and may have more of these contacts.
+    /// An unreadable segment that may hold more of these contacts.
     unread: Option<u64>,
 }
 
@@ -112,7 +115,7 @@ impl Walk {
         *known = Period { from: known.from.min(period.from), to: known.to.max(period.to) };
     }
 
-    /// Whether this part deletes a record.
+    /// Returns whether the current phase deletes this record.
     fn deletes(&self, logged: &LoggedRecord) -> bool {
         match &logged.record {
             Record::Amendment(amendment) if self.part == Part::Amendments => {
@@ -129,22 +132,22 @@ impl Walk {
 
 impl RecordStore {
     pub(super) fn forgetting(&self) -> MutexGuard<'_, Forgetting> {
-        // Each change is complete.
+        // Poisoning is harmless: no change is left partial.
         self.forgetting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether all records of erased customers are deleted here.
+    /// Returns whether all records of erased customers have been deleted on this node.
     pub fn has_forgotten(&self, whom: &Forgotten) -> bool {
         self.forgetting().done >= whom.newest()
     }
 
-    /// Does the next step of deleting the records of erased customers. Returns whether there may be
-    /// more. `unrecorded` is called when a walk begins.
+    /// Runs the next step of deleting erased customers' records, and returns whether more may
+    /// remain. `unrecorded` is called when a scan starts.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`], [`StorageError::Index`]: call it again later. Segments that cannot be read now do not delay the
-    /// others.
+    /// Returns [`StorageError::Io`] or `StorageError::Index`. The caller should retry later.
+    /// Unreadable segments do not delay the others.
     pub fn forget(
         &self,
         whom: &Forgotten,
@@ -153,7 +156,7 @@ impl RecordStore {
         let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
         let mut progress = self.forgetting();
         if progress.walk.is_none() {
-            // Earlier records may not be here yet.
+            // Wait until the records preceding the erasure are in segments.
             let newest = whom.newest();
             let is_covered = self.segments.covered_to() >= newest.checked_sub(1);
             if newest <= progress.done || !is_covered {
@@ -161,7 +164,8 @@ impl RecordStore {
             }
             let all = self.segments.list().into_iter().map(|segment| segment.from);
             let left = all.collect();
-            // Comes after the list, so that each contact that is closed meanwhile is in one of the two.
+            // Call this after listing, so that a contact closed in between appears in at least one
+            // source.
             let strays = Strays::new(unrecorded());
             let is_whole = self.missing().is_empty() && self.unread().is_empty();
             progress.walk = Some(Walk {
@@ -191,8 +195,8 @@ impl RecordStore {
                 (walk.part, walk.left) = (Part::Records, std::mem::take(&mut walk.named_in));
             }
             (Part::Find, None) | (Part::Records, _) => {
-                // The index has hashes of customers' names, which are easy to guess. A walk that was
-                // interrupted here finds no contact any more, so this is always done.
+                // The index holds hashes of customer names, which are easy to brute-force. Always
+                // shed, because a scan interrupted here finds no contacts when it restarts.
                 if self.index.shed()? {
                     return Ok(true);
                 }
@@ -205,7 +209,8 @@ impl RecordStore {
                         {
                             return Err(error);
                         }
-                        // Amendments in it may have lost their record, so all is searched again.
+                        // Amendments in that segment may have lost their contact record, so rescan
+                        // everything.
                         progress.walk = None;
                     }
                 }
@@ -214,14 +219,14 @@ impl RecordStore {
         Ok(true)
     }
 
-    /// Does the present part of a walk in one segment.
+    /// Runs the scan's current phase on one segment.
     fn forget_in(&self, segment: u64, walk: &mut Walk) -> Result<(), StorageError> {
         let placed = match self.segments.all(segment) {
             Ok((_, placed)) => placed,
             Err(error) => {
                 tracing::error!(%error, "who is to be forgotten may be in a segment that cannot be read");
                 walk.strays = None;
-                // Nobody will ever read a damaged one.
+                // Retry only after I/O errors. A corrupt segment will never be readable.
                 if let StorageError::Io { .. } = error {
                     walk.unread = Some(segment);
                 }

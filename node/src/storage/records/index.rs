@@ -1,14 +1,14 @@
-//! The index of records.
+//! The record index.
 //!
-//! An index maps keys to positions in segments. It can be rebuilt from the segments at any time.
-//! The keys are built here, so that every index has the same order:
+//! An index maps keys to positions in segments and can be rebuilt from the segments at any time.
+//! Keys are built here so that all implementations share one order:
 //!
 //! ```text
 //! by 1 | name, 0 | stamp 8 | log index 8 | ordinal 4   →   segment | offset 8
 //! ```
 //!
-//! The segment follows from the log index. Keys of visits to queues have no position: the offset
-//! field holds data that identifies repeat contacts instead.
+//! The segment is derived from the log index. Keys for queue visits have no position. Their offset
+//! field instead holds data for identifying repeat contacts.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -27,47 +27,49 @@ use super::marks::{Among, Mark};
 use super::segments::{LoggedRecord, SegmentIdentity};
 use crate::storage::StorageError;
 
-/// The keys for finding records.
+/// The key by which to search for records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum By {
     Time,
-    /// The record of a contact, and all that is kept beside it but for its passages.
+    /// A contact's record and its associated records, except history chunks.
     Contact(ContactId),
-    /// The first parts of a contact's long way. Searches by time, queue, agent, site and mark find them, too, as contacts
-    /// count by them.
+    /// A contact's history chunks. Searches by time, queue, agent, site and mark also find these,
+    /// because they contribute to the contact's statistics.
     Passages(ContactId),
     /// Contacts that were in a queue.
     Queue(QueueId),
-    /// Contacts that an agent answered, or was the last to have.
+    /// Contacts that an agent answered or was the last to handle.
     Agent(AgentId),
     States(AgentId),
-    /// Contacts that a front end created, and administrative acts of a principal.
+    /// Contacts created by an ingress, and a principal's audit entries.
     Principal(PrincipalId),
     Audit,
-    /// Tallies of contacts, by agent or by queue and site.
+    /// Interval statistics, by agent or by queue and site.
     Tally {
         agents: bool,
     },
-    /// Contacts of a customer, by [`ContactRecord::customers`](acd::record::ContactRecord::customers).
+    /// A customer's contacts, matched by
+    /// [`ContactRecord::customers`](acd::record::ContactRecord::customers).
     Customer(String),
-    /// The same for a customer who may be recorded under any of these names.
+    /// The contacts of a customer who may be recorded under any of these names.
     Customers(Vec<String>),
-    /// Contacts that were offered to an agent in vain.
+    /// Contacts that were unsuccessfully offered to an agent.
     OfferedInVain(AgentId),
-    /// Contacts that count for a site, by [`ContactRecord::sites`](acd::record::ContactRecord::sites).
+    /// Contacts attributed to a site by
+    /// [`ContactRecord::sites`](acd::record::ContactRecord::sites).
     Site(SiteId),
-    /// Contacts with a mark, among all or some.
+    /// Contacts with a mark, within the given scope.
     Marked(Mark, Among),
     /// Contacts whose records are [late](acd::report::LATE_AFTER).
     LateContacts,
-    /// Late tallies, by agent or by queue and site.
+    /// Late interval statistics, by agent or by queue and site.
     LateTally {
         agents: bool,
     },
 }
 
-/// The first byte of each kind of key. A new kind gets the next number and a place in [`KINDS`]:
-/// segments that were indexed without it are then indexed again.
+/// The first byte of each kind of key. A new kind takes the next number and must be added to
+/// `KINDS`, which causes segments indexed without it to be reindexed.
 mod kind {
     pub(super) const TIME: u8 = 1;
     pub(super) const CONTACT: u8 = 2;
@@ -77,18 +79,18 @@ mod kind {
     pub(super) const AUDIT: u8 = 6;
     pub(super) const STATES: u8 = 7;
     pub(super) const TALLY: u8 = 8;
-    // 9 was of customers as front ends had written them, and is in older files.
+    // 9 is reserved: older files use it for customers as written by the ingress.
     pub(super) const VISIT: u8 = 10;
     pub(super) const LATE: u8 = 11;
     pub(super) const OFFERED_IN_VAIN: u8 = 12;
-    // 13 was of outcomes, and is in older files.
+    // 13 is reserved: older files use it for outcomes.
     pub(super) const SITE: u8 = 14;
     pub(super) const MARK: u8 = 15;
-    // 16 was of customers without Unicode normalisation, and is in older files.
+    // 16 is reserved: older files use it for customers without Unicode normalisation.
     pub(super) const CUSTOMER: u8 = 17;
 }
 
-/// All kinds of keys, with one bit each.
+/// A bit mask of all key kinds.
 pub(super) const KINDS: u32 = 1 << kind::TIME
     | 1 << kind::CONTACT
     | 1 << kind::QUEUE
@@ -104,43 +106,43 @@ pub(super) const KINDS: u32 = 1 << kind::TIME
     | 1 << kind::SITE
     | 1 << kind::MARK;
 
-/// A key with its position.
+/// An index key and its record's position.
 pub type Pair = (Vec<u8>, RecordPosition);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordPosition {
-    /// The first log index of its segment.
+    /// The first log index of the segment.
     pub segment: u64,
     /// The offset in the file.
     pub offset: u64,
 }
 
-/// An index of the records, in memory or in files.
+/// An index over the records, in memory or on disk.
 ///
-/// Calls block.
+/// All methods block.
 pub trait RecordIndex: Send + Sync + 'static {
-    /// Sets the existing segments, and forgets all others.
+    /// Sets the list of existing segments, and drops any others from the index.
     fn begin(&self, there: &[SegmentIdentity]) -> Result<(), StorageError>;
 
-    /// Existing segments that are not indexed yet, the oldest first.
+    /// Returns the existing segments that are not yet indexed, oldest first.
     fn lacking(&self) -> Vec<u64>;
 
-    /// Adds a segment, completely or not at all. After an error, the segment counts as lacking.
+    /// Indexes a segment atomically. After an error, the segment counts as unindexed.
     fn add(&self, segment: &SegmentIdentity, keys: Keys) -> Result<(), StorageError>;
 
-    /// Forgets a segment that was deleted or is unreadable.
+    /// Removes a deleted or unreadable segment from the index.
     fn remove(&self, segment: u64);
 
-    /// At most `limit` pairs after `after` and up to `to`, by key. Both limits must be of one kind.
+    /// Returns up to `limit` pairs in key order, from `after` (exclusive) to `to` (inclusive). Both
+    /// bounds must be of the same kind.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Unindexed`] if a segment is lacking that might have matches;
-    /// [`StorageError::Index`], after which the damaged segments count as lacking.
+    /// Returns [`StorageError::Unindexed`] if an unindexed segment might have matches, or
+    /// [`StorageError::Index`], after which the affected segments count as unindexed.
     fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, StorageError>;
 
-    /// Like [`scan`](Self::scan), backwards: the last pairs before `before` and after `after`, the
-    /// greatest key first.
+    /// Like [`scan`](Self::scan), but in descending key order, with both bounds exclusive.
     fn scan_back(
         &self,
         after: &[u8],
@@ -148,40 +150,40 @@ pub trait RecordIndex: Send + Sync + 'static {
         limit: usize,
     ) -> Result<Vec<Pair>, StorageError>;
 
-    /// Whether a search for keys of the kind of this one is refused, because some segments may lack
-    /// them.
+    /// Returns whether searches for this kind of key are rejected because some segments may lack
+    /// such keys.
     fn lacks_kind(&self, _key: &[u8]) -> bool {
         false
     }
 
-    /// The number of files that a search may find damaged.
+    /// Returns the number of files that a search could find corrupt.
     fn file_count(&self) -> usize {
         0
     }
 
-    /// Whether [`tend`](Self::tend) must be called while the node runs.
+    /// Returns whether [`tend`](Self::tend) must be called while the node runs.
     fn is_tended(&self) -> bool {
         false
     }
 
-    /// Whether [`tend`](Self::tend) must not wait until fewer records are written.
+    /// Returns whether [`tend`](Self::tend) is too urgent to wait for a quiet period.
     fn must_tend(&self) -> bool {
         false
     }
 
-    /// Merges files for some milliseconds. Returns whether there is more to do.
+    /// Merges files for a few milliseconds. Returns whether more work remains.
     fn tend(&self) -> Result<bool, StorageError> {
         Ok(false)
     }
 
-    /// Removes the keys of replaced and deleted segments, for some milliseconds. Returns whether
-    /// there is more to do.
+    /// Purges the keys of replaced and deleted segments for a few milliseconds. Returns whether
+    /// more work remains.
     fn shed(&self) -> Result<bool, StorageError> {
         Ok(false)
     }
 }
 
-/// Bytes of a key after the name.
+/// Length of the part of a key that follows the name.
 pub(super) const PLACE_IN_LOG_BYTES: usize = 20;
 
 impl By {
@@ -204,7 +206,7 @@ impl By {
                 text = hashed(customer);
                 (kind::CUSTOMER, text.as_str())
             }
-            // Only the kind: each name is searched by its own keys.
+            // Only the kind matters, since each name is searched separately.
             Self::Customers(_) => (kind::CUSTOMER, ""),
             Self::OfferedInVain(id) => (kind::OFFERED_IN_VAIN, id.as_str()),
             Self::Site(id) => (kind::SITE, id.as_str()),
@@ -221,8 +223,8 @@ impl By {
         prefix
     }
 
-    /// Older keys that find the same contacts, among others. None: there are none, or they find far
-    /// too many others.
+    /// Returns an older key that matches a superset of these contacts, or `None` if there is none
+    /// or it would match far too many.
     pub(super) fn wider(&self) -> Option<Self> {
         match self {
             Self::Marked(_, Among::Queue(queue)) => Some(Self::Queue(queue.clone())),
@@ -235,10 +237,10 @@ impl By {
     }
 }
 
-/// The first byte of all visits' keys.
+/// The first byte of every visit key.
 pub(super) const VISITS: u8 = kind::VISIT;
 
-/// The prefix of the keys for visits to a queue.
+/// Returns the key prefix for visits to a queue.
 pub(super) fn visits_to(queue: &QueueId) -> Vec<u8> {
     let mut prefix = Vec::new();
     push_prefix(&mut prefix, kind::VISIT, queue.as_str());
@@ -249,16 +251,18 @@ fn tally(agents: bool) -> &'static str {
     if agents { "agents" } else { "" }
 }
 
-/// The name of a contact's passages in keys. Ids of contacts have no spaces.
+/// Returns the key name for a contact's history chunks. It cannot collide, as contact ids contain
+/// no spaces.
 fn passages_of(contact: &ContactId) -> String {
     format!("{contact} passages")
 }
 
-/// The name of late contacts in keys, beside those of tallies.
+/// The key name for late contacts, which share a kind with late interval statistics.
 const LATE_CONTACTS: &str = "contacts";
 
-/// A customer's name in keys, hashed, as merged files keep keys for longer than the records, until
-/// they are [shed](RecordIndex::shed). Readers of the records must check the customer.
+/// Hashes a customer name for use in keys, because merged files retain keys after their records are
+/// deleted, until they are [shed](RecordIndex::shed). Readers must verify the customer in the
+/// record.
 fn hashed(customer: &str) -> String {
     HEXLOWER.encode(&xxh3_64(customer.as_bytes()).to_be_bytes())
 }
@@ -266,16 +270,16 @@ fn hashed(customer: &str) -> String {
 pub(super) fn push_prefix(bytes: &mut Vec<u8>, kind: u8, name: &str) {
     bytes.push(kind);
     bytes.extend_from_slice(name.as_bytes());
-    // Names have no zero byte, so no key is a prefix of another one.
+    // Names contain no zero byte, so no key is a prefix of another.
     bytes.push(0);
 }
 
-/// Stamp, index and ordinal, which sort by time.
+/// Encodes a record's timestamp, index and ordinal so that they sort by time.
 pub(super) fn place_in_log(record: &LoggedRecord) -> [u8; PLACE_IN_LOG_BYTES] {
     place_of(&[record.stamp.0, record.index, record.ordinal.into(), 0])
 }
 
-/// The same, from the numbers of a key.
+/// Like `place_in_log`, from the numbers of a key.
 pub(super) fn place_of([stamp, index, ordinal, _]: &Numbers) -> [u8; PLACE_IN_LOG_BYTES] {
     let mut bytes = [0; PLACE_IN_LOG_BYTES];
     bytes[..8].copy_from_slice(&stamp.to_be_bytes());
@@ -284,13 +288,13 @@ pub(super) fn place_of([stamp, index, ordinal, _]: &Numbers) -> [u8; PLACE_IN_LO
     bytes
 }
 
-/// The first log position at a time.
+/// Returns the lowest encoded position at `time`.
 pub(super) fn first_at(time: LogTime) -> [u8; PLACE_IN_LOG_BYTES] {
     place_of(&[time.0, 0, 0, 0])
 }
 
 impl Keys {
-    /// Adds the keys of a record at an offset of its segment.
+    /// Adds the keys of the record at `offset` in its segment.
     pub(super) fn add(&mut self, logged: &LoggedRecord, offset: u64) {
         let LoggedRecord { index, ordinal, stamp, record } = logged;
         let visit = match record {
@@ -336,7 +340,8 @@ impl Keys {
 
         let (queues, sites, marks) = (contact.queues(), contact.sites(), Mark::all_of(contact));
         let describe = |bytes: &mut Vec<u8>| {
-            // Numbers of marks are below 255, and names have no zero byte.
+            // This encoding is unambiguous: mark numbers are below 255 and names contain no zero
+            // byte.
             bytes.extend([is_visit, is_late].map(u8::from));
             bytes.extend(marks.iter().map(|mark| mark.number()));
             push_prefix(bytes, u8::MAX, contact.ingress.as_str());
@@ -374,7 +379,7 @@ fn add_marks(marks: &[Mark], among: &[Among], mut add: impl FnMut(u8, &str)) {
     }
 }
 
-/// Adds the keys by which reports find a contact that counts in a number because of a passage.
+/// Adds the keys that let reports find a contact whose history chunk contributes to a metric.
 fn add_passage(passage: &Passage, recorded: LogTime, mut add: impl FnMut(u8, &str)) {
     if passage.is_question {
         return;
@@ -391,7 +396,7 @@ fn add_passage(passage: &Passage, recorded: LogTime, mut add: impl FnMut(u8, &st
     }
 }
 
-/// An index in memory, rebuilt at each start, for simulations and tests.
+/// An in-memory index for simulations and tests, rebuilt at every start.
 #[derive(Default)]
 pub struct MemoryIndex {
     inner: Mutex<Inner>,
@@ -399,14 +404,14 @@ pub struct MemoryIndex {
 
 #[derive(Default)]
 struct Inner {
-    /// By first log index: whether the segment is indexed.
+    /// Whether each segment is indexed, keyed by first log index.
     segments: BTreeMap<u64, bool>,
     pairs: BTreeMap<Vec<u8>, RecordPosition>,
 }
 
 impl MemoryIndex {
     fn lock(&self) -> MutexGuard<'_, Inner> {
-        // No code under this lock can fail half-way.
+        // Poisoning is harmless: no code under this lock fails midway.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,12 +1,12 @@
-//! The keys of a segment's records, in their order.
+//! Collects and sorts the index keys of a segment's records.
 //!
-//! A contact has some 16 keys. Most of their names follow from what many contacts have in common: queue,
-//! site, front end and end. So they are looked up once for all of these contacts, as a group. The names
-//! that a contact has for itself are not looked up at all. Only names have to be sorted: the keys of each
-//! are then put together by a counting sort.
+//! A contact has about 16 keys. Most of their names derive from attributes that many contacts
+//! share: queue, site, ingress and outcome. These names are interned once per combination, as a
+//! group. Names specific to one contact are not interned at all. Only the names need a comparison
+//! sort, and the keys are then grouped by name with a counting sort.
 //!
-//! Memory: 12 bytes for each name and group of a record, 40 for the record, and the names: some 1.5 MB for
-//! 10,000 contacts.
+//! Memory use is 12 bytes per name or group of a record, 40 bytes per record, plus the names: about
+//! 1.5 MB for 10,000 contacts.
 
 use std::slice;
 
@@ -16,33 +16,33 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::index::{PLACE_IN_LOG_BYTES, VISITS, place_of, push_prefix};
 use crate::storage::StorageError;
 
-/// The numbers after the name of a key: stamp, log index and ordinal. The fourth is the record's offset,
-/// which is no part of the key.
+/// The numbers that follow a key's name: timestamp, log index and ordinal. The fourth is the
+/// record's offset, which is not part of the key.
 pub(super) type Numbers = [u64; 4];
 
-/// Kinds of keys have lower numbers: each is a bit of [`KINDS`](super::index::KINDS).
+/// Exclusive upper bound on key kinds, each of which is a bit in [`KINDS`](super::index::KINDS).
 const KINDS_MAX: usize = 32;
-/// Bytes of a name that are compared as one number.
+/// Length of the name prefix that is compared as a single integer.
 const FIRST_BYTES: usize = size_of::<u128>();
-/// Names that a record adds, and their bytes: those of the contact and of the customer.
+/// Expected new names per record (contact and customer). `NEW_BYTES` is their expected size.
 const NEW_NAMES: usize = 2;
 const NEW_BYTES: usize = 64;
-/// Names and groups of a record: these, an agent, and the group.
+/// Expected names and groups per record: contact, customer, agent and one group.
 const NAMED: usize = 4;
 
 #[derive(Default)]
 pub struct Keys {
     names: Texts,
-    /// What contacts have in common that share a group of names.
+    /// The shared attributes that identify each group of names.
     groups: Texts,
-    /// The names of each group.
+    /// The names in each group.
     members: Vec<Vec<u32>>,
     records: Vec<Place>,
-    /// The names and groups of the records, each with the position of the record.
+    /// Each record's names and groups, paired with the record's position.
     named: Vec<(Named, u32)>,
 }
 
-/// The number of a name or of a group.
+/// The id of a name or a group.
 #[derive(Clone, Copy)]
 enum Named {
     Name(u32),
@@ -52,12 +52,12 @@ enum Named {
 #[derive(Clone, Copy)]
 struct Place {
     numbers: Numbers,
-    /// What keys of visits have instead of the offset.
+    /// The value that visit keys store instead of the offset.
     visit: u64,
 }
 
 impl Keys {
-    /// Begins with room for the keys of so many records.
+    /// Creates a collection with capacity for the keys of `records` records.
     pub(super) fn with_room(records: usize) -> Self {
         let mut keys = Self::default();
         keys.names.bytes.reserve(records * NEW_BYTES);
@@ -67,12 +67,12 @@ impl Keys {
         keys
     }
 
-    /// Begins a record, to which the next keys belong.
+    /// Starts a record. Subsequent keys belong to it.
     pub(super) fn begin(&mut self, numbers: Numbers, visit: u64) {
         self.records.push(Place { numbers, visit });
     }
 
-    /// Moves the records by so many bytes.
+    /// Adds `bytes` to the offset of every record.
     pub(super) fn move_records(&mut self, bytes: u64) {
         for Place { numbers: [_, _, _, offset], .. } in &mut self.records {
             *offset += bytes;
@@ -83,22 +83,22 @@ impl Keys {
         self.named.push((named, self.records.len() as u32 - 1));
     }
 
-    /// Adds a key with a name that other records have, too.
+    /// Adds a key whose name is shared with other records.
     pub(super) fn push(&mut self, kind: u8, name: &str) {
         let name = self.names.number(|bytes| push_prefix(bytes, kind, name));
         self.add_named(Named::Name(name));
     }
 
-    /// Adds a key with a name that few other records have. Either all keys of a kind are added so, or
-    /// none.
+    /// Adds a key whose name few other records share, without interning it. A given kind must use
+    /// either this method or `push` exclusively.
     pub(super) fn push_own(&mut self, kind: u8, name: &str) {
         push_prefix(&mut self.names.bytes, kind, name);
         let name = self.names.end();
         self.add_named(Named::Name(name));
     }
 
-    /// Adds the keys that follow from what `describe` writes. `names` passes on their kinds and names, and
-    /// is called once for each description.
+    /// Adds the group of keys identified by the bytes that `describe` writes. `names` supplies the
+    /// kinds and names, and is called once per distinct description.
     pub(super) fn push_group(
         &mut self,
         describe: impl FnOnce(&mut Vec<u8>),
@@ -115,7 +115,7 @@ impl Keys {
         self.add_named(Named::Group(group));
     }
 
-    /// Passes the position of each name to `see`, with that of the record.
+    /// Calls `see` with each name id and the position of its record.
     fn each_named(&self, mut see: impl FnMut(usize, u32)) {
         for (named, record) in &self.named {
             match named {
@@ -128,7 +128,7 @@ impl Keys {
         }
     }
 
-    /// Passes the name and the numbers of each key to `see`, in the order of the keys, until that fails.
+    /// Calls `see` with the name and numbers of each key in key order, stopping at the first error.
     pub(super) fn each(
         self,
         mut see: impl FnMut(&[u8], &Numbers) -> Result<(), StorageError>,
@@ -136,18 +136,19 @@ impl Keys {
         self.each_name(|name, mut keys| keys.try_for_each(|numbers| see(name, &numbers)))
     }
 
-    /// The same, but `see` gets the keys of each name together, as most keys share theirs.
+    /// Like `each`, but passes all keys of one name at once, since most keys share a name.
     pub(super) fn each_name(
         mut self,
         mut see: impl FnMut(&[u8], OfName<'_>) -> Result<(), StorageError>,
     ) -> Result<(), StorageError> {
-        // Searches rely on the order. Mostly records come in it, and so do those of each name.
+        // Searches rely on this order. Records usually arrive sorted, and then so are the keys of
+        // each name.
         if !self.records.is_sorted_by(|a, b| a.numbers <= b.numbers) {
             let records = &self.records;
             self.named.sort_by_key(|(_, record)| records[*record as usize].numbers);
         }
-        // The number of keys of each name; then where the next one belongs, which at last is the end of
-        // them.
+        // Counting sort: `ends` first holds the key count per name, then the next free slot, and
+        // finally the end offset.
         let mut ends = vec![0; self.names.ends.len()];
         self.each_named(|name, _| ends[name] += 1);
         let mut keys = 0_usize;
@@ -173,10 +174,10 @@ impl Keys {
             by_kind[usize::from(bytes[0])].push((first_bytes(bytes), name));
         }
         for mut of_kind in by_kind {
-            // Ids of contacts mostly rise, and this sort finds out.
+            // Contact ids are mostly ascending, which this sort exploits.
             of_kind.sort_by(|(a_first, a), (b_first, b)| {
                 let by_name = a_first.cmp(b_first).then_with(|| names.get(*a).cmp(names.get(*b)));
-                // The same name of two records, which have it for themselves.
+                // Break ties between records that added the same name with `push_own`.
                 by_name.then_with(|| first(*a).cmp(&first(*b)))
             });
             for (_, name) in of_kind {
@@ -189,10 +190,10 @@ impl Keys {
     }
 }
 
-/// The numbers of the keys with one name, in their order.
+/// An iterator over the numbers of all keys with one name, in key order.
 pub(super) struct OfName<'a> {
     records: &'a [Place],
-    /// The positions of their records.
+    /// The positions of the keys' records.
     keys: slice::Iter<'a, u32>,
     is_of_visits: bool,
 }
@@ -207,7 +208,7 @@ impl Iterator for OfName<'_> {
     }
 }
 
-/// The bytes of a key.
+/// Encodes a key.
 pub(super) fn key_of(name: &[u8], numbers: &Numbers) -> Vec<u8> {
     let mut key = Vec::with_capacity(name.len() + PLACE_IN_LOG_BYTES);
     key.extend_from_slice(name);
@@ -215,7 +216,8 @@ pub(super) fn key_of(name: &[u8], numbers: &Numbers) -> Vec<u8> {
     key
 }
 
-/// The first bytes of a name as a number, which sorts like them: names have no zero byte but at their end.
+/// Returns a name's prefix as an integer with the same order. This works because names contain a
+/// zero byte only at the end.
 fn first_bytes(name: &[u8]) -> u128 {
     let mut first = [0; FIRST_BYTES];
     let length = name.len().min(FIRST_BYTES);
@@ -223,14 +225,14 @@ fn first_bytes(name: &[u8]) -> u128 {
     u128::from_be_bytes(first)
 }
 
-/// Texts, each with a number.
+/// A string interner that assigns sequential ids.
 #[derive(Default)]
 struct Texts {
-    /// All texts, one after the other.
+    /// All strings, concatenated.
     bytes: Vec<u8>,
-    /// The end of each text.
+    /// The end offset of each string.
     ends: Vec<usize>,
-    /// Hashes of texts, with their numbers.
+    /// The hash and id of each interned string.
     index: HashTable<(u64, u32)>,
 }
 
@@ -240,7 +242,7 @@ impl Texts {
         &self.bytes[begins..self.ends[number]]
     }
 
-    /// The number of the text that `write` appends. A new text gets the next one.
+    /// Interns the string that `write` appends, and returns its id.
     fn number(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> u32 {
         let begins = self.bytes.len();
         write(&mut self.bytes);
@@ -257,7 +259,7 @@ impl Texts {
         number
     }
 
-    /// Ends the text that was appended, and returns its number.
+    /// Finishes the appended string without interning it, and returns its id.
     fn end(&mut self) -> u32 {
         self.ends.push(self.bytes.len());
         self.ends.len() as u32 - 1

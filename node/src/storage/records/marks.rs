@@ -1,7 +1,7 @@
-//! Marks of contacts: how a contact ended, and what reports count of it.
+//! Contact marks: flags for how a contact ended and which report counters it affects.
 //!
-//! The index has a key for each mark, so that a list of the few contacts with one does not read the
-//! records of all others.
+//! The index has a key per mark, so that listing the few contacts with a mark does not read all
+//! other records.
 
 use std::iter;
 
@@ -11,16 +11,16 @@ use acd::record::{ContactRecord, Outcome};
 use acd::report::Sums;
 use acd::way::Passage;
 
-/// Filters of lists of contacts, beside a queue, a site or an agent.
+/// A filter for contact lists, in addition to queue, site or agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// The kind at the end, which each contact has.
+    /// The contact's final channel. Every contact has this mark.
     Channel(Channel),
-    /// It ended so. Contacts that were handled have no such mark.
+    /// The contact's outcome. Handled contacts do not get this mark.
     Ended(Outcome),
-    /// It was neither handled nor abandoned.
+    /// The contact was neither handled nor abandoned.
     EndedOtherwise,
-    // What reports count of few contacts.
+    // Report counters that apply to few contacts.
     Overflowed,
     Callback,
     Transferred,
@@ -30,18 +30,18 @@ pub enum Mark {
     Called,
 }
 
-/// The contacts among which those with a [`Mark`] are found.
+/// The scope within which contacts with a [`Mark`] are searched.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Among {
     All,
-    /// Those that were in a queue.
+    /// Contacts that were in a queue.
     Queue(QueueId),
-    /// Those that count for a site.
+    /// Contacts attributed to a site.
     Site(SiteId),
 }
 
 impl Mark {
-    /// The marks of a contact.
+    /// Returns a contact's marks.
     pub(super) fn all_of(contact: &ContactRecord) -> Vec<Self> {
         let mut marks = vec![Self::Channel(contact.channel)];
         if contact.outcome != Outcome::Handled {
@@ -54,7 +54,7 @@ impl Mark {
         marks
     }
 
-    /// The marks of a part of a contact's way.
+    /// Returns the marks of a history chunk.
     pub(super) fn all_of_passage(passage: &Passage) -> Vec<Self> {
         let mut marks = vec![Self::Channel(passage.channel)];
         marks.extend(Self::counted(Sums::of_passage(passage)));
@@ -73,7 +73,7 @@ impl Mark {
         counted.into_iter().filter(|(count, _)| *count > 0).map(|(_, mark)| mark)
     }
 
-    /// A number below 255 that no other mark has.
+    /// Returns a unique number below 255.
     pub(super) fn number(self) -> u8 {
         // There are fewer than 100 channels and outcomes.
         match self {
@@ -89,12 +89,13 @@ impl Mark {
         }
     }
 
-    /// Whether contacts have the mark because of their end, and no part of their way has it.
+    /// Returns whether the mark describes a contact's outcome, and therefore never appears on a
+    /// history chunk.
     pub fn is_of_end(self) -> bool {
         matches!(self, Self::Ended(_) | Self::EndedOtherwise)
     }
 
-    /// Appends the name of the mark in keys, to which that of the group is [appended](Among::push_name).
+    /// Appends the mark's key name, to which the scope's name is then [appended](Among::push_name).
     pub(super) fn push_name(self, name: &mut String) {
         let (word, number) = match self {
             Self::Channel(channel) => ("channel-", Some(channel as u8)),
@@ -109,7 +110,8 @@ impl Mark {
         };
         name.push_str(word);
         if let Some(number) = number {
-            // By hand, as each contact has several marks. There are fewer than 100 channels and outcomes.
+            // Formatted by hand for speed, as each contact has several marks. There are fewer than
+            // 100 channels and outcomes.
             if number >= 10 {
                 name.push(char::from(b'0' + number / 10));
             }
@@ -119,14 +121,14 @@ impl Mark {
 }
 
 impl Among {
-    /// The groups among which a contact of these queues and sites is found.
+    /// Returns the scopes of a contact with these queues and sites.
     pub(super) fn all_of(queues: &[&QueueId], sites: &[&SiteId]) -> Vec<Self> {
         let queues = queues.iter().copied().cloned().map(Self::Queue);
         let sites = sites.iter().copied().cloned().map(Self::Site);
         iter::once(Self::All).chain(queues).chain(sites).collect()
     }
 
-    /// Appends the name of the group in keys.
+    /// Appends the scope's key name.
     pub(super) fn push_name(&self, name: &mut String) {
         let (group, id) = match self {
             Self::All => return,

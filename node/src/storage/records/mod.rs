@@ -1,24 +1,23 @@
-//! Records of closed contacts and of administration, which outlive the state.
+//! Long-term storage for closed contacts and audit entries, which outlive the state.
 //!
 //! ```text
-//! apply → records of a range of the log → a segment, synced → only then may the log be purged
-//!                                            │
-//!                                            └→ index: by time, contact, queue, agent, principal
+//! apply → records of a log range → synced segment → only then may the log be purged
+//!                                     │
+//!                                     └→ index: by time, contact, queue, agent, principal
 //! ```
 //!
-//! The index is derived from the segments. Every replica writes the same records, but in segments
-//! of its own ranges. A node that got its state by a snapshot goes on behind it. It fetches the
-//! earlier ranges from its peers meanwhile, in any order, and each one stays when it is written.
-//! Expired records are removed from their segment, which stays, too: it shows that nothing is
-//! missing.
+//! The index is derived from the segments. All replicas write the same records, but each chooses
+//! its own segment ranges. A node that installed a snapshot continues after it and backfills the
+//! earlier ranges from peers, in any order, persisting each as it arrives. Expired records are
+//! removed from their segment, but the segment itself remains to show that nothing is missing.
 //!
-//! A segment is indexed right after it is written. After an upgrade, for example, many segments may
-//! lack an index at the start; they are indexed in the background ([`RecordStore::tend`]). Until
-//! then, searches that need them are [refused](StorageError::Unindexed), so that no incomplete
-//! answer looks complete. If only new kinds of keys are missing, lists of contacts go by
-//! [older ones](RecordStore::findable).
+//! A segment is indexed as soon as it is written. Many segments may be unindexed at startup, for
+//! example after an upgrade, and are then indexed in the background ([`RecordStore::tend`]). Until
+//! then, searches that need them are [rejected](StorageError::Unindexed), so that a partial result
+//! never looks complete. If only new kinds of keys are missing, contact lists fall back to [older
+//! keys](RecordStore::findable).
 //!
-//! All calls block, and belong on a blocking thread.
+//! All methods block and must run on a blocking thread.
 
 mod expiry;
 mod finding;
@@ -63,31 +62,31 @@ pub use self::visits::Visits;
 use super::{StorageError, give_way, urgently};
 use crate::seams::Disk;
 
-/// The index folder of releases that know no later rules than version 2, in the data folder.
+/// The index subdirectory used by releases that support at most feature level 2.
 pub const OLD_INDEX_FOLDER: &str = "record-index";
-/// The most records on a page.
+/// Maximum number of records per page.
 pub const PAGE_MAX: usize = 1_000;
 
-/// A log range, and all of its records.
+/// A log range and all of its records.
 pub type Covered = (RangeInclusive<u64>, Vec<LoggedRecord>);
 
 /// The progress of a [visit](RecordStore::visit).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Visited {
-    /// The log position of the last record that was read.
+    /// The log position of the last record read.
     pub last: Option<(u64, u32)>,
-    /// Whether no record can be missing.
+    /// Whether the visit is known to have missed no records.
     pub is_whole: bool,
 }
 
-/// The result of a check of a data folder's records.
+/// The result of checking a data directory's records.
 #[derive(Debug)]
 pub struct Looked {
-    /// The oldest first.
+    /// The segments, oldest first.
     pub segments: Vec<SegmentInfo>,
     /// Uncovered ranges between the segments.
     pub missing: Vec<RangeInclusive<u64>>,
-    /// The errors of damaged segments.
+    /// The errors for corrupt segments.
     pub damage: Vec<StorageError>,
 }
 
@@ -95,36 +94,38 @@ pub struct RecordStore {
     disk: Arc<dyn Disk>,
     segments: Segments,
     index: Box<dyn RecordIndex>,
-    /// Notified when the index needs work.
+    /// Notified when the index needs maintenance.
     work: Notify,
     /// Notified when records may be missing.
     torn: Notify,
-    /// Held while a segment is read completely and indexed.
+    /// Held while a whole segment is read and indexed.
     upkeep: Mutex<()>,
-    /// Segments that are known to be damaged, by first entry.
+    /// First log indexes of the segments known to be corrupt.
     unread: Mutex<BTreeSet<u64>>,
-    /// The segment from a peer that no search finds yet, by first entry.
+    /// First log index of the backfilled segment that is not yet searchable.
     arriving: Mutex<Option<u64>>,
     /// The progress of erasing customers.
     forgetting: Mutex<Forgetting>,
-    /// Segments with expired passages whose contacts are still kept, by first entry, each with the expiry that has left
-    /// them there.
+    /// Segments holding expired history chunks whose contacts are still retained, keyed by first
+    /// log index, with the expiry that spared them.
     spared: Mutex<BTreeMap<u64, Expiry>>,
-    /// Held while a reader follows the index to a record, so that the segment is not rewritten in
+    /// Read-locked while following the index to a record, so that the segment is not rewritten in
     /// between.
     replaced: RwLock<()>,
-    /// Records that have expired by this are in no answer, even before they are deleted.
+    /// Records past this expiry are excluded from results, even before they are deleted.
     expiry: Mutex<Expiry>,
 }
 
 impl RecordStore {
-    /// Opens the records of a data folder, removes the remains of a crash, and indexes missing
-    /// segments unless there are many. A damaged segment does not prevent a start: it is logged,
-    /// listed by [`segments`](Self::segments), and refused when it is read.
+    /// Opens the record store of a data directory, cleans up after a crash, and indexes unindexed
+    /// segments unless there are many.
+    ///
+    /// A corrupt segment does not prevent startup. It is logged, listed by
+    /// [`segments`](Self::segments), and fails when read.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SegmentDamaged`] if two segments overlap; [`StorageError::Io`].
+    /// Returns [`StorageError::SegmentDamaged`] if two segments overlap, or [`StorageError::Io`].
     pub fn open(disk: Arc<dyn Disk>, index: Box<dyn RecordIndex>) -> Result<Self, StorageError> {
         let segments = Segments::open(disk.clone())?;
         let damaged = segments.list().into_iter().filter(|segment| segment.records.is_none());
@@ -145,7 +146,7 @@ impl RecordStore {
         };
         store.index.begin(&store.segments.identities())?;
         match store.catch_up() {
-            // An unreadable segment must not prevent a start.
+            // An unreadable segment must not prevent startup.
             Err(error) if store.is_tended() => {
                 tracing::error!(%error, "records cannot be indexed now; it is tried again");
                 store.work.notify_one();
@@ -155,11 +156,11 @@ impl RecordStore {
         Ok(store)
     }
 
-    /// Checks every byte of a data folder's records, and changes nothing.
+    /// Verifies all records of a data directory without modifying anything.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SegmentDamaged`] if two segments overlap; [`StorageError::Io`].
+    /// Returns [`StorageError::SegmentDamaged`] if two segments overlap, or [`StorageError::Io`].
     pub fn look(disk: Arc<dyn Disk>) -> Result<Looked, StorageError> {
         let found = Segments::look(disk)?;
         let segments = found.list();
@@ -168,8 +169,8 @@ impl RecordStore {
         Ok(Looked { missing: ranges(&found), damage, segments })
     }
 
-    /// The segments that end at `to` or before, oldest first, with their files relative to the data
-    /// folder.
+    /// Returns the segments that end at or before `to`, oldest first, with their paths relative to
+    /// the data directory.
     pub fn files(&self, to: u64) -> Vec<(SegmentInfo, String)> {
         let covering = self.segments.list().into_iter().filter(|segment| segment.to <= to);
         covering
@@ -180,33 +181,36 @@ impl RecordStore {
             .collect()
     }
 
-    /// A bug put in on purpose: segments count as written, but are not.
+    /// Injects a bug for mutation tests: segments are reported as written but are not.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub fn write_nothing(&mut self) {
         self.segments.write_nothing();
     }
 
-    /// Notes that the state was restored from a snapshot, with its last entry and log time. The log
-    /// does not repeat the records up to there: those that no segment has are missing.
+    /// Records that the state was restored from a snapshot ending at entry `last` and log time
+    /// `at`. The log will not reproduce the records up to there, so any that are not in a segment
+    /// count as missing.
     pub fn restored(&self, last: u64, at: LogTime) {
         self.segments.restored(last, at);
         self.torn.notify_one();
     }
 
-    /// Writes the records of a log range, durably; there may be none. Afterwards, the log may be
-    /// purged up to the end of the range. No other segment may have entries of the range.
-    /// Everything is held in memory, so some 10,000 records are a good size.
+    /// Durably writes the records of a log range, which may be none. The log may then be purged up
+    /// to the end of the range.
+    ///
+    /// The range must not overlap another segment. Everything is held in memory, so about 10,000
+    /// records is a good size.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SegmentOutOfOrder`] for a range that overlaps another one, and for records
-    /// outside of the range or out of order; [`StorageError::Io`].
+    /// Returns [`StorageError::SegmentOutOfOrder`] if the range overlaps another or the records are
+    /// out of range or out of order, or [`StorageError::Io`].
     pub fn write_segment(
         &self,
         range: RangeInclusive<u64>,
         records: Vec<LoggedRecord>,
     ) -> Result<(), StorageError> {
-        // No records are deleted from the segment before it is indexed.
+        // Prevent deletions from the segment until it is indexed.
         let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
         *self.arriving() = Some(*range.start());
         let written = self.write(range, &references(&records));
@@ -214,12 +218,12 @@ impl RecordStore {
         written
     }
 
-    /// Like [`write_segment`](Self::write_segment), for what the log gives: leaves out the entries
-    /// up to the last segment, which the log repeats after a restart.
+    /// Like [`write_segment`](Self::write_segment), for records produced by the log. Skips entries
+    /// up to the end of the last segment, which the log replays after a restart.
     ///
     /// # Errors
     ///
-    /// As for [`write_segment`](Self::write_segment).
+    /// See [`write_segment`](Self::write_segment).
     pub fn write_next<R: Borrow<LoggedRecord>>(
         &self,
         range: RangeInclusive<u64>,
@@ -254,8 +258,8 @@ impl RecordStore {
         self.put(range, records)
     }
 
-    /// Writes a segment of entry 0 alone, which is the first membership of Raft and makes no records.
-    /// It shows that what follows is missing and was not deleted, also if a damaged file is moved away.
+    /// Writes an empty segment for entry 0, Raft's initial membership. It shows that a gap after it
+    /// is missing rather than deleted, even if a corrupt file is moved away.
     fn mark_beginning(&self) -> Result<(), StorageError> {
         self.put(0..=0, &[])
     }
@@ -271,29 +275,30 @@ impl RecordStore {
         Ok(())
     }
 
-    /// The log index up to which records are durable. None: there are no records yet.
+    /// Returns the log index up to which records are durable, or `None` if there are no segments
+    /// yet.
     pub fn covered_to(&self) -> Option<u64> {
         self.segments.covered_to()
     }
 
-    /// The segments, oldest first.
+    /// Returns the segments, oldest first.
     pub fn segments(&self) -> Vec<SegmentInfo> {
         self.segments.list()
     }
 
-    /// Log ranges whose records must be fetched from peers, the oldest first. What is before the
-    /// first segment was deleted.
+    /// Returns the log ranges whose records must be backfilled, oldest first. Anything before the
+    /// first segment counts as deleted.
     pub fn missing(&self) -> Vec<RangeInclusive<u64>> {
         ranges(&self.segments)
     }
 
-    /// Whether the records of an entry must be fetched from peers.
+    /// Returns whether the records of entry `index` must be backfilled.
     pub fn is_missing(&self, index: u64) -> bool {
         self.missing().iter().any(|range| range.contains(&index))
     }
 
-    /// Log ranges whose records cannot be had from here, the oldest first: they are missing, or in a
-    /// damaged segment.
+    /// Returns the log ranges that this node cannot supply, because they are missing or in a
+    /// corrupt segment, oldest first.
     pub fn lacking(&self) -> Vec<RangeInclusive<u64>> {
         let unread = self.unread().clone();
         let mut damaged = self.segments.list();
@@ -311,49 +316,51 @@ impl RecordStore {
         lacking
     }
 
-    /// Period in which the missing records were written. None: all are here.
+    /// Returns the period in which the missing records were written, or `None` if none are missing.
     pub fn missing_time(&self) -> Option<Period> {
         let missing = self.segments.missing();
         let (first, last) = missing.first().zip(missing.last())?;
         Some(Period { from: first.time.from, to: last.time.to })
     }
 
-    /// Returns when records may be [missing](Self::missing) that were not before.
+    /// Waits until more records may have gone [missing](Self::missing).
     pub async fn torn(&self) {
         self.torn.notified().await;
     }
 
-    /// Whether records of a period may be missing, be in a damaged segment, or not be found yet.
+    /// Returns whether any records of a period may be missing, corrupt or not yet searchable.
     pub fn may_lack(&self, time: &Range<LogTime>) -> bool {
-        // Comes first: what is not missing any more is either arriving or found by now.
+        // Check this first: a range that is no longer missing is by now either arriving or
+        // searchable.
         self.segments.missing().iter().any(|missing| missing.time.touches(time))
             || self.unfound_to() >= Some(time.start)
     }
 
-    /// The latest time of which it [may lack](Self::may_lack) records. None: it lacks none.
+    /// Returns the latest time for which the store [may lack](Self::may_lack) records, or `None` if
+    /// it is complete.
     pub fn lacks_to(&self) -> Option<LogTime> {
         let missing = self.segments.missing().into_iter().map(|missing| missing.time.to).max();
         missing.max(self.unfound_to())
     }
 
-    /// The latest time in segments that are damaged or not found yet.
+    /// Returns the latest time in segments that are corrupt or not yet searchable.
     fn unfound_to(&self) -> Option<LogTime> {
         let (arriving, unread) = (*self.arriving(), self.unread());
         let unfound = unread.iter().copied().chain(arriving);
         unfound.filter_map(|segment| self.segments.newest(segment)).max()
     }
 
-    /// Whether the index may lack records, because of damaged or missing files.
+    /// Returns whether the index may lack records because of corrupt or missing files.
     pub fn is_index_lacking(&self) -> bool {
         self.may_lack(&(LogTime(0)..LogTime(u64::MAX)))
     }
 
-    /// The records of a log range in order, for a peer. Every byte is verified.
+    /// Reads and verifies the records of a log range, in order, for sending to a peer.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SegmentMissing`] if the range is not covered;
-    /// [`StorageError::SegmentDamaged`]; [`StorageError::Io`].
+    /// Returns [`StorageError::SegmentMissing`] if the range is not covered,
+    /// [`StorageError::SegmentDamaged`] or [`StorageError::Io`].
     pub fn records(&self, range: RangeInclusive<u64>) -> Result<Vec<LoggedRecord>, StorageError> {
         let mut records = Vec::new();
         for segment in self.segments.covering(&range)? {
@@ -364,12 +371,12 @@ impl RecordStore {
         Ok(records)
     }
 
-    /// The records of the latest segment in a log range that can be read, for a peer, with the part of
-    /// the range that it covers. None: there is no segment.
+    /// Returns the records of the newest readable segment within `range`, with the subrange that
+    /// they cover, for sending to a peer. Returns `None` if no segment overlaps the range.
     ///
     /// # Errors
     ///
-    /// That of the latest segment, if none can be read.
+    /// Returns the newest segment's error if none is readable.
     pub fn latest(&self, range: RangeInclusive<u64>) -> Result<Option<Covered>, StorageError> {
         let mut failed = None;
         for segment in self.segments.list().iter().rev() {
@@ -379,19 +386,19 @@ impl RecordStore {
             }
             match self.records(part.clone()) {
                 Ok(records) => return Ok(Some((part, records))),
-                // A damaged file does not keep the older ones from the peer.
+                // A corrupt file must not keep the peer from getting older ones.
                 Err(error) => failed = failed.or(Some(error)),
             }
         }
         failed.map_or(Ok(None), Err)
     }
 
-    /// Passes the records of a period to `see` in log order until it breaks, without the index.
-    /// Unreadable files are skipped.
+    /// Calls `see` for each record of a period in log order, until it breaks. Bypasses the index
+    /// and skips corrupt files.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn visit(
         &self,
         time: Range<LogTime>,
@@ -407,7 +414,7 @@ impl RecordStore {
                 Err(error @ StorageError::Io { .. }) if self.segments.has(segment) => {
                     return Err(error);
                 }
-                // The segment is damaged, or has expired meanwhile.
+                // The segment is corrupt or has just expired.
                 Err(error) => {
                     tracing::warn!(%error, "some records are left out");
                     visited.is_whole = false;
@@ -425,13 +432,14 @@ impl RecordStore {
         Ok(visited)
     }
 
-    /// The records of a segment, which is not rewritten meanwhile.
+    /// Reads all records of a segment, preventing a concurrent rewrite.
     fn all(&self, segment: u64) -> Result<(SegmentIdentity, Vec<Placed>), StorageError> {
         let _unchanged = self.replaced.read().unwrap_or_else(PoisonError::into_inner);
         self.segments.all(segment).inspect_err(|error| self.note_damage(segment, error))
     }
 
-    /// Remembers a damaged segment, so that answers say that they may lack records, and operators are told.
+    /// Records a corrupt segment, so that results are flagged as incomplete and operators are
+    /// alerted.
     fn note_damage(&self, segment: u64, error: &StorageError) {
         if let StorageError::SegmentDamaged { .. } = error
             && self.unread().insert(segment)
@@ -444,7 +452,7 @@ impl RecordStore {
         *self.expiry.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Rewrites a segment with the remaining records.
+    /// Rewrites a segment with only the `kept` records.
     fn replace(
         &self,
         segment: u64,
@@ -461,7 +469,8 @@ impl RecordStore {
             let identity = self.segments.publish(written)?;
             // The segment's index file must be merged or rebuilt.
             self.work.notify_one();
-            // The old positions are wrong for the new file, whether or not its name is durable.
+            // Reindex even if the rename is not durable: the old offsets are wrong for the new
+            // file.
             let indexed = self.index.add(&identity, keys);
             self.segments.sync_names().and(indexed)
         })
@@ -469,18 +478,18 @@ impl RecordStore {
 
     fn add_to_index(&self, segment: &SegmentIdentity, keys: Keys) {
         if let Err(error) = self.index.add(segment, keys) {
-            // The records are durable, and must not be written again.
+            // Do not fail: the records are durable and must not be written again.
             tracing::error!(%error, "records cannot be indexed now; it is tried again");
         }
     }
 
     fn arriving(&self) -> MutexGuard<'_, Option<u64>> {
-        // Each change is one assignment.
+        // Poisoning is harmless: each change is a single assignment.
         self.arriving.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn unread(&self) -> MutexGuard<'_, BTreeSet<u64>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.unread.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -493,7 +502,7 @@ fn references<R: Borrow<LoggedRecord>>(records: &[R]) -> Vec<&LoggedRecord> {
     records.iter().map(<R as Borrow<LoggedRecord>>::borrow).collect()
 }
 
-/// The keys of records at these offsets.
+/// Builds the index keys for records at the given offsets.
 fn keys_of<'a>(records: impl Iterator<Item = (&'a LoggedRecord, u64)>) -> Keys {
     let mut keys = Keys::with_room(records.size_hint().0);
     for (number, (record, offset)) in records.enumerate() {

@@ -1,5 +1,5 @@
-//! Packs records in pieces of equal length, so that a search unpacks one or two of them. Neighbours share names and much
-//! else: a contact takes half of the room.
+//! Compresses records in fixed-size pieces, so that a lookup decompresses only one or two.
+//! Neighbouring records share names and much else, so a contact shrinks by half.
 
 use std::io::Read;
 use std::mem::take;
@@ -8,41 +8,41 @@ use std::ops::Range;
 use flate2::read::DeflateDecoder;
 use flate2::{Compress, Compression, FlushCompress, Status};
 
-/// Bytes of records in a piece: some 30 contacts.
+/// Uncompressed size of a piece, about 30 contacts.
 pub(super) const PIECE_BYTES: usize = 16 << 10;
 
-/// Packs records while they are written. So what is not packed yet is still in the processor's cache.
+/// Compresses records as they are written, while they are still in the CPU cache.
 pub(super) struct Packer {
-    /// None: the records stay as they are.
+    /// `None` if compression is disabled.
     compress: Option<Compress>,
-    /// The pieces so far, one after the other.
+    /// The finished pieces, concatenated.
     packed: Vec<u8>,
-    /// The length of each.
+    /// The stored length of each piece.
     lengths: Vec<u32>,
-    /// The length of their records.
+    /// The uncompressed length of the finished pieces.
     done: usize,
-    /// The records behind them.
+    /// Records not yet compressed.
     rest: Vec<u8>,
-    /// Where records are that are often read. Their pieces stay as they are.
+    /// Byte ranges of frequently read records, whose pieces are left uncompressed.
     often_read: Vec<Range<usize>>,
 }
 
-/// The records of a segment.
+/// The encoded records of a segment.
 pub(super) struct Packed {
     pub bytes: Vec<u8>,
-    /// The lengths of the pieces. Empty: the records are not packed.
+    /// The stored length of each piece. Empty if the records are not compressed.
     pub pieces: Vec<u32>,
-    /// The length of packed records before. 0: they are not packed.
+    /// The uncompressed length, or 0 if the records are not compressed.
     pub unpacked_length: u64,
 }
 
 impl Packer {
-    /// Begins with room for records that have this length together.
+    /// Creates a packer with capacity for `bytes` bytes of records.
     pub fn new(packs: bool, bytes: usize) -> Self {
-        // Half of the room is usual.
+        // Records typically compress to half their size.
         let (packed, rest) = if packs { (bytes / 2, 2 * PIECE_BYTES) } else { (0, bytes) };
         Self {
-            // Its tables are many times as large as a piece, so all pieces share them.
+            // Reuse one compressor, since its tables are many times larger than a piece.
             compress: packs.then(|| Compress::new(Compression::fast(), false)),
             packed: Vec::with_capacity(packed),
             lengths: Vec::new(),
@@ -74,7 +74,7 @@ impl Packer {
         Packed { bytes: packed, pieces: lengths, unpacked_length: done as u64 }
     }
 
-    /// Packs the first records of the rest, up to this length.
+    /// Compresses the first `length` bytes of the pending records.
     fn pack(&mut self, length: usize) {
         let mut rest = take(&mut self.rest);
         rest[..length].chunks(PIECE_BYTES).for_each(|piece| self.add_piece(piece));
@@ -96,7 +96,7 @@ impl Packer {
         self.lengths.push((self.packed.len() - at) as u32);
     }
 
-    /// Appends a piece in its packed form. False: there is not enough room reserved for all of it.
+    /// Appends a compressed piece. Returns `false` if it does not fit in the reserved capacity.
     fn deflate(&mut self, piece: &[u8]) -> bool {
         let Some(compress) = &mut self.compress else { return false };
         compress.reset();
@@ -105,7 +105,8 @@ impl Packer {
     }
 }
 
-/// The records of a piece, which have this length. What is damaged comes out shorter or changed; checksums tell.
+/// Decompresses a piece to `length` bytes. Corrupt input yields short or wrong output, which the
+/// checksums detect.
 pub(super) fn unpack(piece: &[u8], length: usize) -> Vec<u8> {
     if piece.len() == length {
         return piece.to_vec();

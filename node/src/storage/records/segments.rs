@@ -1,18 +1,18 @@
-//! Segments: files with the records of a log range. A segment is written once, and rewritten only
-//! when records expire.
+//! Segment files, each holding the records of a log range. A segment is written once and rewritten
+//! only when records are deleted.
 //!
 //! ```text
-//! frame: magic, version, length, checksum | head: range, times, number, length and checksum of:
+//! frame: magic, version, length, checksum | header: range, times, count, length and checksum of the records
 //! records, each: length 4 | XXH3-64 of the message 8 | message
 //! ```
 //!
-//! The records are [packed](super::packing), but for those of version 2 of the rules, which released programs read.
-//! Offsets are those without packing.
+//! Records are [compressed](super::packing), except at feature level 2, where released binaries
+//! must be able to read them. Offsets refer to the uncompressed data.
 //!
-//! A file is named after its first and last log index, whether or not these entries made records.
-//! Ranges do not overlap, and those between them are missing. What is before the first one was
-//! deleted. Reading a whole segment verifies all of it; reading one record by the
-//! index verifies that record. A damaged segment is refused with an error, and does not affect the
+//! A file is named after its first and last log index, whether or not those entries produced
+//! records. Ranges do not overlap. Gaps between them are missing records, and anything before the
+//! first has been deleted. Reading a whole segment verifies all of it, and reading one record
+//! through the index verifies that record. A corrupt segment returns an error without affecting the
 //! others.
 
 mod pieces;
@@ -37,7 +37,7 @@ use crate::storage::StorageError;
 use crate::storage::forgotten::FORGOTTEN_FILE;
 use crate::storage::framed::{self, Format, path};
 
-/// The folder of records, in the data folder.
+/// The records subdirectory of the data directory.
 pub const RECORD_FOLDER: &str = "records";
 const SUFFIX: &str = ".seg";
 
@@ -51,24 +51,24 @@ const FORMAT: Format<Head> = Format {
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoggedRecord {
     pub index: u64,
-    /// The position among the records of the entry, from 0.
+    /// The zero-based position among the entry's records.
     pub ordinal: u32,
     pub stamp: LogTime,
     pub record: Record,
 }
 
-/// A segment with its range.
+/// A segment's log range and size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SegmentInfo {
     pub from: u64,
     pub to: u64,
-    /// The number of records. None if the head is damaged.
+    /// The number of records, or `None` if the header is corrupt.
     pub records: Option<u64>,
-    /// The size of the records in bytes, without the head. None if the head is damaged.
+    /// The size of the records in bytes, excluding the header. `None` if the header is corrupt.
     pub bytes: Option<u64>,
 }
 
-/// A period of log time, with both ends.
+/// An inclusive period of log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Period {
     pub from: LogTime,
@@ -81,20 +81,20 @@ impl Period {
     }
 }
 
-/// Log entries whose records are missing.
+/// A log range whose records are missing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Missing {
     pub range: RangeInclusive<u64>,
-    /// Time at which they were written, by the records around them.
+    /// When the records were written, inferred from the surrounding records.
     pub time: Period,
 }
 
-/// The identity of a segment and its content, for the index.
+/// Identifies a segment and its contents to the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SegmentIdentity {
     pub(super) from: u64,
     pub(super) to: u64,
-    /// The size and the checksum of its records, which also covers the expiry.
+    /// The size of the records. `checksum` covers both the records and the expiry.
     pub(super) length: u64,
     pub(super) checksum: u128,
 }
@@ -109,11 +109,11 @@ pub(super) struct Head {
     from: u64,
     to: u64,
     expired: Expiry,
-    /// The length of the records before they were packed. 0: they are not.
+    /// The uncompressed length of the records, or 0 if they are not compressed.
     unpacked_length: u64,
-    /// The lengths of the packed pieces.
+    /// The lengths of the compressed pieces.
     pieces: Vec<u32>,
-    /// The offset of the records in the file, which is not stored.
+    /// The file offset of the records. Not stored.
     body_at: u64,
 }
 
@@ -168,18 +168,18 @@ impl Head {
 
 struct Segment {
     to: u64,
-    /// None if the head could not be read at the start.
+    /// `None` if the header was unreadable at startup.
     head: Option<Head>,
 }
 
 pub(super) struct Segments {
     disk: Arc<dyn Disk>,
-    /// By first log index.
+    /// Keyed by first log index.
     segments: RwLock<BTreeMap<u64, Segment>>,
-    /// The last entry of the snapshot that the state began with, and its log time.
+    /// The last entry and log time of the snapshot that the state was restored from.
     restored: Mutex<Option<(u64, LogTime)>>,
-    /// The segment, the number and the records of the piece that a search unpacked last: the next record is mostly in it,
-    /// too.
+    /// The most recently decompressed piece, as segment, piece number and bytes. It usually also
+    /// holds the next record.
     last_piece: Mutex<Option<(u64, usize, Bytes)>>,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     writes_nothing: bool,
@@ -195,7 +195,7 @@ fn name(from: u64, to: u64) -> String {
     format!("{from:020}-{to:020}{SUFFIX}")
 }
 
-/// The name of a segment's file, relative to the data folder.
+/// Returns a segment's path relative to the data directory.
 pub fn segment_file(from: u64, to: u64) -> String {
     path(RECORD_FOLDER, &name(from, to))
 }
@@ -212,7 +212,7 @@ impl Segments {
         Self::look(disk)
     }
 
-    /// Opens the segments without changes.
+    /// Opens the segments without modifying anything.
     pub fn look(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
         let names = disk.list(RECORD_FOLDER).map_err(StorageError::io("list", RECORD_FOLDER))?;
         let segments = Self {
@@ -230,7 +230,7 @@ impl Segments {
                 continue;
             }
             let Some((from, to)) = parse(file) else {
-                // The segment that this file should be is then reported as missing.
+                // If this is a misnamed segment, its range is reported as missing.
                 tracing::warn!(file = full(), "not a segment of records");
                 continue;
             };
@@ -252,14 +252,14 @@ impl Segments {
         Ok(segments)
     }
 
-    /// A bug put in on purpose: segments count as written, but are not.
+    /// Injects a bug for mutation tests: segments are reported as written but are not.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub fn write_nothing(&mut self) {
         self.writes_nothing = true;
     }
 
     fn read(&self) -> RwLockReadGuard<'_, BTreeMap<u64, Segment>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.segments.read().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -277,7 +277,7 @@ impl Segments {
         self.read().iter().map(info).collect()
     }
 
-    /// The segments with readable heads.
+    /// Returns the identities of all segments with readable headers.
     pub fn identities(&self) -> Vec<SegmentIdentity> {
         self.read().values().filter_map(|segment| Some(segment.head.as_ref()?.identity())).collect()
     }
@@ -290,18 +290,18 @@ impl Segments {
         self.read().last_key_value().map(|(_, segment)| segment.to)
     }
 
-    /// Notes the last entry of the snapshot that the state began with, and its log time.
+    /// Records the last entry and log time of the snapshot that the state was restored from.
     pub fn restored(&self, last: u64, at: LogTime) {
         *self.restored.lock().unwrap_or_else(PoisonError::into_inner) = Some((last, at));
     }
 
-    /// The ranges without a segment, the oldest first: those between segments, and the one up to
-    /// the snapshot that the state began with.
+    /// Returns the ranges without a segment, oldest first: gaps between segments, and the gap up to
+    /// the restored snapshot.
     pub fn missing(&self) -> Vec<Missing> {
         let restored = *self.restored.lock().unwrap_or_else(PoisonError::into_inner);
         let segments = self.read();
         let mut missing: Vec<Missing> = Vec::new();
-        // The log time of the last record so far, and the number of ranges before it.
+        // The log time of the latest record so far, and the number of gaps before it.
         let (mut written, mut ended) = (LogTime(0), 0);
         let mut next = segments.first_key_value().map_or(0, |(first, _)| *first);
         for (from, segment) in segments.iter() {
@@ -327,7 +327,7 @@ impl Segments {
         missing
     }
 
-    /// The segments with records to delete, the oldest first.
+    /// Returns the segments that have expired records, oldest first.
     pub fn expiring(&self, expiry: Expiry) -> Vec<u64> {
         let expires = |segment: &Segment| {
             segment.head.as_ref().is_some_and(|head| {
@@ -338,7 +338,7 @@ impl Segments {
         segments.iter().filter(|(_, segment)| expires(segment)).map(|(from, _)| *from).collect()
     }
 
-    /// Checks that no entry of a range is covered yet. Peers fill the gaps.
+    /// Checks that the range overlaps no existing segment. Gaps are allowed, since peers fill them.
     fn may_write(&self, from: u64, to: u64) -> Result<(), StorageError> {
         let before = self.read().range(..=to).next_back().map(|(_, segment)| segment.to);
         if from > to || before >= Some(from) {
@@ -352,7 +352,7 @@ impl Segments {
         StorageError::SegmentOutOfOrder { folder: RECORD_FOLDER.into(), from, to, covered_to }
     }
 
-    /// The segments that overlap a range. They must cover all of it.
+    /// Returns the segments that overlap `range`. Fails unless they cover all of it.
     pub fn covering(&self, range: &RangeInclusive<u64>) -> Result<Vec<u64>, StorageError> {
         let (from, to) = (*range.start(), *range.end());
         let segments = self.read();
@@ -377,7 +377,7 @@ impl Segments {
         Ok(found)
     }
 
-    /// The head of a segment, the offset of its records, and their unverified bytes.
+    /// Reads a segment's header, the offset of its records, and their unverified bytes.
     fn body(&self, from: u64) -> Result<(Head, u64, Bytes), StorageError> {
         let Some(to) = self.read().get(&from).map(|segment| segment.to) else {
             let folder = RECORD_FOLDER.into();
@@ -386,14 +386,14 @@ impl Segments {
         let full = path(RECORD_FOLDER, &name(from, to));
         let (head, body_at) = self.head(from, to)?;
         let file = self.disk.open(&full).map_err(StorageError::io("open", &full))?;
-        // `head` has compared this length with the length of the file.
+        // `head` has already validated this length against the file size.
         let mut body = vec![0; head.body_length as usize];
         let read = file.read_at(body_at, &mut body).map_err(StorageError::io("read", &full))?;
         body.truncate(read);
         Ok((head, body_at, body.into()))
     }
 
-    /// All records of a segment, with every byte verified.
+    /// Reads and verifies all records of a segment.
     pub fn all(&self, from: u64) -> Result<(SegmentIdentity, Vec<Placed>), StorageError> {
         let (head, body_at, body) = self.body(from)?;
         let full = path(RECORD_FOLDER, &name(from, head.to));
@@ -416,13 +416,13 @@ impl Segments {
         Ok((head.identity(), placed))
     }
 
-    /// The name of a segment's file, in the data folder.
+    /// Returns a segment's path relative to the data directory.
     pub fn file(&self, from: u64) -> Option<String> {
         let to = self.read().get(&from)?.to;
         Some(segment_file(from, to))
     }
 
-    /// One verified record. None: the segment no longer exists.
+    /// Reads and verifies one record. Returns `None` if the segment no longer exists.
     pub fn one(&self, from: u64, offset: u64) -> Result<Option<LoggedRecord>, StorageError> {
         let there = self.read().get(&from).map(|segment| (segment.to, segment.head.clone()));
         let Some((to, head)) = there else { return Ok(None) };
@@ -432,7 +432,7 @@ impl Segments {
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
         let file = match self.disk.open(&full) {
             Ok(file) => file,
-            // The segment has expired meanwhile.
+            // The segment has just expired.
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(StorageError::io("open", &full)(error)),
         };
@@ -453,7 +453,7 @@ impl Segments {
         record_at(&bytes.into(), 0).map(|(record, _)| Some(record)).map_err(|what| damaged(&what))
     }
 
-    /// Reads and verifies the head of a segment, and returns it with the offset of the records.
+    /// Reads and verifies a segment's header, and returns it with the offset of the records.
     fn head(&self, from: u64, to: u64) -> Result<(Head, u64), StorageError> {
         let full = path(RECORD_FOLDER, &name(from, to));
         let file = self.disk.open(&full).map_err(StorageError::io("open", &full))?;
@@ -471,25 +471,27 @@ impl Segments {
         Ok((head, body_at))
     }
 
-    /// The time of the oldest record that a search may find. 0: there is none.
+    /// Returns the time of the oldest record that a search by `by` could find, or 0 if there is
+    /// none.
     pub fn oldest(&self, by: &By) -> LogTime {
         let oldest = |segment: &Segment| {
             let head = segment.head.as_ref().filter(|head| head.records > 0)?;
             let oldest = head.oldest.max(head.expired.of(by));
             (oldest <= head.newest).then_some(oldest)
         };
-        // Times rise with log indexes.
+        // Timestamps increase with the log index.
         self.read().values().find_map(oldest).unwrap_or_default()
     }
 
-    /// The latest time of which a segment may have records. None: there is no such segment.
+    /// Returns an upper bound on the record times in a segment, or `None` if the segment does not
+    /// exist.
     pub fn newest(&self, from: u64) -> Option<LogTime> {
         let segments = self.read();
         let head = segments.get(&from)?.head.as_ref();
         Some(head.map_or(LogTime(u64::MAX), |head| head.newest))
     }
 
-    /// The segments that may have records since a time, the oldest first.
+    /// Returns the segments that may have records at or after `time`, oldest first.
     pub fn since(&self, time: LogTime) -> Vec<u64> {
         let newer =
             |segment: &Segment| segment.head.as_ref().is_none_or(|head| head.newest >= time);

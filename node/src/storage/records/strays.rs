@@ -1,8 +1,8 @@
-//! Amendments of contacts that have no record.
+//! Finds amendments whose contact has no record.
 //!
-//! A node may get a contact's amendments from a peer that has not erased the customer yet, and the segment of the contact's
-//! record from one that has. Then nothing here names the customer, and only the missing record tells that the amendments
-//! have to go, too.
+//! A node may backfill a contact's amendments from a peer that has not yet erased the customer, and
+//! the segment with the contact's record from a peer that has. Nothing on this node then names the
+//! customer, and the missing record is the only sign that the amendments must be erased too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,20 +12,20 @@ use acd::time::LogTime;
 
 use super::segments::{LoggedRecord, Period};
 
-/// The contacts whose records are still to come into a segment.
+/// The contacts whose records have not been written to a segment yet.
 #[derive(Clone, Debug, Default)]
 pub struct Unrecorded {
-    /// The last entry that is taken into account.
+    /// The last log index reflected in `contacts`.
     pub index: u64,
     pub contacts: BTreeSet<ContactId>,
 }
 
-/// A search for such amendments, through all segments from the latest to the oldest.
+/// A scan for orphaned amendments over all segments, newest first.
 pub(super) struct Strays {
     unrecorded: Unrecorded,
-    /// Contacts with a record in a later segment, which had arrived when that segment began.
+    /// Contacts with a record in a later segment that had already arrived when that segment began.
     recorded: BTreeMap<ContactId, LogTime>,
-    /// Contacts with amendments and no record so far, and the period of the amendments.
+    /// Contacts with amendments but no record so far, with the period of the amendments.
     found: BTreeMap<ContactId, Period>,
 }
 
@@ -34,7 +34,7 @@ impl Strays {
         Self { unrecorded, recorded: BTreeMap::new(), found: BTreeMap::new() }
     }
 
-    /// Goes on with the next segment.
+    /// Continues the scan with the next older segment.
     pub(super) fn search(&mut self, records: &[LoggedRecord]) {
         for logged in records {
             if let Record::Contact(contact) = &logged.record {
@@ -57,7 +57,7 @@ impl Strays {
         }
     }
 
-    /// The contacts without a record, each with the period of its amendments.
+    /// Returns the contacts without a record, each with the period of its amendments.
     pub(super) fn finish(self) -> BTreeMap<ContactId, Period> {
         self.found
     }

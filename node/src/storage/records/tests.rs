@@ -25,7 +25,7 @@ use proto::erased::hashed;
 use super::*;
 use crate::seams::RealDisk;
 
-/// The n-th record. Every tenth is an administrative act.
+/// Returns the `n`th record. Every tenth is an audit entry.
 fn record(n: u64) -> LoggedRecord {
     let record = if n.is_multiple_of(10) {
         let olena = PrincipalId::new("olena").unwrap();
@@ -74,7 +74,7 @@ pub(crate) fn contact(n: u64) -> ContactRecord {
     }
 }
 
-/// The records of a log range.
+/// Returns the records of a log range.
 fn of(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
     (2 * range.start()..2 * (range.end() + 1)).map(record).collect()
 }
@@ -118,7 +118,7 @@ fn found(store: &RecordStore, by: By) -> Vec<LoggedRecord> {
     store.find(&query(by)).unwrap().records
 }
 
-/// Whether every search returns the same as a scan of these records.
+/// Returns whether every search yields the same result as a scan of `records`.
 fn answers_for(store: &RecordStore, records: &[LoggedRecord]) -> bool {
     let is = |wanted: fn(&Record) -> bool, by| {
         let expected: Vec<_> =
@@ -142,7 +142,7 @@ fn answers_for(store: &RecordStore, records: &[LoggedRecord]) -> bool {
 }
 
 #[test]
-fn records_are_found_by_time_contact_queue_agent_and_principal() {
+fn records_are_found_by_each_key() {
     let folder = new_folder();
     for store in [in_memory(&folder).unwrap(), in_files(&new_folder())] {
         write(&store, 0..=9);
@@ -156,7 +156,7 @@ fn records_are_found_by_time_contact_queue_agent_and_principal() {
 }
 
 #[test]
-fn pages_follow_each_other_without_a_gap_or_a_repeat() {
+fn pagination_has_no_gaps_or_duplicates() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     write(&store, 0..=24);
@@ -177,7 +177,7 @@ fn pages_follow_each_other_without_a_gap_or_a_repeat() {
 }
 
 #[test]
-fn pages_lead_back_from_the_latest_record_to_the_oldest() {
+fn reverse_pagination_goes_from_newest_to_oldest() {
     for store in [in_memory(&new_folder()).unwrap(), in_files(&new_folder())] {
         write(&store, 0..=9);
         write(&store, 10..=24);
@@ -200,7 +200,7 @@ fn pages_lead_back_from_the_latest_record_to_the_oldest() {
 }
 
 #[test]
-fn a_time_range_includes_its_start_and_not_its_end() {
+fn time_range_is_half_open() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     write(&store, 0..=24);
@@ -212,7 +212,7 @@ fn a_time_range_includes_its_start_and_not_its_end() {
 }
 
 #[test]
-fn a_cursor_that_no_page_gave_out_is_refused() {
+fn malformed_cursor_is_rejected() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     for cursor in ["", "zz", "дзвінок", &"g".repeat(40)] {
@@ -236,7 +236,7 @@ fn ranges_may_leave_gaps_and_never_overlap() {
     write(&store, 111..=119);
     assert_eq!(store.missing(), [110..=110]);
     write(&store, 110..=110);
-    // Earlier records from peers.
+    // Earlier records, backfilled from peers.
     write(&store, 0..=49);
     assert_eq!(store.missing(), [50..=99]);
     let error = store.records(40..=60).unwrap_err();
@@ -250,26 +250,26 @@ fn ranges_may_leave_gaps_and_never_overlap() {
 }
 
 #[test]
-fn what_a_snapshot_covers_is_missing_until_it_has_come_also_after_a_restart() {
+fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     assert_eq!((store.missing(), store.missing_time()), (vec![], None));
-    // A node that joined.
+    // A newly joined node.
     store.restored(99, LogTime(99_000));
     let time =
         |from: u64, to: u64| Some(Period { from: LogTime(1_000 * from), to: LogTime(1_000 * to) });
     assert_eq!((store.missing(), store.missing_time()), (vec![0..=99], time(0, 99)));
-    // The log goes on behind the snapshot, and the latest records come first.
+    // The log continues after the snapshot, and backfill starts with the newest records.
     store.write_next(100..=109, of(100..=109)).unwrap();
     write(&store, 80..=99);
     assert_eq!((store.missing(), store.missing_time()), (vec![1..=79], time(0, 80)));
     drop(store);
     let store = in_memory(&folder).unwrap();
     assert_eq!(store.missing(), [1..=79]);
-    // After a restart, the log repeats what it has.
+    // After a restart, the log replays its entries.
     store.write_next(100..=119, of(100..=119)).unwrap();
     assert!(answers_for(&store, &of(80..=119)));
-    // It was away for a while.
+    // The node falls behind and installs another snapshot.
     store.restored(149, LogTime(149_000));
     assert_eq!((store.missing(), store.missing_time()), (vec![1..=79, 120..=149], time(0, 149)));
     write(&store, 120..=149);
@@ -280,7 +280,7 @@ fn what_a_snapshot_covers_is_missing_until_it_has_come_also_after_a_restart() {
     assert_eq!([may_lack(0, 39), may_lack(0, 41), may_lack(79, 90)], [false, true, true]);
     assert_eq!([may_lack(81, 200), may_lack(50, 60)], [false, true]);
     assert_eq!(store.lacks_to(), Some(LogTime(80_000)));
-    // Expired records are not missing, and do not hide what is.
+    // Expired records do not count as missing, and do not mask records that are.
     let before = LogTime(30_000);
     expire(&store, Expiry { contacts: before, audit: before, counters: before });
     assert_eq!(store.missing(), [40..=79]);
@@ -291,13 +291,13 @@ fn what_a_snapshot_covers_is_missing_until_it_has_come_also_after_a_restart() {
 }
 
 #[test]
-fn records_that_come_from_a_peer_are_found_as_soon_as_they_are_not_missing() {
+fn backfilled_records_are_searchable_once_not_missing() {
     let folder = new_folder();
     let store = in_files(&folder);
     store.restored(1_000, LogTime(1_000_000));
     let starts = (0..10_u64).map(|segment| 1 + 100 * segment);
     thread::scope(|scope| {
-        // The latest records come first.
+        // Backfill goes newest first.
         let coming =
             scope.spawn(|| starts.clone().rev().for_each(|from| write(&store, from..=from + 99)));
         while !coming.is_finished() {
@@ -313,7 +313,7 @@ fn records_that_come_from_a_peer_are_found_as_soon_as_they_are_not_missing() {
 }
 
 #[test]
-fn records_of_another_range_or_order_are_refused() {
+fn records_out_of_range_or_order_are_rejected() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     assert!(store.write_segment(0..=4, of(0..=5)).is_err());
@@ -328,7 +328,7 @@ fn expire(store: &RecordStore, expiry: Expiry) {
 }
 
 #[test]
-fn contacts_that_nobody_handled_are_found_by_how_they_ended() {
+fn unhandled_contacts_are_found_by_outcome() {
     let folder = new_folder();
     let store = in_files(&folder);
     let ended = |index: u64| {
@@ -342,18 +342,18 @@ fn contacts_that_nobody_handled_are_found_by_how_they_ended() {
     assert_eq!(marked(&store, Mark::EndedOtherwise, Among::All), [2, 5, 8]);
 }
 
-/// The log indexes of the contacts with a mark.
+/// Returns the log indexes of the contacts with a mark.
 fn marked(store: &RecordStore, mark: Mark, among: Among) -> Vec<u64> {
     found(store, By::Marked(mark, among)).into_iter().map(|logged| logged.index).collect()
 }
 
 #[test]
-fn contacts_are_found_by_what_reports_count_in_a_queue_or_at_a_site() {
+fn contacts_are_found_by_mark_per_queue_and_site() {
     let (billing, sales) = (QueueId::new("billing").unwrap(), QueueId::new("sales").unwrap());
     let (kyiv, lviv) = (SiteId::new("kyiv").unwrap(), SiteId::new("lviv").unwrap());
     let offered = || Happened::Offered { agent: AgentId::new("anna").unwrap(), site: lviv.clone() };
     let (to, cause) = (sales.clone(), OverflowCause::Full);
-    // They are in `billing` and `sales` by turns.
+    // The contacts alternate between `billing` and `sales`.
     let ways = [
         vec![],
         vec![offered(), Happened::OfferEnded(OfferEnd::Declined)],
@@ -427,7 +427,7 @@ fn contacts_are_found_by_their_customers() {
     assert!(found("anonymous").is_empty(), "it is of many customers");
     assert_eq!(found("CRM 7\u{1f600}"), [3]);
     assert!(found("+38044").is_empty());
-    // Each once, in the order of time, although pages end elsewhere for each name.
+    // Each record appears once, in time order, even though page boundaries differ per name.
     let names = ["+380441234567", "CRM 7\u{1f600}", "+38044123456", "+380441234567"];
     for (limit, newest_first) in (1..=7).flat_map(|limit| [(limit, false), (limit, true)]) {
         let (mut seen, mut after) = (Vec::new(), None);
@@ -451,7 +451,7 @@ fn contacts_are_found_by_their_customers() {
     assert_eq!(prefix, b"\x112d06800538d394c2\0", "index files of later releases have the same");
     let Record::Contact(anonymous) = &records[5].record else { panic!("a contact") };
     assert_eq!(anonymous.customer().as_deref(), Some("+380441234567"));
-    // Whoever is erased is found by the same. Earlier releases erased a name as it was typed.
+    // Erasure matches the same names. Older releases erased a name exactly as typed.
     for (erased, of) in [("+380441234567", &[0, 2, 5, 6][..]), ("00380 (44) 123-45-67", &[6])] {
         let whom = Forgotten::listed(Erasures::of_all(5, [hashed(5, erased)], 10));
         let forgotten = records.iter().filter(|logged| match &logged.record {
@@ -463,7 +463,7 @@ fn contacts_are_found_by_their_customers() {
 }
 
 #[test]
-fn a_segment_that_was_not_finished_never_was() {
+fn unfinished_segment_is_discarded() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     write(&store, 0..=9);
@@ -474,7 +474,7 @@ fn a_segment_that_was_not_finished_never_was() {
 }
 
 #[test]
-fn packed_records_are_found_like_others_and_take_half_of_the_room() {
+fn compressed_records_are_searchable_and_half_the_size() {
     let folder = new_folder();
     let attributes = Attributes::default().behind("note", &"x".repeat(200)).unwrap();
     let packed = |index: u64| {

@@ -1,27 +1,30 @@
-//! The upkeep of the index: what it lacks is added at a start, in the background, and by a search that meets damaged
-//! files.
+//! Index maintenance. Unindexed segments are indexed at startup, in the background, and when a
+//! search hits a corrupt file.
 
 use std::sync::PoisonError;
 
 use super::{Pair, RecordIndex, RecordStore, SegmentInfo, keys_of};
 use crate::storage::StorageError;
 
-/// The most records that are indexed at once, in some 0.1 s. More are left to
+/// Maximum number of records indexed inline, which takes about 0.1 s. Larger backlogs are left to
 /// [`RecordStore::tend`].
 pub(super) const AT_ONCE_RECORDS: u64 = 20_000;
 
 impl RecordStore {
-    /// Searches the index. A failed search deletes the damaged file that it met. Then the file's segments are indexed
-    /// again, and the search is repeated until it meets no other damage. A power cut may damage all files that are not
-    /// merged yet: some 30, and more while many records are written.
+    /// Searches the index, repairing it as needed.
     ///
-    /// Cost: for each damaged file another search, and some 50 ms for a segment of 10,000 records. If a merged file is
-    /// damaged, that would take too long: its segments are left to [`tend`](Self::tend).
+    /// A failed search deletes the corrupt file that it hit. That file's segments are then
+    /// reindexed and the search is retried until it succeeds. A power cut can corrupt all unmerged
+    /// files: about 30, or more under heavy write load.
+    ///
+    /// Each corrupt file costs another search and about 50 ms per segment of 10,000 records.
+    /// Rebuilding a merged file would take too long, so its segments are left to
+    /// [`tend`](Self::tend).
     pub(super) fn search(
         &self,
         search: impl Fn(&dyn RecordIndex) -> Result<Vec<Pair>, StorageError>,
     ) -> Result<Vec<Pair>, StorageError> {
-        // The new files are good, unless the disk fails.
+        // Bounded by the file count: rebuilt files are valid unless the disk is failing.
         for _ in 0..self.index.file_count() {
             match search(&*self.index) {
                 Err(error @ StorageError::Index { .. }) => {
@@ -43,7 +46,7 @@ impl RecordStore {
         self.search(|index| index.scan(after, to, limit))
     }
 
-    /// Indexes missing segments, unless there are many and the index is tended in the background.
+    /// Indexes unindexed segments, unless there are many and the index has background maintenance.
     pub(super) fn catch_up(&self) -> Result<(), StorageError> {
         let lacking = self.index.lacking();
         if self.index.is_tended() {
@@ -59,14 +62,14 @@ impl RecordStore {
         lacking.into_iter().try_for_each(|segment| self.index_segment(segment))
     }
 
-    /// Works on the index for some milliseconds. Returns whether there is more to do.
+    /// Performs a few milliseconds of index maintenance. Returns whether more work remains.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`], [`StorageError::Index`]: call it again later.
+    /// Returns [`StorageError::Io`] or `StorageError::Index`. The caller should retry later.
     pub fn tend(&self) -> Result<bool, StorageError> {
         let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
-        // Merges come first, so that there are never many files.
+        // Merge first, to keep the number of files small.
         if self.index.tend()? {
             return Ok(true);
         }
@@ -76,7 +79,7 @@ impl RecordStore {
             match self.index_segment(*segment) {
                 Ok(()) if lacking.len() == 1 => tracing::info!("all records are indexed"),
                 Ok(()) => {}
-                // An error does not delay the other segments.
+                // One failing segment must not delay the others.
                 Err(error) => {
                     failed = failed.or(Some(error));
                     continue;
@@ -87,17 +90,17 @@ impl RecordStore {
         failed.map_or(Ok(false), Err)
     }
 
-    /// Whether [`tend`](Self::tend) must not wait until fewer records are written.
+    /// Returns whether [`tend`](Self::tend) is too urgent to wait for a quiet period.
     pub fn must_tend(&self) -> bool {
         self.index.must_tend()
     }
 
-    /// Returns when there may be work for [`tend`](Self::tend).
+    /// Waits until there may be work for [`tend`](Self::tend).
     pub async fn work(&self) {
         self.work.notified().await;
     }
 
-    /// Whether [`tend`](Self::tend) must be called for these records.
+    /// Returns whether this store needs [`tend`](Self::tend) to be called.
     pub fn is_tended(&self) -> bool {
         self.index.is_tended()
     }

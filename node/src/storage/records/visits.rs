@@ -1,5 +1,5 @@
-//! Visits to queues, from the index alone: 15 bytes for each contact and queue, instead of a record
-//! of some 500.
+//! Index-only queries for queue visits, which read 15 bytes per contact and queue instead of a
+//! record of about 500.
 
 use std::ops::{ControlFlow, Range};
 use std::sync::PoisonError;
@@ -12,7 +12,7 @@ use super::index::{PLACE_IN_LOG_BYTES, VISITS, first_at, place_in_log, visits_to
 use super::{LoggedRecord, Pair, RecordStore};
 use crate::storage::StorageError;
 
-/// Visits that are read at once: some 1 MB.
+/// Number of visits read per batch, about 1 MB.
 const AT_ONCE: usize = 10_000;
 
 /// The result of reading the visits to a queue.
@@ -23,14 +23,14 @@ pub struct Visits {
 }
 
 impl Visits {
-    /// Whether a record is later than these visits.
+    /// Returns whether `logged` comes after all of these visits.
     pub fn end_before(&self, logged: &LoggedRecord) -> bool {
         self.last.is_none_or(|last| place_in_log(logged) > last)
     }
 }
 
 impl RecordStore {
-    /// Like [`scan`](Self::scan), which may index segments again, so none is rewritten meanwhile.
+    /// Calls [`scan`](Self::scan) while blocking segment rewrites, since it may reindex segments.
     fn scan_visits(
         &self,
         after: &[u8],
@@ -41,13 +41,13 @@ impl RecordStore {
         self.scan(after, to, limit)
     }
 
-    /// The queues with visits, by id.
+    /// Returns the queues that have visits, sorted by id.
     ///
     /// # Errors
     ///
-    /// As for [`find`](Self::find).
+    /// See [`find`](Self::find).
     pub fn visited_queues(&self) -> Result<Vec<QueueId>, StorageError> {
-        // Limits before and after all visits' keys, as names have neither of these bytes.
+        // These bounds enclose all visit keys, as names contain neither 0 nor 255.
         let mut after = vec![VISITS];
         let end = [VISITS, u8::MAX];
         let mut queues = Vec::new();
@@ -62,11 +62,11 @@ impl RecordStore {
         Ok(queues)
     }
 
-    /// Passes the visits to a queue in a period to `see`, in log order, until it breaks.
+    /// Calls `see` for each visit to `queue` in a period, in log order, until it breaks.
     ///
     /// # Errors
     ///
-    /// As for [`find`](Self::find).
+    /// See [`find`](Self::find).
     pub fn visits(
         &self,
         queue: &QueueId,

@@ -1,4 +1,4 @@
-//! Files of screens, one per hour.
+//! Hourly files of dashboard snapshots (screens).
 
 use std::collections::BTreeMap;
 
@@ -24,10 +24,10 @@ fn read_1(message: &[u8]) -> Result<v1::ScreenFileHead, String> {
     v1::ScreenFileHead::decode(message).map_err(|_| "it has no proper head".to_owned())
 }
 
-/// The screens of an hour, by minute. Each minute is compressed.
+/// The screens of an hour, compressed per minute.
 pub(super) type Minutes = BTreeMap<u64, v1::ScreenMinute>;
 
-/// The data about a file that is known without reading all of it.
+/// File metadata that is available without reading the body.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Hour {
     pub(super) minutes: u32,
@@ -66,7 +66,7 @@ pub(super) fn open_hour(disk: &dyn Disk, name: &str) -> Option<(u64, Hour)> {
     }
 }
 
-/// Reads the head of a file, and returns it with the offset of the screens.
+/// Reads a file's header and returns it with the offset of the screens.
 fn read_head(
     file: &dyn DiskFile,
     name: &str,

@@ -1,15 +1,15 @@
-//! The content of boards: every 10 s for a day, every minute for a month.
+//! Stores dashboard snapshots (screens): one every 10 s for a day, and one a minute for a month.
 //!
 //! ```text
-//! a screen ──▶ the minute that runs ──compressed──▶ the hour that runs ──▶ a file for each hour
+//! screen ──▶ current minute ──compressed──▶ current hour ──▶ one file per hour
 //! ```
 //!
-//! Screens within a minute are nearly equal, so they are compressed together, to some 2 KB for
-//! twenty queues: 70 MB a month. The file of the present hour is rewritten each minute, and thinned
-//! out after a day. To show a moment, one file is read and one minute unpacked.
+//! The screens within a minute are nearly identical, so they are compressed together, to about 2 KB
+//! for twenty queues or 70 MB a month. The current hour's file is rewritten every minute, and
+//! downsampled after a day. Showing a point in time reads one file and decompresses one minute.
 //!
-//! Peers have the same screens. So a damaged file is deleted, a minute that a crash has lost is
-//! fetched, and nothing waits for the disk. Calls block, and belong on a blocking thread.
+//! Peers hold the same screens, so a corrupt file is simply deleted, a minute lost in a crash is
+//! backfilled, and nothing waits for the disk. All methods block and must run on a blocking thread.
 
 mod file;
 mod packing;
@@ -30,24 +30,23 @@ use super::StorageError;
 use super::framed::{path, remove_temporary};
 use crate::seams::Disk;
 
-/// The folder of screens, in the data folder.
+/// The screens subdirectory of the data directory.
 pub const SCREEN_FOLDER: &str = "screens";
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
-/// The age in hours after which only one screen a minute is kept.
+/// Age in hours after which screens are downsampled to one a minute.
 const HOURS_WHOLE: u64 = 24;
-/// The age in hours after which screens are deleted: 31 days.
+/// Age in hours after which screens are deleted (31 days).
 pub const HOURS_KEPT: u64 = 31 * 24;
-/// The total size in bytes after which the oldest files are deleted: ten times the need of twenty
-/// queues.
+/// Total size in bytes above which the oldest files are deleted. Ten times what twenty queues need.
 const BYTES_MAX: u64 = 1 << 30;
 
-/// The content of boards at one moment.
+/// A dashboard snapshot at one point in time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct KeptScreen {
     pub at: LogTime,
-    /// A screen, as an encoded message of the API.
+    /// The snapshot as an encoded API message.
     pub screen: Bytes,
 }
 
@@ -58,17 +57,17 @@ pub struct ScreenStore {
 
 #[derive(Default)]
 struct Inner {
-    /// The hours in files, by their start.
+    /// The hours stored in files, keyed by start time.
     hours: BTreeMap<u64, Hour>,
-    /// The present hour, with the content of its file.
+    /// The current hour and the contents of its file.
     running: Option<(u64, Minutes)>,
-    /// The screens of the present minute.
+    /// The screens of the current minute.
     minute: Vec<KeptScreen>,
 }
 
 impl ScreenStore {
-    /// Opens the screens of a data folder. Unusable files are logged and skipped, as missing
-    /// screens must not prevent a start.
+    /// Opens the screen store of a data directory. Unusable files are logged and skipped, because
+    /// missing screens must not prevent startup.
     pub fn open(disk: Arc<dyn Disk>) -> Self {
         let hours = remove_temporary(&*disk, SCREEN_FOLDER)
             .and_then(|()| {
@@ -83,7 +82,7 @@ impl ScreenStore {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        // After a panic, an incomplete minute is fetched again.
+        // Poisoning is harmless: an incomplete minute is backfilled.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -91,12 +90,12 @@ impl ScreenStore {
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: the data is written with the next minute.
+    /// Returns `StorageError::Io`, in which case the data is written with the next minute.
     pub fn keep(&self, screen: KeptScreen) -> Result<(), StorageError> {
         let mut inner = self.inner();
         let at = screen.at.0;
         let last = inner.minute.last().map(|last| last.at.0);
-        // On a node that is cut off, log time stands still. It never goes back.
+        // Log time is frozen on a partitioned node, and never goes backwards.
         if last.is_some_and(|last| at <= last) {
             return Ok(());
         }
@@ -108,12 +107,12 @@ impl ScreenStore {
         written
     }
 
-    /// Packs a complete minute, and writes its hour.
+    /// Compresses a completed minute and rewrites its hour's file.
     fn write_minute(&self, inner: &mut Inner, minute: u64) -> Result<(), StorageError> {
         let packed = pack(minute, &std::mem::take(&mut inner.minute));
         let hour = minute / HOUR_MS * HOUR_MS;
         if inner.running.as_ref().is_none_or(|(running, _)| *running != hour) {
-            // After a restart, the hour continues.
+            // After a restart, continue the hour's existing file.
             let there = inner.hours.contains_key(&hour).then(|| self.read(inner, hour)).flatten();
             inner.running = Some((hour, there.unwrap_or_default()));
         }
@@ -124,7 +123,7 @@ impl ScreenStore {
         Ok(())
     }
 
-    /// Reads the file of an hour. A damaged file is deleted.
+    /// Reads an hour's file, deleting it if it is corrupt.
     fn read(&self, inner: &mut Inner, hour: u64) -> Option<Minutes> {
         match read_hour(&*self.disk, hour) {
             Ok(minutes) => Some(minutes),
@@ -149,7 +148,7 @@ impl ScreenStore {
         }
     }
 
-    /// The screens of an hour, by minute. None: there are none.
+    /// Returns the screens of an hour by minute, if there are any.
     fn hour(&self, hour: u64) -> Option<Minutes> {
         let mut inner = self.inner();
         if let Some((running, minutes)) = &inner.running
@@ -160,9 +159,9 @@ impl ScreenStore {
         inner.hours.contains_key(&hour).then(|| self.read(&mut inner, hour)).flatten()
     }
 
-    // -- Reading -------------------------------------------------------------------------------------
+    // -- Queries ----------------------------------------------------------------------------------
 
-    /// The last screen up to a moment, unless it is more than an hour older.
+    /// Returns the last screen at or before `at`, unless it is more than an hour older.
     pub fn at(&self, at: LogTime) -> Option<KeptScreen> {
         let not_later = |screen: &KeptScreen| screen.at <= at;
         let running = self.inner().minute.iter().rfind(|screen| not_later(screen)).cloned();
@@ -177,8 +176,8 @@ impl ScreenStore {
         found.filter(|screen| at.0 - screen.at.0 <= HOUR_MS)
     }
 
-    /// Divides a period into equal parts, and returns one screen for each, the oldest first. Parts
-    /// without screens are left out.
+    /// Divides a period into `parts` equal intervals and returns one screen for each, oldest first.
+    /// Empty intervals are omitted.
     pub fn sampled(&self, time: Range<LogTime>, parts: u64) -> Vec<KeptScreen> {
         let (from, to) = (time.start.0, time.end.0);
         let width = to.saturating_sub(from).div_ceil(parts.max(1)).max(1);
@@ -196,7 +195,7 @@ impl ScreenStore {
         let part = |at: u64| at.saturating_sub(from) / width;
         let mut taken = None;
         for hour in hours {
-            // For long parts, one minute of one hour is enough.
+            // For intervals of an hour or more, one minute of one file is enough.
             if width >= HOUR_MS && taken == Some(part(hour)) {
                 continue;
             }
@@ -212,18 +211,18 @@ impl ScreenStore {
         sampled.into_values().collect()
     }
 
-    /// The total size of the files in bytes.
+    /// Returns the total size of the files in bytes.
     pub fn bytes(&self) -> u64 {
         self.inner().hours.values().map(|hour| hour.bytes).sum()
     }
 
-    // -- Keeping -------------------------------------------------------------------------------------
+    // -- Retention --------------------------------------------------------------------------------
 
-    /// Thins out or deletes an old hour. Returns whether there may be more to do.
+    /// Downsamples or deletes one old hour. Returns whether more work may remain.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`]: call it again later.
+    /// Returns `StorageError::Io`. The caller should retry later.
     pub fn expire(&self, now: LogTime) -> Result<bool, StorageError> {
         let mut inner = self.inner();
         let running = now.0 / HOUR_MS * HOUR_MS;
@@ -241,7 +240,7 @@ impl ScreenStore {
             return Ok(false);
         };
         let Some(minutes) = self.read(&mut inner, hour) else {
-            // The file is gone, or the disk does not answer.
+            // The file was deleted as corrupt, or the read failed.
             return Ok(!inner.hours.contains_key(&hour));
         };
         let thin = |(minute, packed): (u64, v1::ScreenMinute)| {
@@ -250,26 +249,27 @@ impl ScreenStore {
         };
         let thinned: BTreeMap<_, _> = minutes.into_iter().filter_map(thin).collect();
         let written = write_hour(&*self.disk, hour, &thinned, true)?;
-        // The hour may still be in memory if no screen was added since.
+        // The hour may still be cached as current if no screen has been added since.
         inner.running.take_if(|(running, _)| *running == hour);
         inner.hours.insert(hour, written);
         Ok(true)
     }
 
-    // -- Peers ---------------------------------------------------------------------------------------
+    // -- Backfill ---------------------------------------------------------------------------------
 
-    /// The hours with missing minutes, the latest first, with the number of minutes that exist.
+    /// Returns the hours with missing minutes, newest first, each with the number of minutes
+    /// present.
     pub fn lacking(&self, now: LogTime) -> Vec<(u64, u32)> {
         let inner = self.inner();
         let running = now.0 / HOUR_MS;
         let oldest = running.saturating_sub(HOURS_KEPT);
-        // Hours that were deleted because of the total size do not count as missing.
+        // Hours deleted because of the size limit do not count as missing.
         let bytes: u64 = inner.hours.values().map(|hour| hour.bytes).sum();
         let first = inner.hours.keys().next().filter(|_| bytes > BYTES_MAX / 10 * 9);
         let first = first.map_or(oldest, |first| oldest.max(first / HOUR_MS));
         let hours = (first..=running).rev();
         let lacks = |hour: u64| {
-            // The present minute and the previous one are not written yet.
+            // The current and previous minutes may not have been written yet.
             let all = (now.0 - hour * HOUR_MS).min(HOUR_MS) / MINUTE_MS;
             let there = inner.hours.get(&(hour * HOUR_MS)).map_or(0, |hour| hour.minutes);
             (u64::from(there) + 2 < all).then_some((hour * HOUR_MS, there))
@@ -277,7 +277,7 @@ impl ScreenStore {
         hours.filter_map(lacks).collect()
     }
 
-    /// Those of some hours that have screens here.
+    /// Filters `hours` to those with screens on this node.
     pub fn kept_of(&self, mut hours: Vec<u64>) -> Vec<u64> {
         let inner = self.inner();
         let running = inner.running.as_ref().map(|(hour, _)| *hour);
@@ -289,15 +289,15 @@ impl ScreenStore {
         self.hour(hour).unwrap_or_default().into_values().collect()
     }
 
-    /// Adds missing minutes from a peer. Returns their number.
+    /// Adds missing minutes from a peer, and returns how many were added.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn fill(&self, from_peer: Vec<v1::ScreenMinute>) -> Result<usize, StorageError> {
         let mut by_hour: BTreeMap<u64, Vec<v1::ScreenMinute>> = BTreeMap::new();
         for minute in from_peer {
-            // Minutes that cannot be unpacked could not be shown either.
+            // Skip minutes that cannot be decompressed, as they could not be shown.
             if minute.minute_ms.is_multiple_of(MINUTE_MS) && !unpack(&minute).is_empty() {
                 by_hour.entry(minute.minute_ms / HOUR_MS * HOUR_MS).or_default().push(minute);
             }
@@ -325,7 +325,7 @@ impl ScreenStore {
                 continue;
             }
             filled += minutes.len() - before;
-            // A peer may have more than one screen a minute.
+            // Mark the hour as not downsampled, since the peer may have several screens a minute.
             let written = write_hour(&*self.disk, hour, &minutes, false);
             if is_running {
                 inner.running = Some((hour, minutes));

@@ -1,4 +1,4 @@
-//! The screens of a minute, compressed together.
+//! Compresses the screens of a minute together.
 
 use std::io::{Read, Write};
 
@@ -12,8 +12,8 @@ use proto::stored::v1;
 
 use super::KeptScreen;
 
-/// The unpacked size limit of a minute in bytes: six screens of a thousand queues with some 2 KB
-/// each, four times over.
+/// Maximum uncompressed size of a minute in bytes: four times six screens of 1,000 queues at about
+/// 2 KB each.
 const MINUTE_BYTES_MAX: u64 = 48 << 20;
 
 pub(super) fn pack(minute: u64, screens: &[KeptScreen]) -> v1::ScreenMinute {
@@ -27,7 +27,7 @@ pub(super) fn pack(minute: u64, screens: &[KeptScreen]) -> v1::ScreenMinute {
     v1::ScreenMinute { minute_ms: minute, length: screens.len() as u32, screens: packed.into() }
 }
 
-/// The screens of a minute in order. Empty if a newer release packed them.
+/// Decompresses the screens of a minute, in order. Returns none if a newer release wrote them.
 pub(super) fn unpack(minute: &v1::ScreenMinute) -> Vec<KeptScreen> {
     let mut screens = Vec::new();
     let mut packed = DeflateDecoder::new(&*minute.screens).take(MINUTE_BYTES_MAX);

@@ -23,7 +23,7 @@ fn open(folder: &tempfile::TempDir) -> ScreenStore {
 }
 
 #[test]
-fn a_moment_of_the_last_hours_is_found_also_after_a_restart() {
+fn recent_screen_is_found_across_restarts() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder);
     keep(&store, BEGUN, BEGUN + 2 * HOUR_MS + 35_000);
@@ -36,7 +36,7 @@ fn a_moment_of_the_last_hours_is_found_also_after_a_restart() {
 
     let store = open(&folder);
     assert_eq!(at(&store, HOUR_MS + 19_999), Some(HOUR_MS + 10_000));
-    // The last minute before the restart is lost, and the hour continues.
+    // The last minute before the restart is lost, but the hour's file is continued.
     assert_eq!(at(&store, 2 * HOUR_MS + 35_000), Some(2 * HOUR_MS - 10_000));
     keep(&store, BEGUN + 2 * HOUR_MS + 60_000, BEGUN + 2 * HOUR_MS + 180_000);
     assert_eq!(at(&store, 2 * HOUR_MS + 70_000), Some(2 * HOUR_MS + 70_000));
@@ -46,7 +46,7 @@ fn a_moment_of_the_last_hours_is_found_also_after_a_restart() {
 }
 
 #[test]
-fn after_a_day_one_a_minute_is_left_and_after_a_month_none() {
+fn screens_are_downsampled_then_deleted() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder);
     keep(&store, BEGUN, BEGUN + HOUR_MS + 60_000);
@@ -62,7 +62,7 @@ fn after_a_day_one_a_minute_is_left_and_after_a_month_none() {
 }
 
 #[test]
-fn a_node_that_was_away_gets_the_minutes_that_it_lacks() {
+fn returning_node_backfills_missing_minutes() {
     let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (here, there) = (open(&here), open(&there));
     keep(&there, BEGUN, BEGUN + 2 * HOUR_MS + 60_000);
@@ -71,7 +71,7 @@ fn a_node_that_was_away_gets_the_minutes_that_it_lacks() {
     let now = LogTime(BEGUN + 2 * HOUR_MS + 30_000);
     let lacking = here.lacking(now);
     assert_eq!(lacking[..2], [(BEGUN + HOUR_MS, 10), (BEGUN, 20)]);
-    // Of the month that is asked for, a peer reads the hours that it has.
+    // The peer reads only those hours of the requested month that it has.
     let hours = there.kept_of(lacking.iter().map(|(hour, _)| *hour).collect());
     assert_eq!(hours, [BEGUN + HOUR_MS, BEGUN]);
     let minutes = hours.into_iter().flat_map(|hour| there.minutes(hour)).collect();
@@ -81,7 +81,7 @@ fn a_node_that_was_away_gets_the_minutes_that_it_lacks() {
 }
 
 #[test]
-fn a_damaged_file_is_left_out_and_the_others_are_as_good_as_before() {
+fn corrupt_file_is_skipped_without_affecting_others() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder);
     keep(&store, BEGUN, BEGUN + 2 * HOUR_MS + 60_000);
@@ -98,12 +98,12 @@ fn a_damaged_file_is_left_out_and_the_others_are_as_good_as_before() {
 }
 
 #[test]
-fn a_power_cut_at_any_byte_of_a_file_costs_the_last_minute_at_most() {
+fn power_cut_loses_at_most_the_last_minute() {
     let folder = tempfile::tempdir().unwrap();
     keep(&open(&folder), BEGUN, BEGUN + MINUTE_MS + 1);
     let (mut bytes, mut is_written) = (0, false);
     while !is_written {
-        // The file of the hour is written again, with another minute.
+        // Rewrite the hour's file with one more minute.
         let store = ScreenStore::open(Arc::new(PowerCut::after(bytes, folder.path())));
         store.keep(screen(BEGUN + MINUTE_MS)).unwrap();
         is_written = store.keep(screen(BEGUN + 2 * MINUTE_MS)).is_ok();
@@ -120,7 +120,7 @@ fn a_power_cut_at_any_byte_of_a_file_costs_the_last_minute_at_most() {
 }
 
 #[test]
-fn a_file_with_a_changed_or_missing_byte_is_fetched_again() {
+fn corrupt_or_truncated_file_is_backfilled() {
     let folder = tempfile::tempdir().unwrap();
     keep(&open(&folder), BEGUN, BEGUN + MINUTE_MS + 1);
     let file = folder.path().join(SCREEN_FOLDER).join(name(BEGUN));
@@ -129,7 +129,7 @@ fn a_file_with_a_changed_or_missing_byte_is_fetched_again() {
         |store: &ScreenStore| store.lacking(LogTime(BEGUN + HOUR_MS)).first().copied().unwrap();
     assert_eq!(lacking(&open(&folder)), (BEGUN, 1));
     for at in 0..good.len() {
-        // A file that is cut is known before anybody looks.
+        // Truncation is detected on open.
         fs::write(&file, &good[..at]).unwrap();
         assert_eq!(lacking(&open(&folder)), (BEGUN, 0), "{at} bytes");
 

@@ -1,17 +1,17 @@
 //! Snapshot files.
 //!
 //! ```text
-//! frame: magic, version, length, checksum | head: log id, membership, payload length and checksum
+//! frame: magic, version, length, checksum | header: log id, membership, payload length and checksum
 //! payload
 //! ```
 //!
-//! A snapshot gets its name once it is complete and durable. Until then it is a temporary file,
-//! which the next start removes. A snapshot from a peer is the peer's file, byte for byte, and gets
-//! its name after every byte was verified. The log may be purged up to a snapshot only after
-//! [`SnapshotWriter::finish`] or [`SnapshotReceiver::finish`].
+//! A snapshot gets its final name only once it is complete and durable. Until then it is a
+//! temporary file, which is removed at the next startup. A received snapshot is a byte-for-byte
+//! copy of the peer's file, and is renamed only after full verification. The log may be purged up
+//! to a snapshot only after [`SnapshotWriter::finish`] or [`SnapshotReceiver::finish`].
 //!
-//! All calls block, and belong on a blocking thread. Cost: one pass over the bytes to write or
-//! read, a sync of the file for every 4 MiB, and two of folders.
+//! All methods block and must run on a blocking thread. Reading or writing takes one pass over the
+//! bytes. Writing also takes a file sync every 4 MiB and two directory syncs.
 
 #[cfg(test)]
 mod tests;
@@ -34,7 +34,7 @@ use crate::raft::stored::{
 };
 use crate::seams::{Disk, DiskFile};
 
-/// The folder of snapshots, in the data folder.
+/// The snapshots subdirectory of the data directory.
 pub const SNAPSHOT_FOLDER: &str = "snapshots";
 const SUFFIX: &str = ".snap";
 const READ_BYTES: usize = 256 << 10;
@@ -78,7 +78,7 @@ impl Head {
     }
 }
 
-/// The name of a snapshot. Names sort by the covered part of the log.
+/// Returns a snapshot's file name. Names sort by how much of the log they cover.
 fn name(meta: &SnapshotMeta) -> String {
     let (next, term, node) = meta.last_log_id.as_ref().map_or((0, 0, 0), |id| {
         let leader = id.committed_leader_id();
@@ -93,27 +93,26 @@ pub struct SnapshotStore {
 }
 
 impl SnapshotStore {
-    /// Opens the snapshots of a data folder, and removes the remains of a crash.
+    /// Opens the snapshot store of a data directory and removes files left by a crash.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn open(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
         framed::remove_temporary(&*disk, SNAPSHOT_FOLDER)?;
         Ok(Self { disk, temporaries: AtomicU64::new(0) })
     }
 
-    /// Opens the snapshots of a data folder without changes.
+    /// Opens the snapshot store of a data directory without modifying it.
     pub fn look(disk: Arc<dyn Disk>) -> Self {
         Self { disk, temporaries: AtomicU64::new(0) }
     }
 
-    /// Verifies every byte of all snapshots. The result is sorted by the covered part of the log,
-    /// the shortest first.
+    /// Fully verifies all snapshots. The results are ordered by log position, oldest first.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`] if the folder cannot be listed.
+    /// Returns [`StorageError::Io`] if the directory cannot be listed.
     pub fn check(&self) -> Result<Vec<Result<Snapshot, StorageError>>, StorageError> {
         let checked = |name: String| {
             let snapshot = Snapshot::open(&*self.disk, &name)?;
@@ -123,44 +122,43 @@ impl SnapshotStore {
         Ok(self.names()?.into_iter().map(checked).collect())
     }
 
-    /// The snapshot that covers most of the log, if there is any. This verifies its head;
+    /// Returns the snapshot that covers the most of the log, if any. Only its header is verified.
     /// [`Snapshot::read_payload`] verifies the payload.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SnapshotDamaged`], [`StorageError::NewerVersion`],
-    /// [`StorageError::OlderVersion`], [`StorageError::Io`].
+    /// Returns [`StorageError::SnapshotDamaged`], [`StorageError::NewerVersion`],
+    /// [`StorageError::OlderVersion`] or [`StorageError::Io`].
     pub fn latest(&self) -> Result<Option<Snapshot>, StorageError> {
         let names = self.names()?;
         names.last().map(|name| Snapshot::open(&*self.disk, name)).transpose()
     }
 
-    /// Begins to write a snapshot.
+    /// Starts writing a snapshot.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn writer(&self, meta: &SnapshotMeta) -> Result<SnapshotWriter, StorageError> {
         let payload_at = Head::frame(meta, 0, 0).len() as u64;
         let file = self.temporary(name(meta))?;
         Ok(SnapshotWriter { file, meta: meta.clone(), payload_at, length: 0, hash: Xxh3::new() })
     }
 
-    /// Begins to receive a snapshot from a peer.
+    /// Starts receiving a snapshot from a peer.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn receiver(&self) -> Result<SnapshotReceiver, StorageError> {
         Ok(SnapshotReceiver { file: self.temporary("received".into())?, length: 0 })
     }
 
-    /// Removes the snapshots that cover less of the log than this one. A reader that has one open
-    /// can continue.
+    /// Removes all snapshots older than `snapshot`. Readers that have one open are unaffected.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn keep_only(&self, snapshot: &Snapshot) -> Result<(), StorageError> {
         let keep = name(&snapshot.meta);
         let older: Vec<_> = self.names()?.into_iter().filter(|name| *name < keep).collect();
@@ -183,7 +181,7 @@ impl SnapshotStore {
     }
 
     fn temporary(&self, name: String) -> Result<TemporaryFile, StorageError> {
-        // Two may be in progress at once: one that is written and one that is received.
+        // Number the files, since one snapshot may be written while another is received.
         let number = self.temporaries.fetch_add(1, Ordering::Relaxed);
         let name = format!("{name}.{number}{TEMPORARY}");
         let full = path(SNAPSHOT_FOLDER, &name);
@@ -192,7 +190,7 @@ impl SnapshotStore {
     }
 }
 
-/// A file that is removed when dropped, unless it got its name.
+/// A file that is removed on drop unless it has been published.
 struct TemporaryFile {
     disk: Arc<dyn Disk>,
     name: String,
@@ -210,7 +208,7 @@ impl TemporaryFile {
         framed::write_part(&mut **file, at, bytes).map_err(StorageError::io("write", &path))
     }
 
-    /// Syncs the file, and gives it its name.
+    /// Syncs the file and renames it to `name`.
     fn publish(mut self, name: &str) -> Result<(), StorageError> {
         let path = self.path();
         let Some(mut file) = self.file.take() else { return Err(closed(&path)) };
@@ -231,13 +229,13 @@ fn closed(path: &str) -> StorageError {
 impl Drop for TemporaryFile {
     fn drop(&mut self) {
         if self.file.take().is_some() {
-            // After a failure, the next start removes the file.
+            // If this fails, the file is removed at the next startup.
             let _ = self.disk.remove(&self.path());
         }
     }
 }
 
-/// A snapshot that is being written. Dropping it deletes the file.
+/// A snapshot being written. Dropping it deletes the file.
 pub struct SnapshotWriter {
     file: TemporaryFile,
     meta: SnapshotMeta,
@@ -247,11 +245,12 @@ pub struct SnapshotWriter {
 }
 
 impl SnapshotWriter {
-    /// Writes the next part of the payload. Each call is one write, so some hundred KiB are best.
+    /// Writes the next part of the payload. Writes are unbuffered, so parts of a few hundred KiB
+    /// work best.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn write(&mut self, bytes: &[u8]) -> Result<(), StorageError> {
         self.file.write(self.payload_at + self.length, bytes)?;
         self.hash.update(bytes);
@@ -259,11 +258,11 @@ impl SnapshotWriter {
         Ok(())
     }
 
-    /// Makes the snapshot durable, and gives it its name.
+    /// Syncs the snapshot and renames it to its final name.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn finish(mut self) -> Result<Snapshot, StorageError> {
         let head = Head::frame(&self.meta, self.length, self.hash.digest128());
         debug_assert_eq!(head.len() as u64, self.payload_at);
@@ -275,7 +274,7 @@ impl SnapshotWriter {
     }
 }
 
-/// A snapshot that is being received. Dropping it deletes the file.
+/// A snapshot being received. Dropping it deletes the file.
 pub struct SnapshotReceiver {
     file: TemporaryFile,
     length: u64,
@@ -286,7 +285,7 @@ impl SnapshotReceiver {
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn write(&mut self, bytes: &[u8]) -> Result<(), StorageError> {
         self.file.write(self.length, bytes)?;
         self.length += bytes.len() as u64;
@@ -297,13 +296,13 @@ impl SnapshotReceiver {
         self.length
     }
 
-    /// Verifies every byte. Only [`Snapshot::keep`] gives the file its name, so that it survives a
-    /// crash.
+    /// Fully verifies the received snapshot. It does not survive a crash until [`Snapshot::keep`]
+    /// is called.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SnapshotRefused`] if the bytes are not a valid snapshot;
-    /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`], [`StorageError::Io`].
+    /// Returns [`StorageError::SnapshotRefused`] if the bytes are not a valid snapshot, or
+    /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`] or [`StorageError::Io`].
     pub fn finish(self) -> Result<Snapshot, StorageError> {
         let disk = self.file.disk.clone();
         let received = Snapshot::open(&*disk, &self.file.name).and_then(|received| {
@@ -320,7 +319,7 @@ impl SnapshotReceiver {
     }
 }
 
-/// An open snapshot file. It stays readable after it was removed.
+/// An open snapshot file. It remains readable after being removed.
 #[derive(Clone)]
 pub struct Snapshot {
     pub meta: SnapshotMeta,
@@ -329,7 +328,7 @@ pub struct Snapshot {
     length: u64,
     payload_at: u64,
     payload_checksum: u128,
-    /// The temporary file of a received snapshot, until it is kept.
+    /// The temporary file of a received snapshot, until `keep` is called.
     unnamed: Option<Arc<Mutex<Option<TemporaryFile>>>>,
 }
 
@@ -352,13 +351,15 @@ impl Snapshot {
         Ok(Self { meta, path, file, length, payload_at, payload_checksum, unnamed: None })
     }
 
-    /// Makes a received snapshot durable, and gives it its name; a written one has it already. Must
-    /// be called after Raft has accepted the snapshot: with a name, a refused one would be used at
-    /// the next start.
+    /// Syncs a received snapshot and renames it to its final name. Does nothing for a locally
+    /// written one.
+    ///
+    /// Call this only after Raft has accepted the snapshot, or a rejected snapshot would be loaded
+    /// at the next startup.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn keep(&self) -> Result<(), StorageError> {
         let Some(unnamed) = &self.unnamed else { return Ok(()) };
         match unnamed.lock().unwrap_or_else(PoisonError::into_inner).take() {
@@ -371,12 +372,12 @@ impl Snapshot {
         self.length
     }
 
-    /// Passes the payload to `each` in pieces. The caller must not use any of it before this
-    /// returns `Ok`, as damage is detected only at the end.
+    /// Passes the payload to `each` in pieces. The data must not be trusted until this returns
+    /// `Ok`, because the checksum is verified last.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SnapshotDamaged`], [`StorageError::Io`], and errors of `each`.
+    /// Returns [`StorageError::SnapshotDamaged`], [`StorageError::Io`] or an error from `each`.
     pub fn read_payload<E: From<StorageError>>(
         &self,
         mut each: impl FnMut(&[u8]) -> Result<(), E>,
@@ -388,26 +389,27 @@ impl Snapshot {
         Ok(())
     }
 
-    /// The payload, for reading in pieces.
+    /// Returns a reader for the payload.
     pub fn payload(&self) -> Payload {
         Payload { snapshot: self.clone(), at: self.payload_at, hash: Xxh3::new() }
     }
 
-    /// Reads bytes of the file including its head, as a peer receives them. Fewer bytes than fit
-    /// mean the end. They are not verified, as the receiver does that.
+    /// Reads raw bytes of the file, including its header, for sending to a peer. A short read means
+    /// end of file. Verification is left to the receiver.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn read_raw(&self, offset: u64, buffer: &mut [u8]) -> Result<usize, StorageError> {
         self.file().read_at(offset, buffer).map_err(StorageError::io("read", &self.path))
     }
 
-    /// The checksum of the head, which includes the payload's. It identifies a snapshot file.
+    /// Returns the header's checksum, which covers the payload's checksum and so identifies the
+    /// file.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`].
     pub fn checksum(&self) -> Result<u128, StorageError> {
         let mut checksum = [0; 16];
         self.read_raw((framed::FRAME_BYTES - checksum.len()) as u64, &mut checksum)?;
@@ -415,18 +417,17 @@ impl Snapshot {
     }
 
     fn file(&self) -> MutexGuard<'_, Box<dyn DiskFile>> {
-        // Reading leaves no incomplete changes.
+        // Poisoning is harmless: reads modify nothing.
         self.file.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The error for a payload that is intact but unusable.
+    /// Returns the error for a payload that is intact but unusable.
     pub fn damaged(&self, what: &str) -> StorageError {
         StorageError::SnapshotDamaged { file: self.path.clone(), what: what.into() }
     }
 }
 
-/// The payload of a snapshot, read in pieces. The caller must not use any of it before the last
-/// piece.
+/// A reader for a snapshot's payload. The data must not be trusted until the end has been reached.
 pub struct Payload {
     snapshot: Snapshot,
     at: u64,
@@ -434,11 +435,11 @@ pub struct Payload {
 }
 
 impl Payload {
-    /// The next 256 KiB. None: the payload is complete and verified.
+    /// Returns the next 256 KiB, or `None` once the payload has been fully read and verified.
     ///
     /// # Errors
     ///
-    /// [`StorageError::SnapshotDamaged`], [`StorageError::Io`].
+    /// Returns [`StorageError::SnapshotDamaged`] or [`StorageError::Io`].
     pub fn piece(&mut self) -> Result<Option<Bytes>, StorageError> {
         let Self { snapshot, at, hash } = self;
         if *at >= snapshot.length {

@@ -49,7 +49,7 @@ fn files(folder: &tempfile::TempDir) -> Vec<String> {
 }
 
 #[test]
-fn the_snapshot_that_covers_most_is_the_latest() {
+fn latest_snapshot_has_highest_log_index() {
     let (folder, store) = new_store();
     assert!(store.latest().unwrap().is_none());
     for index in [9, 100, 10] {
@@ -63,7 +63,7 @@ fn the_snapshot_that_covers_most_is_the_latest() {
 }
 
 #[test]
-fn an_empty_snapshot_of_nothing_can_be_kept() {
+fn empty_snapshot_can_be_stored() {
     let (_folder, store) = new_store();
     let nothing = SnapshotMeta { last_log_id: None, last_membership: Default::default() };
     store.writer(&nothing).unwrap().finish().unwrap();
@@ -72,7 +72,7 @@ fn an_empty_snapshot_of_nothing_can_be_kept() {
 }
 
 #[test]
-fn older_ones_are_removed_and_can_still_be_read_by_who_has_them_open() {
+fn removed_snapshots_stay_readable_while_open() {
     let (folder, store) = new_store();
     let old = write(&store, 1, b"old");
     let new = write(&store, 2, b"new");
@@ -83,7 +83,7 @@ fn older_ones_are_removed_and_can_still_be_read_by_who_has_them_open() {
 }
 
 #[test]
-fn a_snapshot_that_was_not_finished_never_was() {
+fn unfinished_snapshot_is_discarded() {
     let (folder, store) = new_store();
     let mut writer = store.writer(&meta(1)).unwrap();
     writer.write(b"half").unwrap();
@@ -92,14 +92,14 @@ fn a_snapshot_that_was_not_finished_never_was() {
     drop(writer);
     assert_eq!(files(&folder).len(), 0);
 
-    // A remnant of a crash.
+    // A file left by a crash.
     fs::write(folder.path().join(SNAPSHOT_FOLDER).join("1.snap.0.tmp"), b"half").unwrap();
     SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
     assert_eq!(files(&folder).len(), 0);
 }
 
 #[test]
-fn a_peer_receives_the_same_file() {
+fn peer_receives_identical_file() {
     let (_folder, store) = new_store();
     let (folder, peer) = new_store();
     let sent = write(&store, 5, &[7; 1_000]);
@@ -118,7 +118,7 @@ fn a_peer_receives_the_same_file() {
 }
 
 #[test]
-fn one_that_raft_does_not_take_leaves_no_trace() {
+fn snapshot_rejected_by_raft_leaves_no_file() {
     let (_folder, store) = new_store();
     let (folder, peer) = new_store();
     let mut receiver = peer.receiver().unwrap();
@@ -128,7 +128,7 @@ fn one_that_raft_does_not_take_leaves_no_trace() {
 }
 
 #[test]
-fn a_changed_byte_is_noticed_wherever_it_is() {
+fn any_corrupt_byte_is_detected() {
     let (folder, store) = new_store();
     let snapshot = write(&store, 5, b"the state of the contact centre");
     let good = raw(&snapshot);
@@ -149,7 +149,7 @@ fn a_changed_byte_is_noticed_wherever_it_is() {
 }
 
 #[test]
-fn a_damaged_snapshot_from_a_peer_gets_no_name() {
+fn corrupt_received_snapshot_is_not_published() {
     let (_folder, store) = new_store();
     let good = raw(&write(&store, 5, b"the state of the contact centre"));
     let (folder, peer) = new_store();
@@ -168,9 +168,9 @@ fn a_damaged_snapshot_from_a_peer_gets_no_name() {
     assert!(peer.latest().unwrap().is_none());
 }
 
-/// Existing disks have these bytes.
+/// Existing disks depend on this encoding.
 #[test]
-fn the_bytes_of_a_snapshot_do_not_change() {
+fn snapshot_encoding_is_stable() {
     let (_folder, store) = new_store();
     let bytes = raw(&write(&store, 5, b"hi"));
     let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();

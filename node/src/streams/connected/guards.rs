@@ -1,5 +1,5 @@
-//! Guards of sessions and streams. Each holds a place among the connections until it is dropped.
-//! However a stream ends, the cluster is told of what it does not know yet.
+//! RAII guards for sessions and streams. Each holds a connection slot until dropped, and ensures
+//! that the cluster learns of the stream's end however that happens.
 
 use std::sync::Arc;
 
@@ -13,19 +13,18 @@ use crate::streams::outbox::Outbox;
 
 // -- Sessions -----------------------------------------------------------------------------------
 
-/// A log-in in progress. When it is dropped, a session that it opened without a stream is reported
-/// as lost.
+/// A login in progress. On drop, any session that it opened without a stream is reported as lost.
 pub(in crate::streams) struct Joining {
     connected: Arc<Connected>,
     agent: AgentId,
-    /// A log-in was sent, and its outcome is unknown.
+    /// Whether a login was sent and its outcome is unknown.
     in_doubt: bool,
-    /// A session is open that has no place yet.
+    /// A session that is open but has no slot yet.
     session: Option<SessionEpoch>,
 }
 
 impl Connected {
-    /// Must be called before a log-in is sent.
+    /// Registers a login attempt. Must be called before the login is sent.
     pub(in crate::streams) fn joining(self: &Arc<Self>, agent: AgentId) -> Joining {
         *self.routes().joining.entry(agent.clone()).or_default() += 1;
         Joining { connected: self.clone(), agent, in_doubt: false, session: None }
@@ -33,18 +32,18 @@ impl Connected {
 }
 
 impl Joining {
-    /// Notes that a log-in is sent, perhaps for a second time.
+    /// Records that the login is being sent or resent.
     pub(in crate::streams) fn sent(&mut self) {
         self.in_doubt = true;
     }
 
-    /// Notes that the outcome of a log-in stays unknown.
+    /// Records that a login's outcome will remain unknown.
     pub(in crate::streams) fn doubt(&self) {
         let mut routes = self.connected.routes();
         routes.doubt_agent(self.connected.state.view().centre(), &self.agent);
     }
 
-    /// Notes that the last log-in has failed.
+    /// Records that the last login attempt failed.
     pub(in crate::streams) fn came_to_nothing(&mut self) {
         self.in_doubt = false;
     }
@@ -54,12 +53,12 @@ impl Joining {
         self.session = Some(epoch);
     }
 
-    /// Takes the session's place. The state must include the entry that opened it. `outbox` gets
-    /// the message that the session is open.
+    /// Registers the session and sends the opening message to `outbox`. The entry that opened the
+    /// session must already be applied.
     ///
     /// # Errors
     ///
-    /// The session has ended already, for this reason.
+    /// Returns the reason if the session has already ended.
     pub(in crate::streams) fn take_place(
         mut self,
         outbox: Arc<Outbox<DesktopEvent>>,
@@ -69,8 +68,7 @@ impl Joining {
         let connected = self.connected.clone();
         let mut routes = connected.routes();
         if routes.is_closed {
-            // Dropping this reports the session as lost. That needs the lock, so it is released
-            // first.
+            // Release the lock first: dropping `self` needs it to report the session as lost.
             drop(routes);
             return Err(Why::NodeEnding);
         }
@@ -124,7 +122,7 @@ impl Drop for Joining {
     }
 }
 
-/// The place of a session. Dropping it reports the session as lost, unless it has ended.
+/// A session's slot. Dropping it reports the session as lost, unless the session has already ended.
 pub(in crate::streams) struct SessionGuard {
     connected: Arc<Connected>,
     agent: AgentId,
@@ -137,7 +135,7 @@ impl SessionGuard {
         self.epoch
     }
 
-    /// The cluster knows that the session has ended.
+    /// Records that the cluster already knows that the session has ended.
     pub(in crate::streams) fn logged_out(&mut self) {
         self.is_over = true;
     }
@@ -158,9 +156,9 @@ impl Drop for SessionGuard {
     }
 }
 
-// -- Front ends ---------------------------------------------------------------------------------
+// -- Ingresses ------------------------------------------------------------------------------------
 
-/// A front end's stream that is being opened.
+/// An ingress stream that is being opened.
 pub(in crate::streams) struct Attaching {
     connected: Arc<Connected>,
     ingress: PrincipalId,
@@ -168,11 +166,11 @@ pub(in crate::streams) struct Attaching {
 }
 
 impl Connected {
-    /// Must be called before a front end's stream is reported.
+    /// Registers an attach attempt. Must be called before the stream is reported to the cluster.
     ///
     /// # Errors
     ///
-    /// The front end has too many streams, or the node ends.
+    /// Fails if the ingress has too many streams or the node is shutting down.
     pub(in crate::streams) fn attaching(
         self: &Arc<Self>,
         ingress: PrincipalId,
@@ -191,8 +189,8 @@ impl Connected {
         Ok(Attaching { connected: self.clone(), ingress, in_doubt: false })
     }
 
-    /// Runs `act` if a front end has no stream here and is not opening one, under a lock that
-    /// prevents a new one meanwhile. Returns whether it ran.
+    /// Runs `act` if the ingress has no open or opening stream here, holding a lock that prevents
+    /// new ones. Returns whether it ran.
     pub(in crate::streams) fn if_without_streams(
         &self,
         ingress: &PrincipalId,
@@ -208,18 +206,18 @@ impl Connected {
 }
 
 impl Attaching {
-    /// Notes that the stream is being reported.
+    /// Records that the stream is being reported to the cluster.
     pub(in crate::streams) fn sent(&mut self) {
         self.in_doubt = true;
     }
 
-    /// Notes that the outcome of the report is known.
+    /// Records that the report's outcome is known.
     pub(in crate::streams) fn answered(&mut self) {
         self.in_doubt = false;
     }
 
-    /// Takes the stream's place: further events go to `outbox`. The state must include the entry
-    /// that attached the stream. None: it is no longer attached.
+    /// Registers the stream, so that further events go to `outbox`. The entry that attached it must
+    /// already be applied. Returns `None` if it is no longer attached.
     pub(in crate::streams) fn take_place(
         self,
         outbox: Arc<Outbox<IngressEvent>>,
@@ -251,7 +249,7 @@ impl Attaching {
 impl Drop for Attaching {
     fn drop(&mut self) {
         let mut routes = self.connected.routes();
-        // A principal without a role cannot be attached.
+        // A principal without roles cannot attach.
         let has_roles = || self.connected.state.view().centre().principal(&self.ingress).is_some();
         if self.in_doubt && has_roles() {
             routes.doubtful_ingresses.insert(self.ingress.clone());
@@ -263,7 +261,8 @@ impl Drop for Attaching {
     }
 }
 
-/// The place of a stream. When the last one here is dropped, the front end is reported as detached.
+/// A stream's slot. When an ingress's last guard on this node is dropped, the ingress is reported
+/// as detached.
 pub(in crate::streams) struct StreamGuard {
     connected: Arc<Connected>,
     ingress: PrincipalId,

@@ -1,4 +1,5 @@
-//! Connections over a state without Raft. The tests apply commands and deliver events themselves.
+//! Tests of connections over a state without Raft. The tests apply commands and deliver events by
+//! hand.
 
 mod front_ends;
 mod messages;
@@ -28,7 +29,7 @@ use crate::streams::outbox::Next;
 use crate::streams::reaper::Reaper;
 use crate::submit::Answer;
 
-/// This node, and another one.
+/// The node under test. `ELSEWHERE` is another node.
 const HERE: NodeId = NodeId(1);
 const ELSEWHERE: NodeId = NodeId(2);
 
@@ -52,7 +53,7 @@ struct Scene {
 }
 
 impl Scene {
-    /// Two nodes, a queue of calls, the front ends `edge` and `rim`, the gateway `desk`.
+    /// Creates two nodes, a voice queue, the ingresses `edge` and `rim`, and the gateway `desk`.
     fn new() -> Self {
         let state = State::alone(1_000);
         let reports = Arc::new(PendingReports::default());
@@ -138,7 +139,7 @@ impl Scene {
         (joining.take_place(outbox.clone()).unwrap(), outbox)
     }
 
-    /// A stream of a front end.
+    /// Attaches an ingress stream.
     fn attach(&self, ingress: &str) -> (StreamGuard, StreamBox) {
         let mut attaching = self.connected.attaching(principal(ingress)).unwrap();
         attaching.sent();
@@ -197,7 +198,7 @@ impl Scene {
             }),
             shutdown: shutdown.clone(),
         };
-        // Time is paused, and advances once the reaper waits for more.
+        // Time is paused and auto-advances once the reaper is idle.
         let working = TokioRuntime::spawn(reaper.run::<TokioRuntime>());
         TokioRuntime::sleep(Duration::from_secs(60)).await;
         shutdown.pull();
@@ -208,7 +209,7 @@ impl Scene {
 }
 
 #[test]
-fn a_session_is_told_what_is_true_of_its_agent_and_of_nobody_else() {
+fn session_receives_only_its_own_agent_state() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     let (_other, petro) = scene.open("petro");
@@ -237,7 +238,7 @@ fn a_session_is_told_what_is_true_of_its_agent_and_of_nobody_else() {
 }
 
 #[test]
-fn an_agent_is_told_who_asked_for_a_break_and_who_logged_them_out() {
+fn agent_learns_who_forced_break_or_logout() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     scene.ready("anna", place.epoch());
@@ -260,7 +261,7 @@ fn an_agent_is_told_who_asked_for_a_break_and_who_logged_them_out() {
 }
 
 #[test]
-fn a_desktop_is_told_that_the_wrap_up_of_a_contact_that_was_passed_on_is_over() {
+fn desktop_sees_wrap_up_end_after_transfer() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     scene.ready("anna", place.epoch());
@@ -290,7 +291,7 @@ fn a_desktop_is_told_that_the_wrap_up_of_a_contact_that_was_passed_on_is_over() 
 }
 
 #[test]
-fn an_offer_has_what_a_desktop_shows() {
+fn offer_includes_desktop_details() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     scene.ready("anna", place.epoch());
@@ -314,7 +315,7 @@ fn an_offer_has_what_a_desktop_shows() {
 }
 
 #[test]
-fn the_next_agent_sees_the_notes_and_front_ends_do_not() {
+fn notes_reach_next_agent_but_not_ingress() {
     let mut scene = Scene::new();
     let (_stream, edge) = scene.attach("edge");
     let (place, _anna) = scene.open("anna");
@@ -349,7 +350,7 @@ fn the_next_agent_sees_the_notes_and_front_ends_do_not() {
 }
 
 #[test]
-fn an_offer_that_was_taken_back_before_anybody_was_told_is_never_told() {
+fn offer_withdrawn_before_delivery_is_never_sent() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     scene.ready("anna", place.epoch());
@@ -363,7 +364,7 @@ fn an_offer_that_was_taken_back_before_anybody_was_told_is_never_told() {
 }
 
 #[test]
-fn a_contact_that_comes_back_by_another_offer_is_gone_before_it_is_new() {
+fn reoffered_contact_is_removed_before_being_added() {
     let mut scene = Scene::new();
     let config = QueueConfig {
         cool_down: acd::time::Millis::ZERO,
@@ -383,7 +384,7 @@ fn a_contact_that_comes_back_by_another_offer_is_gone_before_it_is_new() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn whoever_logs_in_elsewhere_ends_the_session_here_and_nothing_is_owed() {
+async fn login_elsewhere_ends_session_without_loss_report() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     scene.log_in("anna", ELSEWHERE);
@@ -395,7 +396,7 @@ async fn whoever_logs_in_elsewhere_ends_the_session_here_and_nothing_is_owed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_second_stream_of_an_agent_takes_over_the_first() {
+async fn second_stream_takes_over_session() {
     let mut scene = Scene::new();
     let (first, anna) = scene.open("anna");
     let (_second, anew) = scene.open("anna");
@@ -407,7 +408,7 @@ async fn a_second_stream_of_an_agent_takes_over_the_first() {
 }
 
 #[test]
-fn a_session_that_was_taken_over_before_it_had_its_place_is_told_so() {
+fn takeover_before_registration_is_reported() {
     let scene = Scene::new();
     let mut joining = scene.connected.joining(agent("anna"));
     joining.sent();
@@ -418,7 +419,7 @@ fn a_session_that_was_taken_over_before_it_had_its_place_is_told_so() {
 }
 
 #[test]
-fn a_session_is_told_why_the_cluster_ended_it() {
+fn session_receives_reason_for_its_end() {
     let mut scene = Scene::new();
     let (_place, anna) = scene.open("anna");
     let (_other, petro) = scene.open("petro");
@@ -431,7 +432,7 @@ fn a_session_is_told_why_the_cluster_ended_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_broken_stream_is_reported_until_somebody_leads() {
+async fn broken_stream_report_is_retried_until_leader_exists() {
     let scene = Scene::new();
     let (place, _anna) = scene.open("anna");
     drop(place);
@@ -457,7 +458,7 @@ async fn many_broken_streams_are_all_reported() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_desktop_that_does_not_read_is_cut_off_and_the_others_are_not() {
+async fn slow_desktop_is_disconnected_without_affecting_others() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     let (_other, petro) = scene.open("petro");
@@ -476,11 +477,11 @@ async fn a_desktop_that_does_not_read_is_cut_off_and_the_others_are_not() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_log_in_of_which_nobody_heard_is_ended_when_it_comes_to_be() {
+async fn in_doubt_login_is_reaped_when_committed() {
     let mut scene = Scene::new();
     let mut joining = scene.connected.joining(agent("anna"));
     joining.sent();
-    // The desktop disconnects before the answer.
+    // The desktop disconnects before the response.
     drop(joining);
     scene.pump();
     assert_eq!(scene.reap(0).await, [""; 0]);
@@ -488,7 +489,7 @@ async fn a_log_in_of_which_nobody_heard_is_ended_when_it_comes_to_be() {
     scene.pump();
     assert_eq!(scene.reap(0).await, ["anna"]);
 
-    // The log-in was committed before that.
+    // This time, the login commits before the disconnect.
     let mut joining = scene.connected.joining(agent("petro"));
     joining.sent();
     scene.log_in("petro", HERE);
@@ -498,7 +499,7 @@ async fn a_log_in_of_which_nobody_heard_is_ended_when_it_comes_to_be() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_without_a_stream_that_somebody_else_opened_is_left_alone() {
+async fn foreign_session_without_stream_is_not_reaped() {
     let mut scene = Scene::new();
     scene.log_in("anna", HERE);
     let (_place, _petro) = scene.open("petro");
@@ -507,7 +508,7 @@ async fn a_session_without_a_stream_that_somebody_else_opened_is_left_alone() {
 }
 
 #[test]
-fn when_the_state_is_replaced_sessions_begin_anew_and_front_ends_attach_again() {
+fn state_replacement_resyncs_sessions_and_detaches_ingresses() {
     let mut scene = Scene::new();
     let (place, anna) = scene.open("anna");
     let (_other, petro) = scene.open("petro");
@@ -521,14 +522,14 @@ fn when_the_state_is_replaced_sessions_begin_anew_and_front_ends_attach_again() 
     assert_eq!(told(&anna), ["opened c-1"], "old news are dropped");
     assert_eq!(told(&petro), ["opened", "TakenOver"]);
     assert_eq!(heard(&edge), ["compacted"]);
-    // New events follow.
+    // New events are delivered again.
     scene.must("edge", ContactCommand::HangUp { contact: contact("c-1") });
     scene.pump();
     assert_eq!(told(&anna), ["c-1 gone"]);
 }
 
 #[test]
-fn a_node_that_ends_tells_everybody_and_takes_nobody() {
+fn shutdown_notifies_connections_and_rejects_new_ones() {
     let scene = Scene::new();
     let (_place, anna) = scene.open("anna");
     let (_line, edge) = scene.attach("edge");

@@ -1,4 +1,4 @@
-//! Boards, the live views of an operator's console.
+//! Tests of dashboards, the live views of an operator's console.
 
 use std::time::{Duration, Instant};
 
@@ -17,7 +17,7 @@ use tonic::{Code, Status, Streaming};
 use super::centre::*;
 use crate::common::*;
 
-/// An open board.
+/// An open dashboard stream.
 struct Board {
     requests: mpsc::UnboundedSender<api::FollowRequest>,
     answers: Streaming<api::FollowResponse>,
@@ -62,7 +62,7 @@ impl Board {
         self.try_next().await.unwrap()
     }
 
-    /// The status at the end of the board.
+    /// Waits for the stream to end and returns its status.
     async fn ended(&mut self) -> Status {
         let ended = async {
             loop {
@@ -74,7 +74,7 @@ impl Board {
         tokio::time::timeout(PATIENCE, ended).await.unwrap()
     }
 
-    /// The first answer that matches.
+    /// Returns the first response that satisfies `is_so`.
     async fn until(&mut self, is_so: impl Fn(&api::FollowResponse) -> bool) -> api::FollowResponse {
         let found = async {
             loop {
@@ -87,10 +87,11 @@ impl Board {
         tokio::time::timeout(PATIENCE, found).await.unwrap()
     }
 
-    /// The agents of a window, once the node has the state of the others: their ids, the total, and
-    /// the number before the window.
+    /// Returns a window of agents once the node has caught up: their ids, the total, and the number
+    /// before the window.
     async fn agents(&mut self, window: AgentWindow) -> (Vec<String>, u64, u64) {
-        // An answer to the last request may be on its way, so this asks for something unique first.
+        // A response to the previous request may be in flight, so first request something
+        // distinguishable.
         self.look_at(Rows::Contacts(waiting("none")));
         self.until(|answer| answer.agents.is_empty() && answer.total == 0).await;
         self.look_at(Rows::Agents(window));
@@ -100,7 +101,7 @@ impl Board {
     }
 }
 
-/// What patient viewers are told at once.
+/// Summarises the fields whose changes bypass the update rate limit.
 fn urgent(answer: &api::FollowResponse) -> String {
     let freshness = answer.freshness.as_ref().unwrap();
     let cluster = answer.cluster.as_ref().unwrap();
@@ -123,7 +124,7 @@ fn contact_ids(answer: &api::FollowResponse) -> Vec<&str> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_board_tells_what_there_is_at_once_and_then_what_has_changed() {
+async fn dashboard_sends_initial_state_then_updates() {
     let centre = Centre::open("").await;
     centre.cluster.agree().await;
     let mut board = Board::open(&centre, 2, None).await;
@@ -142,11 +143,11 @@ async fn a_board_tells_what_there_is_at_once_and_then_what_has_changed() {
 
     centre.enqueue("c1", "loans").await;
     let changed = board.until(|answer| waiting_in(answer, "loans") == 1).await;
-    // All parts of an answer are of one moment.
+    // All parts of a response reflect the same point in time.
     assert_eq!(changed.cluster.as_ref().unwrap().contacts, 1);
     assert!(changed.freshness.unwrap().applied > first.freshness.unwrap().applied);
 
-    // Each node reports its own state, and all know it.
+    // Each node reports its own vitals, and every node learns them.
     let is_known = |node: &api::NodeStatus| {
         node.disk_size > 0
             && node.disk_free <= node.disk_size
@@ -154,12 +155,12 @@ async fn a_board_tells_what_there_is_at_once_and_then_what_has_changed() {
     };
     board.until(|answer| answer.cluster.as_ref().unwrap().nodes.iter().all(is_known)).await;
 
-    // Without a change, the board repeats its answer, as the age of others' reports grows.
+    // The dashboard resends even without a change, because the age of peers' reports grows.
     let (before, after) = (board.next().await, board.next().await);
     let heard = |answer: &api::FollowResponse| answer.freshness.as_ref().unwrap().age_ms;
     assert!(heard(&before).is_some() && heard(&after).is_some());
 
-    // A client that sends no more requests still gets answers.
+    // A client that closes its request stream still gets responses.
     let Board { requests, mut answers } = board;
     drop(requests);
     assert!(answers.message().await.unwrap().is_some());
@@ -174,16 +175,16 @@ async fn a_board_tells_what_there_is_at_once_and_then_what_has_changed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn agents_come_in_windows_filtered_and_in_order() {
+async fn agents_are_paged_filtered_and_sorted() {
     let centre = Centre::open("").await;
-    // Beside anna (kyiv), bohdan (lviv) and iryna (dnipro).
+    // In addition to anna (kyiv), bohdan (lviv) and iryna (dnipro).
     for (id, name) in [("vira", "Alla"), ("zoya", "Зоя")] {
         centre.configure(put_agent(id, name, "lviv", &["loans"])).await;
     }
     centre.log_in(1, "bohdan").await;
     centre.log_in(2, "anna").await;
     centre.enqueue("call-1", "billing").await;
-    // The agent who has been idle for longest gets the call.
+    // The longest-idle agent gets the call.
     centre.talk("bohdan", "call-1").await;
     centre.cluster.agree().await;
 
@@ -203,9 +204,9 @@ async fn agents_come_in_windows_filtered_and_in_order() {
         ),
         // Cyrillic names sort before Latin ones.
         (by(Name), vec!["anna", "zoya", "vira", "bohdan", "iryna"]),
-        // By their place of work: bohdan is in kyiv today, anna in lviv.
+        // By current site: bohdan is in kyiv today, and anna in lviv.
         (by(Site), vec!["iryna", "bohdan", "anna", "vira", "zoya"]),
-        // Agents in conversation come before free ones.
+        // Agents in conversation sort before available ones.
         (by(Presence), vec!["bohdan", "anna", "iryna", "vira", "zoya"]),
         (
             AgentWindow { descending: true, presence: Some("ready".into()), ..by(Presence) },
@@ -218,7 +219,8 @@ async fn agents_come_in_windows_filtered_and_in_order() {
         (AgentWindow { doing: Some("ready".into()), ..all() }, vec!["anna"]),
         (AgentWindow { doing: Some("talking".into()), ..all() }, vec!["bohdan"]),
         (AgentWindow { text: "ЗО".into(), ..all() }, vec!["zoya"]),
-        // By what a list shows: a city, a queue, a name in the other script, a state by its word in another language.
+        // Search by displayed text: a site, a queue, a transliterated name, or a state in another
+        // language.
         (with("lviv", &[]), vec!["anna", "vira", "zoya"]),
         (with("loan", &[]), vec!["iryna", "vira", "zoya"]),
         (with("алла", &[]), vec!["vira"]),
@@ -234,13 +236,13 @@ async fn agents_come_in_windows_filtered_and_in_order() {
         "she does nothing since the start"
     );
 
-    // Pages, and one beyond the end.
+    // Pagination, including a page past the end.
     let part = |skip, size| AgentWindow { skip, size, ..all() };
     assert_eq!(board.agents(part(1, 2)).await, (own(&["bohdan", "iryna"]), 5, 1));
     assert_eq!(board.agents(part(4, 2)).await, (own(&["zoya"]), 5, 4));
     assert_eq!(board.agents(part(40, 2)).await, (own(&["vira", "zoya"]), 5, 3));
 
-    // An agent serves other queues for a while.
+    // An agent is temporarily moved to other queues.
     let (agent, home_site) = (AgentId::new("vira").unwrap(), None);
     let queues =
         vec![Assignment { queue: QueueId::new("billing").unwrap(), grade: Grade::new(1).unwrap() }];
@@ -253,7 +255,7 @@ async fn agents_come_in_windows_filtered_and_in_order() {
     let next = AgentWindow { newer_order: api::AgentOrder::Moved.into(), size: 2, ..all() };
     assert_eq!(board.agents(next).await, (own(&["vira", "anna"]), 5, 0));
 
-    // Who has let calls ring today comes first.
+    // Agents with missed calls (RONA) today sort first.
     let (loans, offer_timeout) = (QueueId::new("loans").unwrap(), Millis::seconds(1));
     let config = QueueConfig { offer_timeout, ..QueueConfig::new(loans, label("loans")) };
     centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
@@ -268,28 +270,28 @@ async fn agents_come_in_windows_filtered_and_in_order() {
     let expected = [("zoya".to_owned(), 1), ("anna".to_owned(), 0)];
     board.until(|answer| answer.agents.iter().map(let_ring).eq(expected.clone())).await;
 
-    // Who takes long.
+    // Filter by agents who are taking too long.
     board.look_at(Rows::Agents(with("довго", &["long"])));
     let config = QueueConfig::new(QueueId::new("billing").unwrap(), label("billing"));
     let config = QueueConfig { wrap_up: Millis::hours(1), ..config };
     centre.configure(ConfigCommand::PutQueue { config: config.clone(), expected: None }).await;
     centre.hang_up("call-1").await;
     board.until(|answer| answer.agents.is_empty()).await;
-    // The wrap-up that has begun keeps its time, which is far beyond the new one.
+    // A wrap-up in progress keeps its deadline, which is far beyond the new limit.
     let config = QueueConfig { wrap_up: Millis::seconds(1), ..config };
     centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
     let long = board.until(|answer| answer.total == 1).await.agents.remove(0);
     assert_eq!(long.config.unwrap().id, "bohdan");
     assert_eq!(long.long_from_ms, Some(long.doing_since_ms + 750));
 
-    // An invalid window ends the board.
+    // An invalid window ends the stream.
     board.look_at(Rows::Agents(part(0, 1_001)));
     let refused = board.ended().await;
     assert_eq!(refused.code(), Code::InvalidArgument, "{refused}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn contacts_come_by_place_with_what_keeps_each_waiting() {
+async fn contacts_are_listed_by_position_with_wait_reasons() {
     let centre = Centre::open("").await;
     let billing = QueueId::new("billing").unwrap();
     let config =
@@ -298,13 +300,13 @@ async fn contacts_come_by_place_with_what_keeps_each_waiting() {
     centre.log_in(1, "anna").await;
     centre.enqueue("call-1", "billing").await;
     centre.talk("anna", "call-1").await;
-    // Bohdan declines this call, and then gets others.
+    // Bohdan declines this call and is then offered others.
     centre.log_in(2, "bohdan").await;
     centre.enqueue("call-2", "billing").await;
     let offer = OfferToken(centre.token("call-2").await);
     let contact = ContactId::new("call-2").unwrap();
     centre.submit(1, "bohdan", WorkCommand::Decline { contact, token: offer }).await;
-    // A question to colleagues does not count as a waiting contact.
+    // A consultation does not count as a waiting contact.
     let token = OfferToken(centre.token("call-1").await);
     let (contact, consult) = (ContactId::new("call-1").unwrap(), ContactId::new("ask").unwrap());
     let to = TransferTarget::Queue(QueueId::new("loans").unwrap());
@@ -329,7 +331,7 @@ async fn contacts_come_by_place_with_what_keeps_each_waiting() {
 
     let loans = |window| Rows::Contacts(ContactWindow { queue: "loans".into(), ..window });
     board.look_at(loans(ContactWindow { skip: 1, size: 3, ..ContactWindow::default() }));
-    // The node looks for the reasons once a second.
+    // The node computes the reasons once a second.
     let is_explained = |answer: &api::FollowResponse| {
         answer.contacts.iter().all(|contact| !contact.excluded.is_empty())
     };
@@ -346,7 +348,7 @@ async fn contacts_come_by_place_with_what_keeps_each_waiting() {
     board.look_at(loans(ContactWindow { order, descending: true, size: 2, ..Default::default() }));
     let told = board.until(|answer| contact_ids(answer) == ["loan-5", "loan-4"]).await;
     assert_eq!(told.contacts.iter().map(|row| row.place).collect::<Vec<_>>(), [5, 4]);
-    // By why they wait.
+    // Filter by wait reason.
     let why = |queue: &str, means: &str| {
         let words = vec![Word { text: "чому".into(), means: vec![means.into()] }];
         Rows::Contacts(ContactWindow { words, ..waiting(queue) })
@@ -366,9 +368,9 @@ async fn contacts_come_by_place_with_what_keeps_each_waiting() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_board_is_told_four_times_a_second_or_once_however_much_happens() {
+async fn dashboard_updates_are_rate_limited() {
     let centre = Centre::open("").await;
-    // Answers accumulate from the opening of the first board on.
+    // Responses accumulate from when the first dashboard is opened.
     let begun = Instant::now();
     let mut boards = [
         Board::open(&centre, 1, None).await,
@@ -391,10 +393,10 @@ async fn a_board_is_told_four_times_a_second_or_once_however_much_happens() {
         let (mut answers, mut before) = (0, String::new());
         while Instant::now() < end {
             let urgent = urgent(&board.next().await);
-            // On a busy machine a city may be silent for a moment.
+            // On a busy machine, a site may briefly be suspect.
             answers += u32::from(urgent == before);
             before = urgent;
-            // Like an operator who holds a key down.
+            // Simulate an operator holding a key down.
             for skip in (0..10).filter(|_| asks) {
                 board.look_at(Rows::Agents(AgentWindow { skip, ..AgentWindow::default() }));
             }
@@ -411,7 +413,7 @@ async fn a_board_is_told_four_times_a_second_or_once_however_much_happens() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_loses_the_role_is_shown_nothing_more() {
+async fn dashboard_ends_when_role_is_revoked() {
     let centre = Centre::open("").await;
     centre.cluster.agree().await;
     let stranger = Board::try_open(&centre, 2, "edge", None).await.err().unwrap();
@@ -427,7 +429,7 @@ async fn who_loses_the_role_is_shown_nothing_more() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_tells_so_many_boards_and_no_more() {
+async fn dashboards_per_node_are_limited() {
     let centre = Centre::open("").await;
     centre.cluster.agree().await;
     let mut boards = Vec::new();
@@ -438,7 +440,7 @@ async fn a_node_tells_so_many_boards_and_no_more() {
     assert_eq!(refused.code(), Code::Unavailable, "{refused}");
     assert!(refused.message().contains("64 boards"), "{refused}");
     Board::open(&centre, 2, None).await.next().await;
-    // A closed board makes room.
+    // Closing a dashboard frees a slot.
     boards.pop();
     let next = async || Board::try_open(&centre, 1, "vera", None).await.ok();
     answered("there is room", next).await.next().await;

@@ -1,4 +1,4 @@
-//! A contact centre for tests over the network.
+//! A contact centre fixture for tests over the network.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -25,10 +25,10 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::{contact_command, submission};
 use tonic::{Code, Request, Response, Status};
 
-/// Three cities with two queues, three agents, and a principal of each kind.
+/// Three sites with two queues, three agents and one principal of each kind.
 pub struct Centre {
     pub cluster: Cluster,
-    /// Connections for single calls.
+    /// Connections for unary calls.
     channels: Mutex<BTreeMap<(u64, String), Net>>,
 }
 
@@ -53,19 +53,19 @@ impl Centre {
         ] {
             centre.cluster.grant(who, &[role], site).await;
         }
-        // Waits until all nodes know the roles.
+        // Wait until all nodes know the roles.
         centre.cluster.agree().await;
         centre
     }
 
-    /// A connection that all calls of a principal to a node share.
+    /// Returns the connection shared by all of a principal's calls to a node.
     fn shared(&self, number: u64, who: &str) -> Net {
         let mut channels = self.channels.lock().unwrap();
         let known = channels.entry((number, who.to_owned()));
         known.or_insert_with(|| self.channel(number, who)).clone()
     }
 
-    /// A separate connection.
+    /// Opens a dedicated connection.
     pub fn channel(&self, number: u64, who: &str) -> Net {
         self.cluster.channel(number, &self.cluster.identity(who))
     }
@@ -103,16 +103,16 @@ impl Centre {
             self.administration(1, ADMIN).configure(request).await
         });
         assert!(matches!(reply.await, Reply::Revised { .. }));
-        // Tests read it at any node.
+        // Tests may read the result from any node.
         self.cluster.agree().await;
     }
 
-    /// Submits a command without a single-call service to a node.
+    /// Submits a command that has no unary method to a node.
     pub async fn submit(&self, number: u64, who: &str, command: impl Into<Command>) -> Reply {
         self.cluster.reply(number, who, command).await
     }
 
-    /// Logs an agent in at a node, ready for work. Returns the session.
+    /// Logs an agent in at a node and makes them ready. Returns the session epoch.
     pub async fn log_in(&self, number: u64, who: &str) -> u64 {
         self.cluster.serving(number).await;
         let agent = AgentId::new(who).unwrap();
@@ -138,21 +138,21 @@ impl Centre {
         .await;
     }
 
-    /// A contact's present state on the leader.
+    /// Reads a contact's current state linearizably.
     pub async fn contact(&self, id: &str) -> api::GetContactResponse {
         let contact = id.to_owned();
         let request = api::GetContactRequest { linearizable: true, contact };
         patiently(async || self.reads(1, "vera").get_contact(request.clone()).await).await
     }
 
-    /// The token of the offer that connects a contact with its agent. Nothing is offered in a city
-    /// that is silent for a moment.
+    /// Waits until a contact is offered and returns the offer token. Offers may be delayed while a
+    /// site is briefly suspect.
     pub async fn token(&self, id: &str) -> u64 {
         let offered = async || Some(self.contact(id).await.live.unwrap().with?.token);
         answered("it is offered", offered).await
     }
 
-    /// An agent accepts the offered call, and is connected.
+    /// Has an agent accept the offered call and be connected.
     pub async fn talk(&self, who: &str, id: &str) {
         let token = self.token(id).await;
         let (contact, offer) = (ContactId::new(id).unwrap(), OfferToken(token));
@@ -199,7 +199,7 @@ pub fn call(id: &str, queue: &str) -> stored::Enqueue {
     stored::Enqueue { contact: id.to_owned(), ..enqueue }
 }
 
-/// Asks until the node can answer.
+/// Retries a request while the node is unavailable.
 pub async fn patiently<T>(mut ask: impl AsyncFnMut() -> Result<Response<T>, Status>) -> T {
     answered("the node can tell", async || match ask().await {
         Ok(told) => Some(told.into_inner()),
@@ -209,7 +209,7 @@ pub async fn patiently<T>(mut ask: impl AsyncFnMut() -> Result<Response<T>, Stat
     .await
 }
 
-/// Submits a command until it is committed. Its request makes the repetition safe.
+/// Retries a command until it is committed. Its request id makes this idempotent.
 pub async fn committed(
     mut ask: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
 ) -> Reply {
@@ -225,7 +225,7 @@ pub async fn committed(
     .await
 }
 
-/// The refusal of a command: index, code, message.
+/// Returns the index, code and message of a rejected command.
 pub async fn refused(
     call: impl Future<Output = Result<Response<api::Answer>, Status>>,
 ) -> (u64, String, String) {
@@ -253,7 +253,7 @@ pub async fn invalid<T: std::fmt::Debug>(
     status.message().to_owned()
 }
 
-/// A request of an agent with its session.
+/// Builds an agent's request with its session header.
 pub fn in_session<M>(session: u64, message: M) -> Request<M> {
     let mut request = Request::new(message);
     request.metadata_mut().insert(SESSION, session.to_string().parse().unwrap());

@@ -1,4 +1,4 @@
-//! Single-call commands, and the roles that they need.
+//! Tests of unary commands and the roles that they require.
 
 use acd::codec::encode_submission;
 use acd::command::{
@@ -25,7 +25,7 @@ use super::centre::*;
 use crate::common::*;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
+async fn unary_calls_cover_contact_lifecycle() {
     let centre = Centre::open("").await;
     let session = centre.log_in(1, "anna").await;
     let Reply::Enqueued { seq, .. } = centre.enqueue("c1", "billing").await else { panic!() };
@@ -35,7 +35,7 @@ async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
     assert_eq!(again, seq, "a repeat gets the first answer");
     let (contact, token) = ("c1".to_owned(), centre.token("c1").await);
 
-    // An agent acts in its session; a desktop server manages sessions itself.
+    // An agent must name a session, whereas a gateway manages sessions itself.
     let accept = work_command::Accept { contact: contact.clone(), token };
     let (index, code, words) = refused(centre.work(3, "anna").accept(accept.clone())).await;
     assert_eq!((index, &*code), (0, "session-missing"));
@@ -48,7 +48,7 @@ async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
     let anna = async || centre.work(3, "anna").accept(in_session(session, accept.clone())).await;
     assert_eq!(committed(anna).await, Reply::Accepted { bridging: true });
     assert_eq!(committed(anna).await, Reply::Accepted { bridging: true });
-    // The stream of commands has the same checks.
+    // The command stream applies the same checks.
     let id = ContactId::new("c1").unwrap();
     let command = WorkCommand::Accept { contact: id, token: OfferToken(token) };
     let without = Submission::new(PrincipalId::new("anna").unwrap(), command.into());
@@ -57,7 +57,8 @@ async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
         matches!(&answer, Answer::Refused { code, .. } if code == "session-missing"),
         "{answer:?}"
     );
-    // A node that is behind may not know a gateway's roles yet, and then refuses nothing.
+    // A lagging node may not know a gateway's roles yet, so it reports unavailability instead of
+    // rejecting.
     let nobody = Submission { principal: PrincipalId::new("nobody").unwrap(), ..without };
     let answer = centre.cluster.ask(3, &centre.cluster.identity("nobody"), &nobody).await;
     assert!(matches!(&answer, Answer::Unavailable { .. }), "{answer:?}");
@@ -92,7 +93,7 @@ async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
     let closed = over.closed.unwrap();
     assert_eq!((closed.outcome(), closed.agent), (stored::Outcome::Handled, Some("anna".into())));
 
-    // A bridge that fails for a reason, and a customer who no longer wants a callback.
+    // A bridge that fails with a reason, and a customer who withdraws a callback.
     centre.enqueue("c2", "billing").await;
     let (other, accepted) = ("c2".to_owned(), centre.token("c2").await);
     let accept = work_command::Accept { contact: other.clone(), token: accepted };
@@ -110,7 +111,7 @@ async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
     committed(async || centre.contacts(1, "edge").withdraw_callback(withdraw.clone()).await).await;
     assert_eq!(centre.contact("c2").await.live, None);
 
-    // The state machine refuses a stale token, and tells the present one.
+    // The state machine rejects a stale token and reports the current one.
     for (index, code, words) in [
         refused(
             centre
@@ -132,8 +133,8 @@ async fn single_calls_take_a_contact_from_its_arrival_to_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_puts_in_again_what_has_ended_gets_the_first_answer_and_hears_of_the_end() {
-    /// The first answer, and whether it says that the contact is over.
+async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
+    /// Returns the reply, and whether the response flags the contact as closed.
     async fn told(
         mut ask: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
     ) -> (Reply, bool) {
@@ -168,14 +169,14 @@ async fn whoever_puts_in_again_what_has_ended_gets_the_first_answer_and_hears_of
     let withdraw = contact_command::WithdrawCallback { contact: "p1".to_owned() };
     committed(async || centre.contacts(2, "edge").withdraw_callback(withdraw.clone()).await).await;
     centre.hang_up("c2").await;
-    // The other nodes hear of it a moment later.
+    // The other nodes apply this slightly later.
     centre.cluster.agree().await;
     let ((promise, _), (new, _)) = first;
     assert_eq!((told(promised).await, told(enqueued).await), ((promise, true), (new, true)));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_may_not_is_told_so_and_what_cannot_be_is_refused_with_words() {
+async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
     let centre = Centre::open("").await;
     let path = "/quorumcall.api.v1.Contacts/Enqueue takes one of the roles ingress, gateway";
     let words = denied(centre.contacts(2, "vera").enqueue(call("c1", "billing"))).await;
@@ -188,8 +189,7 @@ async fn whoever_may_not_is_told_so_and_what_cannot_be_is_refused_with_words() {
     denied(centre.administration(1, "vera").configure(api::ConfigureRequest::default())).await;
     denied(centre.work(1, "edge").hold(work_command::Hold::default())).await;
 
-    // A new role takes effect, and a revoked one ends, at once on the node that has applied the
-    // change.
+    // Granting or revoking a role takes effect as soon as a node has applied the change.
     let grant = |roles: &[Role]| ConfigCommand::PutPrincipal {
         principal: principal("nobody"),
         roles: Roles::of(roles),
@@ -204,7 +204,7 @@ async fn whoever_may_not_is_told_so_and_what_cannot_be_is_refused_with_words() {
     centre.cluster.agree().await;
     denied(centre.reads(2, "nobody").get_cluster(api::GetClusterRequest::default())).await;
 
-    // A malformed id makes a command refused, and a read invalid.
+    // A malformed id gets a command rejected, and makes a read an invalid argument.
     let (index, code, words) =
         refused(centre.contacts(1, "edge").enqueue(call("a b", "billing"))).await;
     assert_eq!((index, &*code, &*words), (0, "invalid-id", "\"a b\" is not a contact id"));
@@ -232,7 +232,7 @@ async fn whoever_may_not_is_told_so_and_what_cannot_be_is_refused_with_words() {
     let filter = Some(Filter { kinds: vec![0] });
     invalid(centre.watches(1, "vera").watch(api::WatchRequest { after: None, filter })).await;
 
-    // Missing objects.
+    // Nonexistent objects.
     for status in [
         reads
             .list_queues(api::ListQueuesRequest {
@@ -267,7 +267,7 @@ async fn whoever_may_not_is_told_so_and_what_cannot_be_is_refused_with_words() {
         assert_eq!(status.code(), Code::NotFound, "{status:?}");
     }
 
-    // A message that is larger than any command is not read.
+    // A message larger than any command is not decoded.
     let huge = stored::Enqueue { contact: "x".repeat(300 << 10), ..call("c1", "billing") };
     let status = centre.contacts(1, "edge").enqueue(huge).await.unwrap_err();
     assert_eq!(status.code(), Code::OutOfRange, "{status:?}");
@@ -282,7 +282,7 @@ async fn whoever_may_not_is_told_so_and_what_cannot_be_is_refused_with_words() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn administration_is_asked_by_request_and_each_method_takes_its_own_commands() {
+async fn admin_methods_require_request_id_and_matching_command() {
     let centre = Centre::open("").await;
     centre.log_in(1, "anna").await;
     let config = |command: ConfigCommand| match choice(command) {
@@ -304,7 +304,7 @@ async fn administration_is_asked_by_request_and_each_method_takes_its_own_comman
     let mut sasha = centre.administration(2, "sasha");
     let mut olena = centre.administration(3, ADMIN);
 
-    // A command without a request is not executed; a repeated one gets the first answer.
+    // A command without a request id is not executed, and a repeat gets the original response.
     let skill = ConfigCommand::PutSkill {
         skill: SkillId::new("russian").unwrap(),
         name: label("Russian"),
@@ -324,7 +324,7 @@ async fn administration_is_asked_by_request_and_each_method_takes_its_own_comman
     let (_, code, words) = refused(sasha.configure(nothing)).await;
     assert_eq!((&*code, words.contains("missing")), ("malformed", true), "{words}");
 
-    // Roles distinguish more than methods.
+    // Authorisation is finer-grained than per method.
     let settings =
         ConfigCommand::PutSettings { settings: acd::config::Settings::default(), expected: None };
     let put =
@@ -387,7 +387,7 @@ async fn administration_is_asked_by_request_and_each_method_takes_its_own_comman
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_nobody_knows_in_a_command_does_not_fill_the_log() {
+async fn unknown_fields_cannot_bloat_the_log() {
     let centre = Centre::open("").await;
     let operator = &centre.cluster.founded.operator;
     let skill = ConfigCommand::PutSkill {
@@ -396,7 +396,7 @@ async fn what_nobody_knows_in_a_command_does_not_fill_the_log() {
         expected: None,
     };
     let plain = encode_submission(&Submission::new(operator.principal().clone(), skill.into()));
-    // Field 1000, with this many bytes.
+    // Appends unknown field 1000 with `bytes` bytes.
     let padded = |bytes: usize| {
         let mut padded = plain.clone();
         prost::encoding::bytes::encode(1_000, &vec![0; bytes], &mut padded);
@@ -411,7 +411,7 @@ async fn what_nobody_knows_in_a_command_does_not_fill_the_log() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_stream_of_commands_is_no_way_round_what_other_methods_look_at() {
+async fn command_stream_cannot_bypass_checks_of_other_methods() {
     use acd::command::{Command, DrillCommand, LeaderChoice};
     use acd::config::Settings;
     use acd::drill::{DrillPlan, Scenario, StopRule};
@@ -454,7 +454,7 @@ async fn the_stream_of_commands_is_no_way_round_what_other_methods_look_at() {
             assert_eq!(code, "wrong-method", "{raw:?}");
         }
     }
-    // The centre continues with its former rules.
+    // The centre stays at its previous feature level.
     let settings = ConfigCommand::PutSettings { settings: Settings::default(), expected: None };
     centre.configure(settings).await;
     centre.cluster.agree().await;

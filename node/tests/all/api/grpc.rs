@@ -1,4 +1,4 @@
-//! The standard services of every gRPC server: health and reflection.
+//! Tests of the standard gRPC health and reflection services.
 
 use std::collections::BTreeSet;
 
@@ -44,10 +44,10 @@ fn check(service: &str) -> HealthCheckRequest {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_serves_while_it_goes_on_and_knows_a_leader() {
+async fn health_is_serving_while_node_runs_with_leader() {
     let centre = Centre::open("").await;
     leader(&centre.cluster).await;
-    // Any principal with a certificate of the cluster may ask.
+    // Any principal with a cluster certificate may check health.
     let health = HealthClient::with_origin(centre.channel(2, "probe"), origin());
     answered("it serves", async || {
         let status = health.clone().check(check("")).await.unwrap().into_inner().status();
@@ -84,7 +84,7 @@ async fn a_node_serves_while_it_goes_on_and_knows_a_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_tells_its_contract() {
+async fn reflection_describes_the_api() {
     let centre = Centre::open("").await;
     let mut reflection = ServerReflectionClient::with_origin(centre.channel(1, "probe"), origin());
     let ask =

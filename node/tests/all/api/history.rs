@@ -1,4 +1,4 @@
-//! The history of the last hours: screens of boards, and events.
+//! Tests of recent history: dashboard snapshots (screens) and events.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ fn history(centre: &Centre, number: u64, who: &str) -> HistoryClient<Net> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn any_node_tells_what_its_boards_showed_and_what_happened() {
+async fn every_node_serves_past_screens_and_events() {
     let centre = Centre::open("").await;
     centre.enqueue("c1", "loans").await;
     for id in ["one", "two", "three"] {
@@ -37,7 +37,7 @@ async fn any_node_tells_what_its_boards_showed_and_what_happened() {
             assert_eq!(told.unwrap().into_inner().screen, None, "nothing is known of the future");
             let at_ms = centre.cluster.node(number).now().0;
             let told = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
-            // Screens from before the call do not have it.
+            // Skip screens stored before the contact was enqueued.
             let waits = |screen: &api::Screen| screen.queues.iter().any(|queue| queue.waiting > 0);
             told.unwrap().into_inner().screen.filter(waits)
         });
@@ -51,13 +51,13 @@ async fn any_node_tells_what_its_boards_showed_and_what_happened() {
         assert_eq!(loans.unwrap().waiting, 1);
 
         let (from_ms, to_ms) = (freshness.now_ms - 60_000, freshness.now_ms + 1);
-        // A point for each second: of two screens in a part of the time, the first counts.
+        // One point per second, since only the first screen in each interval is used.
         let curve = api::GetCurveRequest { from_ms, to_ms, points: 60 };
         let points = history.get_curve(curve).await.unwrap().into_inner().points;
         let last = points.last().unwrap();
         assert_eq!((last.at_ms, last.waiting, last.sites), (freshness.now_ms, 1, 3));
 
-        // The latest first, page by page.
+        // Page through the events, newest first.
         let (mut told, mut before) = (Vec::new(), None);
         loop {
             let kinds = vec![Kind::Config.into()];
@@ -87,12 +87,12 @@ async fn any_node_tells_what_its_boards_showed_and_what_happened() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_gets_from_others_what_boards_showed_while_it_was_away() {
+async fn returning_node_backfills_screens() {
     let mut centre = Centre::open("").await;
     let then = centre.cluster.node(1).now().0 - 7_200_000;
     centre.cluster.stop(3).await;
     centre.cluster.stop(1).await;
-    // Node 1 has been there two hours ago.
+    // Give node 1 screens from two hours ago.
     let store = ScreenStore::open(Arc::new(RealDisk::new(centre.cluster.data(1))));
     for now_ms in (then..then + 1_800_000).step_by(10_000) {
         let freshness = Some(api::Freshness { now_ms, ..Default::default() });
@@ -111,7 +111,7 @@ async fn a_node_gets_from_others_what_boards_showed_while_it_was_away() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn gateways_are_told_what_happens_but_not_who_did_it() {
+async fn gateways_receive_events_without_acting_principal() {
     let centre = Centre::open("").await;
     let queues =
         async || centre.reads(1, "vera").list_queues(api::ListQueuesRequest::default()).await;

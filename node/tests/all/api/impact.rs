@@ -1,4 +1,4 @@
-//! The predicted impact of a site's drain, and two operators who act on it at once.
+//! Tests of a site drain's predicted impact, and of two operators acting on it concurrently.
 
 use acd::codec::command_to_stored;
 use acd::command::{Command, SiteCommand};
@@ -14,7 +14,7 @@ use super::centre::*;
 use crate::common::*;
 
 impl Centre {
-    /// The impact on a site, as for a plan.
+    /// Reads the impact of draining a site, as a plan would.
     async fn impact(&self, at: u64, site: &str) -> (api::Freshness, api::SiteImpact) {
         let request = api::GetSiteImpactRequest { linearizable: true, site: site.into() };
         let reads = self.reads(at, "vera");
@@ -22,7 +22,7 @@ impl Centre {
         (told.freshness.unwrap(), told.impact.unwrap())
     }
 
-    /// Requests a drain. Returns any answer.
+    /// Requests a drain and returns the outcome, whatever it is.
     async fn drain(&self, at: u64, request: &stored::Request, revision: u64) -> Outcome {
         let command: Command = SiteCommand::Drain {
             site: SiteId::new("lviv").unwrap(),
@@ -49,7 +49,7 @@ impl Centre {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn of_two_operators_who_act_at_once_the_second_has_a_stale_plan() {
+async fn second_concurrent_drain_is_rejected_as_stale() {
     let centre = Centre::open("").await;
     let (first, second) = (centre.impact(1, "lviv").await.1, centre.impact(3, "lviv").await.1);
     assert_eq!(first.revision, second.revision);
@@ -62,7 +62,7 @@ async fn of_two_operators_who_act_at_once_the_second_has_a_stale_plan() {
     let now = centre.impact(3, "lviv").await.1;
     assert_eq!((now.revision, now.drain.is_some()), (first.revision + 1, true));
 
-    // Any node can find either outcome by its request.
+    // Any node can look up either outcome by request id.
     let reads = centre.reads(2, "vera");
     let outcome = async |id: bytes::Bytes| {
         let ask = api::GetOutcomeRequest { linearizable: true, id };
@@ -82,7 +82,7 @@ async fn of_two_operators_who_act_at_once_the_second_has_a_stale_plan() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_impact_tells_what_is_left_of_work_and_quorum() {
+async fn impact_reports_remaining_work_and_quorum() {
     let mut centre = Centre::open("").await;
     centre.log_in(1, "anna").await;
     centre.enqueue("c1", "billing").await;
@@ -110,14 +110,14 @@ async fn the_impact_tells_what_is_left_of_work_and_quorum() {
 
     assert_eq!(quorum.drained_needed, [""; 0]);
 
-    // A drained site still votes, so it must not be switched off together with another one.
+    // A drained site still votes, so it must not be shut down together with another site.
     let revision = centre.impact(1, "lviv").await.1.revision;
     let drained = centre.drain(1, &request(), revision).await;
     assert!(matches!(drained, Outcome::Committed(_)), "{drained:?}");
     let quorum = centre.impact(leads, "kyiv").await.1.quorum.unwrap();
     assert_eq!((quorum.kept, &quorum.drained_needed[..]), (true, &["lviv".to_owned()][..]));
 
-    // With one city lost, another one must not be given up as well.
+    // With one site lost, the quorum cannot survive losing another.
     let gone = leads % 3 + 1;
     centre.cluster.stop(gone).await;
     let quorum = answered("one does not answer", async || {

@@ -1,4 +1,4 @@
-//! Errors of the disk: a cluster of one node has no peers that could give it lost events.
+//! Disk error tests. A single-node cluster has no peers to backfill lost events from.
 
 use std::os::unix::fs::MetadataExt;
 
@@ -6,8 +6,8 @@ use super::*;
 use crate::storage::failing_disk::FailingDisk;
 
 #[test]
-fn the_log_repeats_events_also_after_a_start_that_ended_while_it_deleted_files() {
-    // Damage in the head of the oldest file, and in its events.
+fn log_replay_restores_events_after_crash_during_cleanup() {
+    // Corrupt the oldest file's header, then its events.
     let places: [fn(usize) -> usize; 2] = [|_| 0, |length| length - 1];
     for (place, deleted) in (0..=3).flat_map(|deleted| places.map(|place| (place, deleted))) {
         let folder = tempfile::tempdir().unwrap();
@@ -34,7 +34,7 @@ fn the_log_repeats_events_also_after_a_start_that_ended_while_it_deleted_files()
 }
 
 #[test]
-fn events_that_could_not_be_written_before_a_snapshot_are_written_when_the_disk_takes_them() {
+fn events_owed_by_snapshot_are_written_once_disk_recovers() {
     let folder = tempfile::tempdir().unwrap();
     let disk = FailingDisk::new(folder.path());
     let store = EventStore::open(Arc::new(disk.clone()), KEEP);
@@ -43,7 +43,7 @@ fn events_that_could_not_be_written_before_a_snapshot_are_written_when_the_disk_
     assert!(store.sync_next(6).is_err());
     assert!(store.write_many().is_err());
     disk.fail_changes(0..0);
-    // Another task may still write those before an earlier snapshot.
+    // Another task may still be syncing for an earlier snapshot.
     assert!(!store.sync_next(3).unwrap(), "the oldest file is synced already");
     store.write_many().unwrap();
     drop(store);
@@ -55,7 +55,7 @@ fn events_that_could_not_be_written_before_a_snapshot_are_written_when_the_disk_
 }
 
 #[test]
-fn a_file_whose_sync_fails_is_written_again() {
+fn file_is_rewritten_after_failed_sync() {
     let folder = tempfile::tempdir().unwrap();
     let disk = FailingDisk::new(folder.path());
     let store = EventStore::open(Arc::new(disk.clone()), KEEP);
@@ -63,7 +63,7 @@ fn a_file_whose_sync_fails_is_written_again() {
         note(&store, to - 2..=to);
         store.write(to).unwrap();
     }
-    // The oldest file is synced already.
+    // The oldest file is already synced.
     let inode = || fs::metadata(&files(&folder)[1]).unwrap().ino();
     let before = inode();
     disk.fail_changes(0..1);

@@ -1,4 +1,5 @@
-//! The records within a segment, and the pieces that they are [packed](super::super::packing) in.
+//! The encoding of records within a segment, and access to their
+//! [compressed](super::super::packing) pieces.
 
 use std::io;
 use std::sync::{MutexGuard, PoisonError};
@@ -16,19 +17,20 @@ use super::{Head, LoggedRecord, Segments};
 use crate::seams::DiskFile;
 
 pub(super) const RECORD_HEAD_BYTES: usize = 12;
-/// The field of a [`SegmentRecord`](v1::SegmentRecord) with the record.
+/// The field number of `record` in [`SegmentRecord`](v1::SegmentRecord).
 const RECORD_FIELD: u8 = 4;
-/// The largest record in bytes: an audited calendar of 3,200 intervals and its inverse have 100 KB.
+/// Maximum record size in bytes. For scale, the audit entry for a calendar of 3,200 intervals, with
+/// its inverse, takes 100 KB.
 pub(super) const RECORD_BYTES_MAX: usize = 16 << 20;
 
 impl Head {
-    /// The length of a piece before it was packed.
+    /// Returns the uncompressed length of a piece.
     fn piece_length(&self, number: usize) -> usize {
         let before = (number * PIECE_BYTES) as u64;
         self.unpacked_length.saturating_sub(before).min(PIECE_BYTES as u64) as usize
     }
 
-    /// All records, from the verified bytes of the file.
+    /// Decompresses all records from the file's verified body.
     pub(super) fn unpack_all(&self, body: Bytes) -> Bytes {
         if self.pieces.is_empty() {
             return body;
@@ -45,11 +47,12 @@ impl Head {
 
 impl Segments {
     pub(super) fn last_piece(&self) -> MutexGuard<'_, Option<(u64, usize, Bytes)>> {
-        // Each change is one assignment.
+        // Poisoning is harmless: each change is a single assignment.
         self.last_piece.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The unverified record at an offset of a packed segment, and what follows it.
+    /// Returns the unverified bytes of the record at `offset` in a compressed segment, possibly
+    /// followed by further bytes.
     pub(super) fn unpack_at(
         &self,
         head: &Head,
@@ -89,7 +92,8 @@ impl Segments {
     }
 }
 
-/// Whether only a cluster with version 3 of the rules or later makes such a record. No released program works there.
+/// Returns whether the record can only come from a cluster at feature level 3 or later, where no
+/// released binary runs.
 pub(super) fn is_since_version_3(record: &Record) -> bool {
     match record {
         Record::Contact(contact) => !contact.way.is_empty(),
@@ -98,7 +102,8 @@ pub(super) fn is_since_version_3(record: &Record) -> bool {
     }
 }
 
-/// The length of the record that begins here, as far as that is known.
+/// Returns the length of the record at the start of `bytes`, or just the header length if the
+/// length prefix is incomplete.
 fn record_length(bytes: &[u8]) -> usize {
     let length = bytes.first_chunk().map_or(0, |length| u32::from_be_bytes(*length) as usize);
     RECORD_HEAD_BYTES + length
@@ -111,9 +116,9 @@ pub(super) fn push_record(body: &mut Vec<u8>, logged: &LoggedRecord) {
     body.resize(from, 0);
     let (index, ordinal, stamp_ms) = (*index, *ordinal, stamp.0);
     let place = v1::SegmentRecord { index, ordinal, stamp_ms, record: Bytes::new() };
-    // There is always room in a vector.
+    // Encoding into a `Vec` cannot fail.
     let _ = place.encode(body);
-    // The last field, without a copy of it before.
+    // Append the last field in place to avoid a copy.
     append_record(record, RECORD_FIELD, body);
     let (length, checksum) = (body.len() - from, xxh3_64(&body[from..]));
     debug_assert!(length <= RECORD_BYTES_MAX);
@@ -121,7 +126,7 @@ pub(super) fn push_record(body: &mut Vec<u8>, logged: &LoggedRecord) {
     body[begins + 4..from].copy_from_slice(&checksum.to_be_bytes());
 }
 
-/// The record at an offset, and the offset of the next one.
+/// Decodes the record at offset `at`, and returns it with the offset of the next record.
 pub(super) fn record_at(body: &Bytes, at: usize) -> Result<(LoggedRecord, usize), String> {
     const CHANGED: &str = "a record does not match its checksum";
     let head = body.get(at..at + RECORD_HEAD_BYTES).ok_or(CHANGED)?;

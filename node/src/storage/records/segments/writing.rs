@@ -1,5 +1,4 @@
-//! Writes segments: first under a temporary name, which takes most of the time, and then renames
-//! them.
+//! Writes segments in two steps: a slow write under a temporary name, then a rename.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -20,14 +19,15 @@ use crate::seams::Disk;
 use crate::storage::framed::{self, TEMPORARY, path};
 use crate::storage::{StorageError, give_way};
 
-/// The usual size of a record in bytes.
+/// Typical record size in bytes.
 const RECORD_BYTES: usize = 512;
 
-/// A durable segment with a temporary name. It is removed unless it is [published](Segments::publish).
+/// A synced segment under a temporary name. It is removed on drop unless
+/// [published](Segments::publish).
 pub struct Written {
     disk: Arc<dyn Disk>,
     head: Head,
-    /// The keys of its records.
+    /// The index keys of the segment's records.
     pub keys: Keys,
     temporary: String,
     has_name: bool,
@@ -36,14 +36,14 @@ pub struct Written {
 impl Drop for Written {
     fn drop(&mut self) {
         if !self.has_name {
-            // Frees the room, as the disk may be full. The next start removes any leftover.
+            // Free the space, as the disk may be full. Any leftover is removed at the next startup.
             let _ = self.disk.remove(&path(RECORD_FOLDER, &self.temporary));
         }
     }
 }
 
 impl Segments {
-    /// Writes a segment, durably, and returns the keys of its records.
+    /// Durably writes a segment and returns its identity and index keys.
     pub fn append(
         &self,
         range: RangeInclusive<u64>,
@@ -66,17 +66,17 @@ impl Segments {
         let keys = std::mem::take(&mut written.keys);
         let identity = self.publish(written)?;
         if let Err(error) = self.sync_names() {
-            // The next try may be for another range, and two segments must not overlap.
+            // Roll back, because a retry may use a different range and segments must not overlap.
             self.write().remove(&from);
-            // The disk may refuse this, too.
+            // Best effort: this may fail too.
             let _ = self.disk.remove(&segment_file(from, to));
             return Err(error);
         }
         Ok((identity, keys))
     }
 
-    /// Writes the replacement of the segment that begins there, without expired records. None:
-    /// there is no such segment.
+    /// Writes a replacement, containing only `records`, for the segment that starts at `from`.
+    /// Returns `None` if there is no such segment.
     pub fn rewrite(
         &self,
         from: u64,
@@ -106,10 +106,11 @@ impl Segments {
             if number.is_multiple_of(256) {
                 give_way();
             }
-            // A report of a month reads thousands of tallies.
+            // Leave interval statistics uncompressed, since a monthly report reads thousands of
+            // them.
             let is_tally = matches!(record.record, Record::Tally(_));
             let offset = body.push(is_tally, |bytes| push_record(bytes, record));
-            // Now, as the record is in the processor's cache.
+            // Extract the keys while the record is in the CPU cache.
             keys.add(record, offset);
         }
         let Packed { bytes: body, pieces, unpacked_length } = body.finish();
@@ -136,7 +137,7 @@ impl Segments {
         Ok(Written { disk: self.disk.clone(), head, keys, temporary, has_name: false })
     }
 
-    /// Gives a segment its name, in the place of one that has it. That is durable after
+    /// Renames a segment to its final name, replacing any existing one. The rename is durable after
     /// [`sync_names`](Self::sync_names).
     pub fn publish(&self, mut written: Written) -> Result<SegmentIdentity, StorageError> {
         let head = written.head.clone();

@@ -1,6 +1,6 @@
-//! Reads the keys of an index file from the last one to the first.
+//! Reverse iteration over the keys of an index file.
 //!
-//! Each key is stored as the difference from the one before it, so a leaf is read as a whole.
+//! Keys are delta-encoded, so each leaf is decoded as a whole.
 
 use std::sync::Arc;
 
@@ -10,21 +10,21 @@ use super::cursor::{children, live_segment};
 use super::file::IndexFile;
 use crate::storage::StorageError;
 
-/// A position in a file that moves backwards.
+/// A cursor that moves backwards through an index file.
 pub(super) struct BackCursor {
     pub file: Arc<IndexFile>,
-    /// For each segment of the file, whether it counts.
+    /// For each of the file's segments, whether it is live.
     live: Arc<[bool]>,
-    /// The end of the search: only keys before it are read.
+    /// The exclusive upper bound of the search.
     before: Vec<u8>,
-    /// The remaining children of the inner blocks above the leaf, from the root down.
+    /// The unvisited children of each inner block above the leaf, from the root down.
     above: Vec<Vec<Child>>,
-    /// The remaining keys of the leaf. It is empty only if no key is left.
+    /// The unvisited keys of the current leaf. Empty only when the cursor is exhausted.
     leaf: Vec<Pair>,
 }
 
 impl BackCursor {
-    /// Begins with the last key before `before` whose segment counts.
+    /// Creates a cursor at the last key before `before` whose segment is live.
     pub fn seek(
         file: Arc<IndexFile>,
         live: Arc<[bool]>,
@@ -38,19 +38,19 @@ impl BackCursor {
         Ok(cursor)
     }
 
-    /// The present key. None: no key is left.
+    /// Returns the current key, or `None` if the cursor is exhausted.
     pub fn key(&self) -> Option<&[u8]> {
         self.leaf.last().map(|(key, _)| &key[..])
     }
 
-    /// Takes the present key, and moves to the one before it.
+    /// Takes the current key and moves to the previous one.
     pub fn take(&mut self) -> Result<Option<Pair>, StorageError> {
         let taken = self.leaf.pop();
         self.fill()?;
         Ok(taken)
     }
 
-    /// Goes to earlier leaves until one has a key.
+    /// Moves to earlier leaves until one has a key.
     fn fill(&mut self) -> Result<(), StorageError> {
         while self.leaf.is_empty()
             && let Some(children) = self.above.last_mut()
@@ -63,7 +63,7 @@ impl BackCursor {
         Ok(())
     }
 
-    /// Reads the last leaf below a block that may have keys before the end.
+    /// Loads the last leaf under `block` that may have keys below the upper bound.
     fn descend(&mut self, mut block: Block) -> Result<(), StorageError> {
         while self.above.len() < self.file.head.inner as usize {
             let mut children = children(&self.file, block)?;

@@ -1,12 +1,12 @@
-//! Blocks of an index file: sorted keys, each stored as the difference from the previous one.
+//! Index file blocks: sorted, delta-encoded keys.
 //!
 //! ```text
 //! leaf    0, or shared bytes + 1 | length | rest of the name     stamp | log index | ordinal | offset
 //! inner   shared bytes | length | rest of the separator          offset | length | checksum 8
 //! ```
 //!
-//! Numbers are LEB128. In a leaf they are zigzag-encoded differences. Neighbouring keys have equal
-//! or similar names, and close times within a name. So a key takes 8 bytes instead of 45.
+//! Numbers are LEB128, and in a leaf they are zigzag-encoded deltas. Adjacent keys have equal or
+//! similar names, and similar times within a name, so a key takes 8 bytes instead of 45.
 
 use std::cmp::Ordering;
 
@@ -15,10 +15,10 @@ use prost::encoding::decode_varint;
 use super::super::index::place_of;
 use super::super::keys::{Numbers, key_of};
 
-/// The longest LEB128 of a number in bytes.
+/// Maximum length of a LEB128-encoded `u64`.
 const NUMBER_BYTES_MAX: usize = 10;
 
-/// The position of a block in a file.
+/// The location and checksum of a block in a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Block {
     pub offset: u64,
@@ -26,7 +26,7 @@ pub(super) struct Block {
     pub checksum: u64,
 }
 
-/// The present key of a leaf, which the next one is based on.
+/// The current key in a leaf, against which the next key is delta-encoded.
 #[derive(Default)]
 pub(super) struct Entry {
     pub name: Vec<u8>,
@@ -50,17 +50,17 @@ impl Entry {
         let [stamp, index, ordinal, _] = self.numbers;
         let [other_stamp, other_index, other_ordinal, _] = other.numbers;
         let by_place = || (stamp, index, ordinal).cmp(&(other_stamp, other_index, other_ordinal));
-        // No name is a prefix of another one, so this is the order of the keys.
+        // This matches the byte order of the keys, because no name is a prefix of another.
         self.name.cmp(&other.name).then_with(by_place).is_lt()
     }
 
-    /// Compares the key with any bytes, without putting it together.
+    /// Compares the encoded key with `bytes`, without allocating.
     pub fn compare(&self, bytes: &[u8]) -> Ordering {
         let (name, place) = bytes.split_at(bytes.len().min(self.name.len()));
         self.name[..].cmp(name).then_with(|| place_of(&self.numbers)[..].cmp(place))
     }
 
-    /// Writes the next key, and becomes it.
+    /// Encodes the next key and advances to it.
     pub fn write_next(&mut self, bytes: &mut Vec<u8>, name: &[u8], numbers: &Numbers) {
         if name == self.name {
             return self.write_same(bytes, numbers);
@@ -74,14 +74,14 @@ impl Entry {
         self.write_numbers(bytes, numbers);
     }
 
-    /// Writes the next key, which has the same name, and becomes it.
+    /// Encodes the next key, which has the same name, and advances to it.
     pub fn write_same(&mut self, bytes: &mut Vec<u8>, numbers: &Numbers) {
         bytes.push(0);
         self.write_numbers(bytes, numbers);
     }
 
     fn write_numbers(&mut self, bytes: &mut Vec<u8>, numbers: &Numbers) {
-        // Put together first: there are millions of them, and the vector is asked for room only once.
+        // Hot path: encode on the stack, so that the vector's capacity is checked only once.
         let (mut written, mut length) = ([0; 4 * NUMBER_BYTES_MAX], 0);
         for (number, before) in numbers.iter().zip(&self.numbers) {
             let mut rest = zigzag(number.wrapping_sub(*before));
@@ -97,10 +97,10 @@ impl Entry {
         self.numbers = *numbers;
     }
 
-    /// Reads the next key, and becomes it. None: the block is damaged.
+    /// Decodes the next key and advances to it. Returns `None` if the block is corrupt.
     pub fn read_next(&mut self, bytes: &mut &[u8]) -> Option<()> {
         let shared = take_number(bytes)?;
-        // 0: the name is the same.
+        // 0 means that the name is unchanged.
         if let Some(shared) = shared.checked_sub(1) {
             let shared = usize::try_from(shared).ok()?;
             let rest = take_bytes(bytes)?;
@@ -116,8 +116,8 @@ impl Entry {
     }
 }
 
-/// A child of an inner block. Its keys are not less than the separator, and all keys of the
-/// previous child are.
+/// A child of an inner block. Its keys are at least `separator`, and all keys of the previous child
+/// are less.
 #[derive(Clone, Debug)]
 pub(super) struct Child {
     pub separator: Vec<u8>,
@@ -135,7 +135,7 @@ impl Child {
         bytes.extend_from_slice(&self.block.checksum.to_be_bytes());
     }
 
-    /// All children of an inner block. None: the block is damaged.
+    /// Decodes all children of an inner block. Returns `None` if the block is corrupt.
     pub fn read_all(mut bytes: &[u8]) -> Option<Vec<Self>> {
         let mut children: Vec<Self> = Vec::new();
         while !bytes.is_empty() {
@@ -152,17 +152,17 @@ impl Child {
     }
 }
 
-/// The shortest key that is greater than `before` and not greater than `key`.
+/// Returns the shortest key that is greater than `before` and at most `key`.
 pub(super) fn separator(before: &[u8], key: &[u8]) -> Vec<u8> {
     key[..(shared(before, key) + 1).min(key.len())].to_vec()
 }
 
-/// The length of the common prefix of two keys.
+/// Returns the length of the common prefix of two keys.
 fn shared(a: &[u8], b: &[u8]) -> usize {
     a.iter().zip(b).take_while(|(a, b)| a == b).count()
 }
 
-/// Zigzag encoding: small numbers for small differences of either sign.
+/// Zigzag-encodes a delta, so that small values of either sign become small numbers.
 fn zigzag(difference: u64) -> u64 {
     let difference = difference as i64;
     ((difference << 1) ^ (difference >> 63)) as u64
@@ -181,7 +181,7 @@ fn push_number(mut number: u64, bytes: &mut Vec<u8>) {
 }
 
 fn take_number(bytes: &mut &[u8]) -> Option<u64> {
-    // Most numbers have one byte.
+    // Fast path: most numbers fit in one byte.
     if let Some((first, rest)) = bytes.split_first()
         && *first < 0x80
     {

@@ -1,8 +1,9 @@
-//! The list of index files with the checksums of their heads, in `sled`.
+//! A catalogue of index files and their header checksums, stored in `sled`.
 //!
-//! Only listed files count. A file whose content a crash has lost, or that somebody has put there,
-//! is rebuilt. Without a list, the heads of the files are used, and a new list begins. So a damaged
-//! list is deleted instead of repaired. `sled` may panic on it, which is [`contained`](contain).
+//! Only listed files are trusted. A file whose contents were lost in a crash, or that was copied in
+//! from elsewhere, is rebuilt. Without a catalogue, the file headers are trusted and a new
+//! catalogue is created, so a corrupt catalogue is deleted rather than repaired. `sled` may panic
+//! on corrupt data, and such panics are [`contained`](contain).
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,31 +16,32 @@ use std::time::{Duration, Instant};
 use crate::panics::contain;
 use crate::storage::StorageError;
 
-/// More than a list of 1,000 files needs.
+/// More than enough for a catalogue of 1,000 files.
 const CACHE_BYTES: u64 = 1 << 20;
-/// The time to wait for `sled`'s lock. `sled` writes its data before it releases the lock, and a
-/// disk may be slow.
+/// How long to wait for `sled`'s lock. `sled` flushes before releasing it, and the disk may be
+/// slow.
 const LOCKED_MAX: Duration = Duration::from_secs(10);
 const LOCK_LOOK_EVERY: Duration = Duration::from_millis(5);
 
-/// The list. Without a folder, as for a simulated [`Disk`](crate::seams::Disk), it is empty.
+/// The catalogue of index files. It is empty if there is no directory, as with a simulated
+/// [`Disk`](crate::seams::Disk).
 #[derive(Default)]
 pub struct Catalogue {
-    /// Also None after a failed write.
+    /// `None` without a directory, or after a failed write.
     db: Mutex<Option<sled::Db>>,
 }
 
 impl Catalogue {
-    /// Opens the list in a folder, or begins one.
+    /// Opens or creates the catalogue in `folder`.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Index`] if no list can be created, or if another process has it open.
+    /// Returns [`StorageError::Index`] if it cannot be created or another process has it open.
     pub fn open(folder: &Path) -> Result<Self, StorageError> {
         Self::open_within(folder, LOCKED_MAX)
     }
 
-    /// Opens the list, and waits for its lock for at most `locked_max`.
+    /// Opens the catalogue, waiting at most `locked_max` for its lock.
     pub(super) fn open_within(folder: &Path, locked_max: Duration) -> Result<Self, StorageError> {
         let failed = |what| StorageError::Index { file: folder.display().to_string(), what };
         wait_for_lock(folder, locked_max).map_err(failed)?;
@@ -53,13 +55,13 @@ impl Catalogue {
         Ok(Self { db: Mutex::new(Some(db.map_err(failed)?)) })
     }
 
-    /// The numbers of the listed files, with their checksums. None: there is no list.
+    /// Returns the listed file numbers and their checksums, or `None` if there is no catalogue.
     pub(super) fn files(&self) -> Option<BTreeMap<u64, u64>> {
         let files = self.with(|db| db.iter().map(|file| file.map(numbers)).collect())?;
         Some(files).filter(|files: &BTreeMap<u64, u64>| !files.is_empty())
     }
 
-    /// Replaces the list.
+    /// Replaces the catalogue's contents.
     pub(super) fn begin(&self, files: &BTreeMap<u64, u64>) {
         self.with(|db| {
             db.clear()?;
@@ -70,7 +72,7 @@ impl Catalogue {
         });
     }
 
-    /// Lists a file, durably.
+    /// Durably adds a file.
     pub(super) fn add(&self, number: u64, checksum: u64) {
         self.with(|db| {
             db.insert(number.to_be_bytes(), &checksum.to_be_bytes())?;
@@ -78,13 +80,13 @@ impl Catalogue {
         });
     }
 
-    /// Removes a file from the list. This need not be durable, as missing files are ignored.
+    /// Removes a file. This need not be durable, because entries for missing files are ignored.
     pub(super) fn remove(&self, number: u64) {
         self.with(|db| db.remove(number.to_be_bytes()));
     }
 
-    /// Runs an operation on the list. After an error, the list is not used until the next start,
-    /// which rebuilds the missing files.
+    /// Runs an operation on the database. After an error, the catalogue is disabled until the next
+    /// startup, which rebuilds any unlisted files.
     fn with<T>(&self, work: impl FnOnce(&sled::Db) -> sled::Result<T>) -> Option<T> {
         let mut held = self.db.lock().unwrap_or_else(PoisonError::into_inner);
         let db = held.as_ref()?;
@@ -100,12 +102,12 @@ impl Catalogue {
 }
 
 fn numbers((number, checksum): (sled::IVec, sled::IVec)) -> (u64, u64) {
-    // The substitute for a foreign entry, which no file has.
+    // Map malformed entries to a value that matches no file.
     let number_of = |bytes: sled::IVec| (*bytes).try_into().map_or(u64::MAX, u64::from_be_bytes);
     (number_of(number), number_of(checksum))
 }
 
-/// Turns a panic of `sled` into an error.
+/// Converts a `sled` panic into an error.
 fn guarded<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, String> {
     match contain(work) {
         Ok(done) => done.map_err(|error| error.to_string()),
@@ -119,9 +121,10 @@ fn open(folder: &Path) -> Result<sled::Db, String> {
     guarded(|| config.open())
 }
 
-/// Waits until the lock of a list is free. `sled` locks the file `db` in its folder, releases the
-/// lock some time after the last handle was dropped, and reports a held lock only by the text of an
-/// error.
+/// Waits until a catalogue's lock is free.
+///
+/// `sled` locks the file `db` in its directory, releases the lock some time after the last handle
+/// is dropped, and signals a held lock only through an error message.
 #[expect(
     clippy::disallowed_methods,
     reason = "a lock of this machine, under which nothing is simulated"

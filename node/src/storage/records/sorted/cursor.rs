@@ -1,4 +1,4 @@
-//! Reads the keys of index files in order.
+//! Forward iteration over the keys of index files.
 
 use std::sync::Arc;
 
@@ -7,26 +7,27 @@ use super::file::IndexFile;
 use crate::storage::StorageError;
 use crate::storage::records::segments::SegmentIdentity;
 
-/// A position in a file.
+/// A cursor in an index file.
 pub(super) struct Cursor {
     pub file: Arc<IndexFile>,
-    /// For each segment of the file, whether it counts. The others were deleted, or belong to
-    /// another file now.
+    /// For each of the file's segments, whether it is live. The others were deleted or are now
+    /// served by another file.
     live: Arc<[bool]>,
-    /// The remaining children of the inner blocks above the leaf, from the root down, with the next
+    /// The unvisited children of each inner block above the leaf, from the root down, with the next
     /// child last.
     above: Vec<Vec<Child>>,
     leaf: Vec<u8>,
     read: usize,
     pub entry: Entry,
-    /// The first log index of the entry's segment.
+    /// The first log index of the current entry's segment.
     pub segment: u64,
-    /// The position of that segment in the file's head.
+    /// The position of that segment in the file header.
     segment_at: usize,
 }
 
 impl Cursor {
-    /// Moves to the first key after `after` whose segment counts. None: there is none.
+    /// Returns a cursor at the first key after `after` whose segment is live, or `None` if there is
+    /// none.
     pub fn seek(
         file: Arc<IndexFile>,
         live: Arc<[bool]>,
@@ -36,7 +37,8 @@ impl Cursor {
         let mut above = Vec::new();
         for _ in 0..file.head.inner {
             let mut children = children(&file, block)?;
-            // The last child whose separator is not after `after` may have keys after it.
+            // Start at the last child whose separator is at most `after`, since it may hold later
+            // keys.
             let first = children.partition_point(|child| &child.separator[..] <= after);
             children.drain(..first.saturating_sub(1));
             children.reverse();
@@ -55,7 +57,7 @@ impl Cursor {
         Ok(None)
     }
 
-    /// Moves to the next key whose segment counts. False: there is none.
+    /// Moves to the next key whose segment is live. Returns `false` if there is none.
     pub fn advance(&mut self) -> Result<bool, StorageError> {
         loop {
             if self.read == self.leaf.len() && !self.next_leaf()? {
@@ -93,13 +95,14 @@ impl Cursor {
     }
 }
 
-/// The children of an inner block.
+/// Reads the children of an inner block.
 pub(super) fn children(file: &IndexFile, block: Block) -> Result<Vec<Child>, StorageError> {
     Child::read_all(&file.read(block)?).ok_or_else(|| file.damaged())
 }
 
-/// The first log index of a key's segment. None: the segment does not count. `last` is the position
-/// of the last key's segment in the file's head: mostly the next key has the same one.
+/// Returns the first log index of a key's segment, or `None` if that segment is not live.
+///
+/// `last` caches the header position of the previous key's segment, which is usually the same.
 pub(super) fn live_segment(
     file: &IndexFile,
     live: &[bool],
@@ -116,12 +119,12 @@ pub(super) fn live_segment(
     Ok(live[*last].then_some(segments[*last].from))
 }
 
-/// Several files as one sorted sequence.
+/// A merging iterator over several files.
 pub(super) struct Merged {
     cursors: Vec<Cursor>,
-    /// The index of the cursor with the least key.
+    /// The index of the cursor with the smallest key.
     least: usize,
-    /// The index of the next one. None: there is no other.
+    /// The index of the cursor with the second smallest key, if any.
     second: Option<usize>,
 }
 
@@ -136,14 +139,15 @@ impl Merged {
         self.cursors.get(self.least)
     }
 
-    /// Moves to the next key. An error includes the number of its file.
+    /// Moves to the next key. An error carries the number of the failing file.
     pub fn advance(&mut self) -> Result<(), (u64, StorageError)> {
         let Some(cursor) = self.cursors.get_mut(self.least) else { return Ok(()) };
         if !cursor.advance().map_err(|error| (cursor.file.number, error))? {
             self.cursors.swap_remove(self.least);
             self.find_least();
         } else if self.second.is_some_and(|second| self.is_before(second, self.least)) {
-            // Mostly it is still the least: files have the same names, and each has those of its own time.
+            // This is rare: files share names but cover different periods, so the same cursor
+            // usually stays smallest.
             self.find_least();
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! Index files: trees of blocks, written once from the leaves up.
+//! Index files: immutable trees of blocks, written bottom-up.
 //!
 //! ```text
 //! frame: magic, version, length, checksum | head | leaves and inner blocks | root
@@ -6,8 +6,8 @@
 //!       segments, each: first and last log index 8 + 8, length 8, checksum 16
 //! ```
 //!
-//! Each reference to a block has its checksum: the head has that of the root, and inner blocks have
-//! those of their children. So a search reads one block per level, and verifies each.
+//! Every block reference includes the block's checksum: the header holds the root's, and inner
+//! blocks hold their children's. A search reads and verifies one block per level.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -21,7 +21,8 @@ use crate::storage::records::keys::{Numbers, key_of};
 use crate::storage::records::segments::SegmentIdentity;
 use crate::storage::{StorageError, give_way};
 
-/// The size of a single write in bytes: some 8,000 keys, which take a millisecond. Then other threads may go first.
+/// Bytes per write: about 8,000 keys, or one millisecond of work. The thread yields after each
+/// write.
 const WRITE_BYTES: usize = 64 << 10;
 const HEAD_BYTES: usize = 44;
 const SEGMENT_BYTES: usize = 40;
@@ -32,24 +33,24 @@ const FORMAT: Format<Head> = Format {
     damaged: |file, what| StorageError::Index { file, what },
 };
 
-/// The contents of a file.
+/// An index file's header.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Head {
-    /// The number of times that its keys were merged.
+    /// The number of times the file's keys have been merged.
     pub level: u32,
-    /// One bit for each kind of key.
+    /// A bit mask of the key kinds present.
     pub kinds: u32,
     pub keys: u64,
     /// The number of levels above the leaves.
     pub inner: u32,
     pub root: Block,
-    /// By first log index.
+    /// The segments covered, sorted by first log index.
     pub segments: Vec<SegmentIdentity>,
 }
 
 impl Head {
-    /// Identifies the whole file: the head has the root's checksum, and each block those of its
-    /// children.
+    /// Returns a checksum that identifies the whole file, since the header covers the root and each
+    /// block covers its children.
     pub fn checksum(&self) -> u64 {
         xxh3_64(&self.to_bytes())
     }
@@ -94,7 +95,7 @@ impl Head {
     }
 }
 
-/// `N` bytes of a field, which must exist.
+/// Reads an `N`-byte field, which must be in bounds.
 fn array<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
     let mut field = [0; N];
     field.copy_from_slice(&bytes[at..at + N]);
@@ -110,7 +111,7 @@ pub(super) fn parse_name(name: &str) -> Option<u64> {
     (self::name(number) == name).then_some(number)
 }
 
-/// An open file. It stays readable after it was removed.
+/// An open index file. It remains readable after being removed.
 pub(super) struct IndexFile {
     pub number: u64,
     pub head: Head,
@@ -119,7 +120,7 @@ pub(super) struct IndexFile {
 }
 
 impl IndexFile {
-    /// Opens a file, with a second try if the system refuses the first.
+    /// Opens a file, retrying once on an I/O error.
     pub fn open(disk: &dyn Disk, number: u64) -> Result<Self, StorageError> {
         match Self::open_once(disk, number) {
             Err(StorageError::Io { .. }) => Self::open_once(disk, number),
@@ -148,14 +149,16 @@ impl IndexFile {
         StorageError::Index { file: self.path.clone(), what: "a block is damaged".into() }
     }
 
-    /// Reads and verifies a block. After an error, the file is deleted, and searches may be refused until its keys are made
-    /// again. So what the system refuses is tried twice.
+    /// Reads and verifies a block.
+    ///
+    /// An I/O error is retried once, because a failure gets the file deleted and may cause searches
+    /// to be rejected until it is rebuilt.
     pub fn read(&self, block: Block) -> Result<Vec<u8>, StorageError> {
-        // The length is covered by the checksum of the referring block.
+        // The length is safe to use, as the referring block's checksum covers it.
         let mut bytes = vec![0; block.length as usize];
         let file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         let mut read = || file.read_at(block.offset, &mut bytes);
-        // The reason does not matter, as the keys can be rebuilt from the records.
+        // Treat any error as corruption, since the keys can be rebuilt from the records.
         let read = read().or_else(|_| read()).map_err(|_| self.damaged())?;
         drop(file);
         match read == bytes.len() && xxh3_64(&bytes) == block.checksum {
@@ -165,7 +168,7 @@ impl IndexFile {
     }
 }
 
-/// Writes a file: first the sorted keys, then the head and the name.
+/// Writes an index file: first the sorted keys, then the header, and finally the rename.
 pub(super) struct Writer {
     disk: Arc<dyn Disk>,
     number: u64,
@@ -173,11 +176,11 @@ pub(super) struct Writer {
     file: Box<dyn DiskFile>,
     head: Head,
     block_bytes: usize,
-    /// The offset of `buffer` in the file.
+    /// The file offset of `buffer`.
     at: u64,
     buffer: Vec<u8>,
     last: Entry,
-    /// The last block of each level, from the leaves up, which is still open.
+    /// The unfinished block of each level, from the leaves up.
     open: Vec<Open>,
     has_name: bool,
 }
@@ -186,12 +189,12 @@ pub(super) struct Writer {
 struct Open {
     separator: Vec<u8>,
     bytes: Vec<u8>,
-    /// The separator of its last child.
+    /// The separator of the block's last child.
     last: Vec<u8>,
 }
 
 impl Writer {
-    /// Begins a file. The remaining fields of `head` are computed.
+    /// Starts a file. The remaining fields of `head` are filled in while writing.
     pub fn begin(
         disk: Arc<dyn Disk>,
         number: u64,
@@ -232,7 +235,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Adds the next keys, which all have this name.
+    /// Adds a run of keys that share `name`.
     pub fn push_all(
         &mut self,
         name: &[u8],
@@ -240,7 +243,7 @@ impl Writer {
     ) -> Result<(), StorageError> {
         while let Some(numbers) = keys.next() {
             self.push(name, &numbers)?;
-            // Until the block is full, the name need not be looked at again.
+            // Skip the name comparison until the block is full.
             let leaf = &mut self.open[0].bytes;
             while leaf.len() < self.block_bytes
                 && let Some(numbers) = keys.next()
@@ -252,11 +255,11 @@ impl Writer {
         Ok(())
     }
 
-    /// Writes the open block of a level, and adds it to the level above.
+    /// Writes the unfinished block of `level` and adds it to its parent.
     fn end_block(&mut self, level: usize) -> Result<(), StorageError> {
         let Open { separator, mut bytes, .. } = std::mem::take(&mut self.open[level]);
         let child = Child { separator, block: self.write_block(&bytes)? };
-        // The next block takes the same memory.
+        // Reuse the buffer for the next block.
         bytes.clear();
         self.open[level].bytes = bytes;
         let above = level + 1;
@@ -301,8 +304,10 @@ impl Writer {
         move |source| StorageError::Io { action, file, source }
     }
 
-    /// Writes all open blocks, and gives the file its name. Only merged files are synced before: a new one that
-    /// a power cut damages is quickly made again, and each sync makes the log wait for the disk.
+    /// Writes all unfinished blocks and renames the file.
+    ///
+    /// Only merged files are synced first. A level-0 file lost in a power cut is quick to rebuild,
+    /// and every sync stalls the log.
     pub fn finish(mut self) -> Result<IndexFile, StorageError> {
         let mut level = 0;
         while level + 1 < self.open.len() {
@@ -331,7 +336,7 @@ impl Writer {
 impl Drop for Writer {
     fn drop(&mut self) {
         if !self.has_name {
-            // Frees the space, as the disk may be full. The next start removes any leftover.
+            // Free the space, as the disk may be full. Any leftover is removed at the next startup.
             let _ = self.disk.remove(&path(SORTED_FOLDER, &self.temporary));
         }
     }

@@ -1,8 +1,7 @@
-//! Merges small index files into large ones, so that a search reads few files.
+//! Merges small index files into larger ones, so that a search reads few files.
 //!
-//! As in a tiered log-structured merge tree, [`FAN_IN`] files of a level become one of the next.
-//! Each key is written once per level, and ten million records in 1,000 segments need some ten
-//! files.
+//! As in a tiered LSM tree, [`FAN_IN`] files of one level become one file of the next. Each key is
+//! written once per level, and ten million records in 1,000 segments need about ten files.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,15 +13,14 @@ use crate::seams::Disk;
 use crate::storage::StorageError;
 use crate::storage::records::segments::SegmentIdentity;
 
-/// The number of files in a merge.
+/// Number of input files per merge.
 pub(super) const FAN_IN: usize = 8;
-/// The files that may wait for their first merge while many records are written. A search reads two
-/// blocks of each.
+/// Maximum number of unmerged files under heavy write load. A search reads two blocks of each.
 pub(super) const UNMERGED_MAX: usize = 32;
-/// Files of this level are not merged any more. They cover 512 segments, or five million records,
-/// which take some seconds to merge.
+/// The top level, whose files are not merged further. Each covers 512 segments, or five million
+/// records, and takes a few seconds to produce.
 const LEVEL_MAX: u32 = 3;
-/// Keys that are merged in one step, which takes some milliseconds.
+/// Number of keys merged per step, which takes a few milliseconds.
 const KEYS_AT_ONCE: usize = 20_000;
 
 pub(super) struct Merge {
@@ -31,16 +29,17 @@ pub(super) struct Merge {
     writer: Writer,
 }
 
-/// Chooses files to merge now, and the level of the result. None: there are none.
+/// A strategy that selects the files to merge and the output level, or returns `None` if there is
+/// nothing to do.
 pub(super) type Choice =
     for<'a> fn(&'a BTreeMap<u64, Held>, &Shape) -> Option<(Vec<&'a Held>, u32)>;
 
-/// The files whose merge keeps their number small.
+/// Selects a merge that keeps the number of files small.
 pub(super) fn due<'a>(
     files: &'a BTreeMap<u64, Held>,
     shape: &Shape,
 ) -> Option<(Vec<&'a Held>, u32)> {
-    // Files without some kind of key will be rebuilt soon.
+    // Skip files that lack a key kind, as they will soon be rebuilt.
     let files = files.values().filter(|held| shape.is_whole(&held.file.head));
     for level in 0..LEVEL_MAX {
         let of_level = files.clone().filter(|held| held.file.head.level == level);
@@ -49,14 +48,14 @@ pub(super) fn due<'a>(
             return Some((of_level, level + 1));
         }
     }
-    // Most of this file's segments were deleted.
+    // Otherwise, compact a file in which most segments are no longer live.
     let is_hollow =
         |held: &&Held| held.live.iter().filter(|live| **live).count() * 2 < held.live.len();
     let hollow = files.clone().find(is_hollow)?;
     Some((vec![hollow], hollow.file.head.level))
 }
 
-/// A file with keys of segments that were replaced or deleted.
+/// Selects a file that has keys of replaced or deleted segments.
 pub(super) fn outdated<'a>(
     files: &'a BTreeMap<u64, Held>,
     shape: &Shape,
@@ -67,7 +66,7 @@ pub(super) fn outdated<'a>(
 }
 
 impl Merge {
-    /// Begins a merge. An error may include the number of its file.
+    /// Starts a merge. An error carries the number of the failing input file, if any.
     pub fn begin(
         disk: Arc<dyn Disk>,
         number: u64,
@@ -95,7 +94,7 @@ impl Merge {
         Ok(Self { inputs, keys: Merged::new(cursors), writer })
     }
 
-    /// Merges some keys. False: there are no more.
+    /// Merges one batch of keys. Returns `false` once all keys are merged.
     pub fn go_on(&mut self) -> Result<bool, (Option<u64>, StorageError)> {
         for _ in 0..KEYS_AT_ONCE {
             let Some(Cursor { entry, .. }) = self.keys.get() else { return Ok(false) };

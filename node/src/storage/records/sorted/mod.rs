@@ -1,18 +1,19 @@
-//! The index in sorted files: one for each new segment, merged into larger ones in the background.
+//! The on-disk record index: one sorted file per new segment, merged into larger files in the
+//! background.
 //!
 //! ```text
 //! segment ──▶ index file of its keys ──▶ merged with others ──▶ merged again …
-//!                      └──────────── look-ups ask all files ────────────┘
+//!                      └─────────── lookups search all files ───────────┘
 //! ```
 //!
-//! Index files never change, like segments. Each lists its segments with their checksums. For each
-//! segment, exactly one file counts, and other files' keys of it are ignored. This rule covers all
-//! cases: deleted segments, a crash between a merge and the removal of its inputs, segments that
-//! were replaced from outside, and new kinds of keys. A file that counts for no segment is removed.
+//! Like segments, index files are immutable. Each lists its segments with their checksums. Every
+//! segment is *live* in exactly one file, and its keys in other files are ignored. This one rule
+//! handles deleted segments, a crash between a merge and the removal of its inputs, externally
+//! replaced segments and new key kinds. A file with no live segment is removed.
 //!
-//! A start reads only the [list](catalogue) and the heads of the files. A search reads and verifies
-//! a few blocks of each file. A file with a damaged block is deleted, and its segments are indexed
-//! again.
+//! Startup reads only the [catalogue](catalogue) and the file headers. A search reads and verifies
+//! a few blocks of each file. A file with a corrupt block is deleted and its segments are
+//! reindexed.
 
 mod back;
 mod block;
@@ -38,14 +39,14 @@ use crate::seams::{Disk, RealDisk};
 use crate::storage::StorageError;
 use crate::storage::framed;
 
-/// The folder of the index, in the data folder.
+/// The index subdirectory of the data directory.
 pub const SORTED_FOLDER: &str = "sorted-index";
-/// The folder of the list, within the index folder.
+/// The catalogue subdirectory of the index directory.
 const CATALOGUE_FOLDER: &str = "list";
-/// The size in bytes after which a block ends: some 300 keys.
+/// Target block size in bytes, about 300 keys.
 const BLOCK_BYTES: usize = 4 << 10;
 
-/// The index in files of a [`Disk`].
+/// A record index stored in sorted files on a [`Disk`].
 pub struct SortedIndex {
     disk: Arc<dyn Disk>,
     catalogue: Catalogue,
@@ -54,7 +55,7 @@ pub struct SortedIndex {
     merge: Mutex<Option<Merge>>,
 }
 
-/// The parameters of new files.
+/// Parameters for new index files.
 struct Shape {
     kinds: u32,
     block_bytes: usize,
@@ -62,7 +63,7 @@ struct Shape {
 }
 
 impl Shape {
-    /// Whether a file has all kinds of keys.
+    /// Returns whether a file has all key kinds.
     fn is_whole(&self, head: &Head) -> bool {
         head.kinds & self.kinds == self.kinds
     }
@@ -70,16 +71,16 @@ impl Shape {
 
 #[derive(Default)]
 struct State {
-    /// The number of the next file.
+    /// The next file number.
     next: u64,
     files: BTreeMap<u64, Held>,
-    /// By first log index.
+    /// Keyed by first log index.
     segments: BTreeMap<u64, Known>,
-    /// Segments with missing keys, with the kinds that they have.
+    /// Segments that are not fully indexed, with the key kinds that they do have.
     lacking: BTreeMap<u64, u32>,
 }
 
-/// A file, and which of its segments count.
+/// An index file, and which of its segments are live.
 #[derive(Clone)]
 struct Held {
     file: Arc<IndexFile>,
@@ -88,7 +89,7 @@ struct Held {
 
 struct Known {
     identity: SegmentIdentity,
-    /// The file that counts for this segment.
+    /// The file in which this segment is live.
     file: Option<u64>,
 }
 
@@ -98,8 +99,8 @@ impl State {
         self.next - 1
     }
 
-    /// Adds a file. It counts for each of its segments that still exists and for which `replaces`
-    /// agrees, given the file that counts now.
+    /// Adds a file. Each of its segments that still exists becomes live in it if `replaces`, given
+    /// the segment's current file, returns `true`.
     fn put(&mut self, file: IndexFile, replaces: impl Fn(Option<u64>) -> bool) {
         for segment in &file.head.segments {
             if let Some(known) = self.segments.get_mut(&segment.from)
@@ -113,7 +114,7 @@ impl State {
         self.files.insert(file.number, Held { file: Arc::new(file), live });
     }
 
-    /// Updates which files count, and forgets and returns those that no longer do.
+    /// Recomputes liveness, then drops and returns the files that have no live segment.
     fn settle(&mut self, shape: &Shape) -> Vec<u64> {
         let Self { files, segments, lacking, .. } = self;
         let counts = |number: u64, segment: &SegmentIdentity| {
@@ -138,11 +139,11 @@ impl State {
 }
 
 impl SortedIndex {
-    /// Opens the index of a data folder. Its files are read when it [begins](RecordIndex::begin).
+    /// Opens the index of a data directory. The files are read in [`begin`](RecordIndex::begin).
     ///
     /// # Errors
     ///
-    /// [`StorageError::Index`] if the list of files can neither be opened nor created.
+    /// Returns [`StorageError::Index`] if the catalogue can be neither opened nor created.
     pub fn open(disk: RealDisk) -> Result<Self, StorageError> {
         let catalogue = Catalogue::open(&disk.root().join(SORTED_FOLDER).join(CATALOGUE_FOLDER))?;
         let shape = Shape { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
@@ -154,11 +155,11 @@ impl SortedIndex {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        // Each change is complete before any code in it can panic.
+        // Poisoning is harmless: each change completes before anything can panic.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Changes the state, and removes the files that no longer count.
+    /// Applies `change` to the state and removes files that have no live segment.
     fn change(&self, change: impl FnOnce(&mut State)) {
         let mut state = self.lock();
         change(&mut state);
@@ -176,7 +177,7 @@ impl SortedIndex {
         }
     }
 
-    /// The files to search for keys of the same kind as this one.
+    /// Returns the files to search for keys of the same kind as `key`.
     fn files_for(&self, key: &[u8]) -> Result<Vec<Held>, StorageError> {
         let state = self.lock();
         let kind = key.first().and_then(|kind| 1_u32.checked_shl(u32::from(*kind))).unwrap_or(0);
@@ -187,7 +188,7 @@ impl SortedIndex {
         }
     }
 
-    /// Deletes a damaged file.
+    /// Deletes a corrupt file.
     fn lose(&self, number: u64) {
         self.change(|state| {
             for known in state.segments.values_mut().filter(|known| known.file == Some(number)) {
@@ -215,7 +216,7 @@ impl SortedIndex {
         Merge::begin(self.disk.clone(), number, files, level, &self.shape).map(Some)
     }
 
-    /// Continues a merge, or begins one. False: there is nothing to merge.
+    /// Continues or starts a merge. Returns `false` if there is nothing to merge.
     fn merge(
         &self,
         merge: &mut Option<Merge>,
@@ -231,14 +232,14 @@ impl SortedIndex {
             let inputs = done.inputs.clone();
             let file = done.finish().map_err(|error| (None, error))?;
             self.catalogue.add(file.number, file.head.checksum());
-            // Segments that were deleted or indexed again meanwhile stay so.
+            // Do not take over segments that were deleted or reindexed during the merge.
             let replaces = |now: Option<u64>| now.is_some_and(|now| inputs.contains(&now));
             self.change(|state| state.put(file, replaces));
         }
         Ok(true)
     }
 
-    /// Merges for some milliseconds. Returns whether there may be more to do.
+    /// Merges for a few milliseconds. Returns whether more work may remain.
     fn work(&self, choice: Choice) -> Result<bool, StorageError> {
         let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
         self.merge(&mut merge, choice).map_err(|(file, error)| {
@@ -287,8 +288,7 @@ impl RecordIndex for SortedIndex {
         if listed.is_none_or(|listed| listed != good) {
             self.catalogue.begin(&good);
         }
-        // After a crash, several files may have the same segment. The one with the most keys
-        // counts.
+        // After a crash, several files may cover the same segment. The one with the most keys wins.
         files.sort_by_key(|file| (self.shape.is_whole(&file.head), file.head.level, file.number));
         let known =
             |identity: &SegmentIdentity| (identity.from, Known { identity: *identity, file: None });
@@ -315,7 +315,7 @@ impl RecordIndex for SortedIndex {
             Err(error) => (None, Err(error)),
         };
         self.change(|state| {
-            // The segment may have been replaced by another one.
+            // The segment may have been replaced.
             if state.segments.get(&segment.from).is_none_or(|known| known.identity != *segment) {
                 state.segments.insert(segment.from, Known { identity: *segment, file: None });
             }

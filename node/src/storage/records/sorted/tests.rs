@@ -1,4 +1,4 @@
-//! Compares the index in files with the one in memory.
+//! Compares the on-disk index with the in-memory index.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -18,12 +18,12 @@ use crate::storage::records::keys::{Numbers, key_of};
 use crate::storage::records::tests::contact;
 use crate::storage::records::{By, LoggedRecord, MemoryIndex};
 
-/// Small blocks and merges, so that a few hundred keys cover all cases.
+/// Small blocks and merges, so that a few hundred keys exercise every case.
 const SMALL: Shape = Shape { kinds: KINDS, block_bytes: 60, fan_in: 3 };
-/// The number of log indexes in a segment.
+/// Number of log entries per segment.
 const SEGMENT: u64 = 10;
 
-/// Both indexes, and their contents.
+/// Both indexes and their expected contents.
 struct Pairs {
     disk: FailingDisk,
     files: SortedIndex,
@@ -42,7 +42,7 @@ fn keys(records: &[LoggedRecord]) -> Keys {
 }
 
 #[test]
-fn keys_are_sorted_whatever_the_order_of_the_records() {
+fn keys_are_sorted_regardless_of_record_order() {
     let record = |index: u64| {
         let record = Record::Contact(Box::new(contact(index)));
         LoggedRecord { index, ordinal: 0, stamp: LogTime(index), record }
@@ -59,7 +59,7 @@ fn keys_are_sorted_whatever_the_order_of_the_records() {
 }
 
 #[test]
-fn records_together_have_the_keys_that_each_has_alone() {
+fn batched_records_yield_same_keys_as_individual_ones() {
     let record = |index: u64| {
         let one = |of: u64, each: u64| (index / each % of) as usize;
         // Ids repeat.
@@ -69,7 +69,7 @@ fn records_together_have_the_keys_that_each_has_alone() {
         record.ingress = PrincipalId::new(["sip", "chat"][one(2, 6)]).unwrap();
         record.channel = [Channel::Voice, Channel::Outgoing][one(2, 12)];
         record.outcome = [Outcome::Handled, Outcome::Abandoned, Outcome::Flushed][one(3, 24)];
-        // The last ones are late.
+        // The last records are late.
         let stamp = LogTime(index + 2 * LATE_AFTER.0 * one(2, 72) as u64);
         LoggedRecord { index, ordinal: 0, stamp, record: Record::Contact(Box::new(record)) }
     };
@@ -107,7 +107,7 @@ impl Pairs {
         Self { disk, files, memory, there: BTreeMap::new(), chance, _folder: folder }
     }
 
-    /// Adds the n-th segment, with or without records.
+    /// Adds the `n`th segment, which may be empty.
     fn add(&mut self, n: u64) -> Result<(), StorageError> {
         let from = n * SEGMENT;
         let mut records = Vec::new();
@@ -115,7 +115,7 @@ impl Pairs {
             for ordinal in 0..self.chance.random_range(0..4) {
                 let mut record = contact(index);
                 let chance = &mut self.chance;
-                // Ids repeat, and have common prefixes.
+                // Ids repeat and share prefixes.
                 let id =
                     "c".repeat(chance.random_range(1..4)) + &chance.random_range(0..99).to_string();
                 record.contact = ContactId::new(&id).unwrap();
@@ -140,7 +140,7 @@ impl Pairs {
         self.files.remove(n * SEGMENT);
     }
 
-    /// Restarts with the content of the disk, and adds the lacking segments. Returns their number.
+    /// Reopens the index from disk and adds the unindexed segments. Returns how many there were.
     fn begin_again(&mut self, shape: Shape) -> usize {
         self.disk.fail_changes(0..0);
         self.files =
@@ -155,13 +155,13 @@ impl Pairs {
         lacking.len()
     }
 
-    /// Checks that both indexes agree, for random names and periods and for everything.
+    /// Checks that both indexes agree, on random names and periods and on a full scan.
     fn compare(&mut self, times: usize) {
         self.compare_some(times);
         self.compare_all();
     }
 
-    /// Checks that both indexes agree, for random names and periods.
+    /// Checks that both indexes agree on random names and periods.
     fn compare_some(&mut self, times: usize) {
         for _ in 0..times {
             let chance = &mut self.chance;
@@ -199,7 +199,7 @@ impl Pairs {
 }
 
 #[test]
-fn whatever_happens_to_the_files_they_have_what_the_index_in_memory_has() {
+fn file_index_matches_memory_index_under_random_operations() {
     for seed in 0..4 {
         let mut pairs = Pairs::new(seed, usize::MAX);
         let mut holes: Range<u64> = 0..0;
@@ -225,21 +225,21 @@ fn whatever_happens_to_the_files_they_have_what_the_index_in_memory_has() {
                 }
             }
             pairs.compare_some(3);
-            // Everything takes long, and a wrong or missing key stays for a while.
+            // A full comparison is slow, and a wrong or missing key persists for a while.
             if step % 3 == 0 {
                 pairs.compare_all();
             }
         }
         while pairs.files.tend().unwrap() {}
         pairs.compare(100);
-        // At most two files per level, plus those that are not merged any more.
+        // At most two files per level, plus the top-level files.
         assert!(pairs.count_files() <= 6 + 150 / 27, "{} files", pairs.count_files());
         assert!(pairs.files.lock().files.values().any(|held| held.file.head.inner > 2));
     }
 }
 
 #[test]
-fn keys_of_segments_that_are_gone_can_be_shed_at_once() {
+fn keys_of_removed_segments_can_be_shed() {
     let mut pairs = Pairs::new(5, usize::MAX);
     for n in 0..12 {
         pairs.add(n).unwrap();
@@ -256,7 +256,7 @@ fn keys_of_segments_that_are_gone_can_be_shed_at_once() {
 }
 
 #[test]
-fn new_files_may_wait_for_a_merge_until_there_are_many() {
+fn merge_is_urgent_only_with_many_unmerged_files() {
     let mut pairs = Pairs::new(9, usize::MAX);
     for n in 0..merge::UNMERGED_MAX as u64 {
         assert!(!pairs.files.must_tend(), "{n}");
@@ -269,7 +269,7 @@ fn new_files_may_wait_for_a_merge_until_there_are_many() {
 }
 
 #[test]
-fn a_crash_at_any_step_loses_nothing_that_cannot_be_made_again() {
+fn index_is_rebuildable_after_crash_at_any_step() {
     let mut changes = 0;
     loop {
         let mut pairs = Pairs::new(7, changes);
@@ -300,7 +300,7 @@ fn a_crash_at_any_step_loses_nothing_that_cannot_be_made_again() {
 }
 
 #[test]
-fn a_merged_file_outlives_a_read_that_fails_once() {
+fn merged_file_survives_transient_read_error() {
     let mut pairs = Pairs::new(11, usize::MAX);
     for n in 0..SMALL.fan_in as u64 {
         pairs.add(n).unwrap();
@@ -317,7 +317,7 @@ fn a_merged_file_outlives_a_read_that_fails_once() {
 }
 
 #[test]
-fn a_new_kind_of_keys_has_all_segments_indexed_anew_and_the_others_go_on_being_found() {
+fn new_key_kind_triggers_reindex_without_blocking_others() {
     let mut pairs = Pairs::new(3, usize::MAX);
     let of_agents = 1 << By::Agent(AgentId::new("a").unwrap()).prefix()[0];
     pairs.begin_again(Shape { kinds: KINDS & !of_agents, ..SMALL });
@@ -350,7 +350,7 @@ fn a_new_kind_of_keys_has_all_segments_indexed_anew_and_the_others_go_on_being_f
 }
 
 #[test]
-fn only_files_that_are_listed_count() {
+fn only_catalogued_files_are_used() {
     let folder = tempfile::tempdir().unwrap();
     let disk = RealDisk::new(folder.path());
     let segments =
@@ -365,14 +365,14 @@ fn only_files_that_are_listed_count() {
     for segment in &segments {
         index.add(segment, Keys::default()).unwrap();
     }
-    // Another process has the list open.
+    // The catalogue is already open elsewhere.
     let list = folder.path().join(SORTED_FOLDER).join(CATALOGUE_FOLDER);
     let refused = Catalogue::open_within(&list, Duration::ZERO).err().unwrap();
     assert!(matches!(refused, StorageError::Index { .. }), "{refused:?}");
     drop(index);
     let index = begun();
     assert!(index.lacking().is_empty());
-    // A crash has kept a file's name, but not its entry in the list.
+    // Simulate a crash that kept a file but lost its catalogue entry.
     index.catalogue.remove(1);
     index.catalogue.add(2, 7);
     drop(index);
@@ -380,7 +380,7 @@ fn only_files_that_are_listed_count() {
     assert_eq!(index.lacking(), [10, 20]);
     index.add(&segments[1], Keys::default()).unwrap();
     drop(index);
-    // A damaged list is rebuilt from the files.
+    // A corrupt catalogue is rebuilt from the files.
     wait_for_lock(&list, Duration::from_secs(60)).unwrap();
     for file in std::fs::read_dir(&list).unwrap().flatten().filter(|file| file.path().is_file()) {
         std::fs::write(file.path(), b"damaged").unwrap();

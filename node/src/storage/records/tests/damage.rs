@@ -1,15 +1,15 @@
-//! Damaged files: nothing wrong is found, and peers have what is missing.
+//! Corruption tests: searches never return wrong records, and missing ones can be backfilled.
 
 use std::os::unix::fs::FileExt;
 
 use super::*;
 use crate::storage::failing_disk::FailingDisk;
 
-/// The changes of the disk by which a segment gets there: it is created, written in two parts, synced and named, and two
-/// folders are synced.
+/// Number of disk operations in writing a segment: create, two writes, sync, rename and two
+/// directory syncs.
 const CHANGES: usize = 7;
 
-/// Records on a disk that can refuse one of these changes.
+/// Opens a store on a disk that can fail any of those operations.
 fn on_failing_disk(folder: &tempfile::TempDir) -> (RecordStore, FailingDisk) {
     let disk = FailingDisk::new(folder.path());
     let index = Box::new(MemoryIndex::default());
@@ -17,7 +17,7 @@ fn on_failing_disk(folder: &tempfile::TempDir) -> (RecordStore, FailingDisk) {
 }
 
 #[test]
-fn records_in_a_damaged_file_cannot_be_had_from_here_either() {
+fn corrupt_segment_is_reported_as_lacking() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     [0, 10, 30, 50].into_iter().for_each(|from| write(&store, from..=from + 9));
@@ -28,10 +28,10 @@ fn records_in_a_damaged_file_cannot_be_had_from_here_either() {
 }
 
 #[test]
-fn the_oldest_records_are_missing_when_their_damaged_file_is_moved_away() {
+fn oldest_records_are_missing_after_their_file_is_removed() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
-    // A founder has the log from its beginning.
+    // A bootstrap node has the log from the start.
     store.write_next(0..=9, of(1..=9)).unwrap();
     store.write_next(0..=19, of(1..=19)).unwrap();
     assert_eq!(store.records(0..=19).unwrap(), of(1..=19));
@@ -41,7 +41,7 @@ fn the_oldest_records_are_missing_when_their_damaged_file_is_moved_away() {
 }
 
 #[test]
-fn a_changed_byte_refuses_the_segment_and_not_the_others() {
+fn corrupt_byte_affects_only_its_segment() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     write(&store, 0..=1);
@@ -63,7 +63,7 @@ fn a_changed_byte_refuses_the_segment_and_not_the_others() {
                 Err(error) => assert_eq!(error.code(), "E-SEGMENT-DAMAGED", "byte {at}"),
             }
         }
-        // The node starts, and reports its records.
+        // The node still starts and reports its records.
         let restarted = in_memory(&folder).unwrap();
         assert_eq!(restarted.covered_to(), Some(3));
         assert_eq!(restarted.records(0..=1).unwrap_err().code(), "E-SEGMENT-DAMAGED");
@@ -77,7 +77,7 @@ fn a_changed_byte_refuses_the_segment_and_not_the_others() {
 }
 
 #[test]
-fn a_file_counts_as_damaged_as_soon_as_a_search_meets_a_damaged_record() {
+fn search_marks_segment_corrupt_on_bad_record() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     [0, 10].into_iter().for_each(|from| write(&store, from..=from + 9));
@@ -91,7 +91,7 @@ fn a_file_counts_as_damaged_as_soon_as_a_search_meets_a_damaged_record() {
 }
 
 #[test]
-fn a_damaged_file_does_not_keep_older_records_from_peers() {
+fn corrupt_segment_does_not_block_older_backfill() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     [0, 10, 20].into_iter().for_each(|from| write(&store, from..=from + 9));
@@ -106,7 +106,7 @@ fn a_damaged_file_does_not_keep_older_records_from_peers() {
 }
 
 #[test]
-fn a_segment_under_another_ones_name_is_refused() {
+fn misnamed_segment_is_rejected() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     write(&store, 0..=9);
@@ -117,7 +117,7 @@ fn a_segment_under_another_ones_name_is_refused() {
 }
 
 #[test]
-fn records_are_found_whichever_step_fails_when_others_are_taken_out() {
+fn records_survive_failure_at_any_expiry_step() {
     let before = LogTime(5_000);
     let expiry = Expiry { contacts: before, audit: before, counters: before };
     for step in 0..CHANGES {
@@ -133,7 +133,7 @@ fn records_are_found_whichever_step_fails_when_others_are_taken_out() {
 }
 
 #[test]
-fn a_segment_that_could_not_be_written_is_not_in_the_way_of_another_range() {
+fn failed_segment_write_does_not_block_overlapping_range() {
     for step in 0..CHANGES {
         let folder = new_folder();
         let (store, disk) = on_failing_disk(&folder);

@@ -1,16 +1,16 @@
-//! Erased customers: nothing names them, whatever came late or was interrupted.
+//! Erasure tests: no trace of a customer remains, despite late backfill or interruptions.
 
 use acd::record::{Amended, Amendment};
 
 use super::*;
 
-/// Does the next step of an erasure after which no contact was closed.
+/// Runs the next erasure step, assuming that no contact has closed since the erasure.
 fn erase_step(store: &RecordStore, whom: &Forgotten) -> Result<bool, StorageError> {
     store.forget(whom, || Unrecorded { index: u64::MAX, contacts: BTreeSet::new() })
 }
 
 #[test]
-fn customers_are_also_forgotten_in_records_that_come_later() {
+fn erasure_covers_records_that_arrive_later() {
     let folder = new_folder();
     let store = in_files(&folder);
     let whom = Forgotten::listed(Erasures::of_all(5, [hashed(5, "+380441234567")], 25));
@@ -31,7 +31,8 @@ fn customers_are_also_forgotten_in_records_that_come_later() {
     assert!(store.has_forgotten(&whom) && named.iter().all(|logged| logged.index >= 25));
 }
 
-/// Records in which every seventh contact has a customer, whose rating follows in the next entry.
+/// Returns records in which every seventh contact has a customer, whose rating follows in the next
+/// entry.
 fn with_customers(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
     let mut records = of(range);
     for logged in &mut records {
@@ -53,7 +54,7 @@ fn with_customers(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
 }
 
 #[test]
-fn customers_are_forgotten_up_to_the_entry_that_says_so() {
+fn erasure_applies_up_to_its_log_index() {
     let folder = new_folder();
     let store = in_files(&folder);
     let forget = |store: &RecordStore, up_to| {
@@ -96,7 +97,7 @@ fn customers_are_forgotten_up_to_the_entry_that_says_so() {
     assert_eq!(store.records(0..=29).unwrap(), kept(30));
 }
 
-/// A record of the entry with this index.
+/// Wraps a record at the given log position.
 fn logged(index: u64, ordinal: u32, record: Record) -> LoggedRecord {
     LoggedRecord { index, ordinal, stamp: LogTime(1_000 + index), record }
 }
@@ -106,7 +107,8 @@ fn opinion_of(n: u64) -> Record {
     Record::Amendment(Box::new(Amendment { contact, what: Amended::Csat(9) }))
 }
 
-/// Two contacts of an erased customer, each with amendments in the other one's segment, and one of somebody else.
+/// Returns two contacts of an erased customer, each with amendments in the other's segment, and one
+/// contact of another customer.
 fn entwined() -> Vec<LoggedRecord> {
     let from = |n: u64, caller: &str| {
         let attributes = Attributes::default().behind("from", caller).unwrap();
@@ -123,7 +125,7 @@ fn entwined() -> Vec<LoggedRecord> {
     ]
 }
 
-/// Writes a segment for each entry.
+/// Writes one segment per entry.
 fn write_entries(store: &RecordStore, records: &[LoggedRecord]) {
     let last = records.last().map_or(0, |last| last.index);
     for index in 0..=last {
@@ -137,7 +139,7 @@ fn caller_until(entry: u64) -> Forgotten {
 }
 
 #[test]
-fn an_erasure_that_was_interrupted_at_any_step_leaves_nothing_behind() {
+fn interrupted_erasure_leaves_no_records() {
     let whom = caller_until(4);
     let (all, mut steps, mut is_over) = (entwined(), 0, false);
     while !is_over {
@@ -155,7 +157,7 @@ fn an_erasure_that_was_interrupted_at_any_step_leaves_nothing_behind() {
 }
 
 #[test]
-fn an_erasure_waits_only_for_the_segment_that_cannot_be_read_now() {
+fn erasure_waits_only_for_unreadable_segment() {
     let (whom, all) = (caller_until(4), entwined());
     for unreadable in 0..4 {
         let folder = new_folder();
@@ -177,12 +179,12 @@ fn an_erasure_waits_only_for_the_segment_that_cannot_be_read_now() {
 }
 
 #[test]
-fn what_peers_sent_without_the_record_of_an_erased_customer_goes_when_all_is_here() {
+fn orphaned_amendments_are_erased_once_backfill_completes() {
     let (whom, all) = (caller_until(4), entwined());
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     let fetch = |index: u64| {
-        // The peer with the segments of these two has deleted them.
+        // The peer that supplies these two records' segments has already deleted them.
         let deleted = [&all[0], &all[3]];
         let sent = all.iter().filter(|logged| logged.index == index && !deleted.contains(logged));
         store.write_segment(index..=index, sent.cloned().collect()).unwrap();
@@ -197,7 +199,7 @@ fn what_peers_sent_without_the_record_of_an_erased_customer_goes_when_all_is_her
 }
 
 #[test]
-fn an_amendment_stays_as_long_as_the_record_of_its_contact_may_come() {
+fn amendment_is_kept_while_contact_record_may_arrive() {
     let contact = ContactId::new("call-7").unwrap();
     let live = Unrecorded { index: 3, contacts: [contact].into() };
     let not_there_yet = Unrecorded { index: 1, ..Unrecorded::default() };
@@ -212,7 +214,7 @@ fn an_amendment_stays_as_long_as_the_record_of_its_contact_may_come() {
 }
 
 #[test]
-fn a_rating_in_the_millisecond_of_the_arrival_outlives_the_erasure_of_somebody_else() {
+fn rating_at_arrival_time_survives_unrelated_erasure() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
     let at = LogTime(1_000);
@@ -226,7 +228,7 @@ fn a_rating_in_the_millisecond_of_the_arrival_outlives_the_erasure_of_somebody_e
 }
 
 #[test]
-fn the_index_has_no_hash_of_an_erased_number() {
+fn index_retains_no_hash_of_erased_number() {
     let folder = new_folder();
     let store = in_files(&folder);
     for index in 0..8 {

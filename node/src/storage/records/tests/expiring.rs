@@ -1,9 +1,9 @@
-//! Records whose time is over.
+//! Record expiry tests.
 
 use super::*;
 
 #[test]
-fn what_is_not_kept_is_taken_out_and_the_rest_is_found() {
+fn expired_records_are_deleted_and_others_remain() {
     for in_memory_too in [true, false] {
         let folder = new_folder();
         let store = if in_memory_too { in_memory(&folder).unwrap() } else { in_files(&folder) };
@@ -38,10 +38,10 @@ fn what_is_not_kept_is_taken_out_and_the_rest_is_found() {
 }
 
 #[test]
-fn a_segment_out_of_which_nothing_was_taken_is_found_after_a_restart() {
+fn segment_unchanged_by_expiry_is_searchable_after_restart() {
     let folder = new_folder();
     let store = in_files(&folder);
-    // Enough files for a merge, and no audit record of that age.
+    // Enough files for a merge, and no audit entry old enough to expire.
     for index in 0..20 {
         write(&store, 6 * index..=6 * index + 4);
         store.write_segment(6 * index + 5..=6 * index + 5, Vec::new()).unwrap();
@@ -56,7 +56,7 @@ fn a_segment_out_of_which_nothing_was_taken_is_found_after_a_restart() {
 }
 
 #[test]
-fn what_is_over_is_in_no_answer_although_most_of_it_is_still_in_the_files() {
+fn expired_records_are_hidden_before_deletion() {
     let folder = new_folder();
     let store = in_files(&folder);
     [0, 10, 20].into_iter().for_each(|from| write(&store, from..=from + 9));
@@ -76,7 +76,7 @@ fn what_is_over_is_in_no_answer_although_most_of_it_is_still_in_the_files() {
     });
     assert!(visit.unwrap().is_whole);
     assert_eq!(visited, of(25..=29));
-    // Somebody wants to keep them for longer again.
+    // The retention period is extended again.
     assert!(store.expire(Expiry::default(), Unrecorded::default).is_ok());
     assert!(answers_for(&store, &of(10..=29)));
 }

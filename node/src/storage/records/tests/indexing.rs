@@ -1,16 +1,16 @@
-//! The index of the records: how it is searched, and what happens to it when it is lost or damaged.
+//! Tests of index searches and of recovery from a lost or corrupt index.
 
 use std::os::unix::fs::FileExt;
 
 use super::*;
 use crate::storage::records::upkeep::AT_ONCE_RECORDS;
 
-/// An index that notes after which keys it searches.
+/// An index that records the start key of each search.
 #[derive(Default)]
 struct Noting {
     index: MemoryIndex,
     searched: Arc<Mutex<Vec<Vec<u8>>>>,
-    /// Kinds of keys that it lacks.
+    /// The key kinds that the index reports as lacking.
     lacks: Vec<u8>,
 }
 
@@ -52,7 +52,7 @@ impl RecordIndex for Noting {
 }
 
 #[test]
-fn a_search_begins_at_the_oldest_record_that_is_kept() {
+fn search_starts_at_oldest_retained_record() {
     let folder = new_folder();
     let index = Noting::default();
     let searched = index.searched.clone();
@@ -71,14 +71,14 @@ fn a_search_begins_at_the_oldest_record_that_is_kept() {
     begins_at(By::Time, 0);
     begins_at(By::Audit, 0);
     begins_at(By::Queue(QueueId::new("sales").unwrap()), 15_000);
-    // The second file still has acts whose time is over.
+    // The second file still holds expired audit entries.
     let acts = Expiry { audit: LogTime(20_000), ..contacts };
     assert!(store.expire(acts, Unrecorded::default).unwrap());
     begins_at(By::Audit, 20_000);
 }
 
 #[test]
-fn contacts_are_looked_for_by_older_keys_until_the_new_ones_are_there() {
+fn search_falls_back_to_older_keys_until_reindexed() {
     let (sales, lviv) = (QueueId::new("sales").unwrap(), SiteId::new("lviv").unwrap());
     let declined = |among| By::Marked(Mark::Declined, among);
     let (of_sales, of_lviv) =
@@ -108,7 +108,7 @@ fn indexed() -> tempfile::TempDir {
 }
 
 #[test]
-fn an_index_that_lost_a_file_is_made_anew() {
+fn missing_index_file_is_rebuilt() {
     let folder = indexed();
     for file in index_files(&folder) {
         fs::remove_file(&file).unwrap();
@@ -119,7 +119,7 @@ fn an_index_that_lost_a_file_is_made_anew() {
 }
 
 #[test]
-fn an_index_with_a_changed_byte_is_made_anew_before_or_while_it_is_asked() {
+fn corrupt_index_is_rebuilt_at_startup_or_on_search() {
     let folder = indexed();
     let length = fs::read(&index_files(&folder)[0]).unwrap().len();
     for at in (0..length).step_by(23) {
@@ -128,7 +128,7 @@ fn an_index_with_a_changed_byte_is_made_anew_before_or_while_it_is_asked() {
             let file = &index_files(&folder)[0];
             let mut bytes = fs::read(file).unwrap();
             bytes[at] ^= 0x11;
-            // Overwritten in place, so that an open file sees the change.
+            // Overwrite in place, so that an open handle sees the change.
             let open = fs::OpenOptions::new().write(true).open(file).unwrap();
             open.write_all_at(&bytes, 0).unwrap();
             let store = running.unwrap_or_else(|| in_files(&folder));
@@ -138,14 +138,14 @@ fn an_index_with_a_changed_byte_is_made_anew_before_or_while_it_is_asked() {
 }
 
 #[test]
-fn a_search_finds_everything_although_a_power_cut_has_damaged_all_new_files() {
+fn search_is_complete_after_power_cut_corrupts_new_files() {
     let folder = new_folder();
     let store = in_files(&folder);
-    // More than wait for a merge if the index is tended.
+    // More files than maintenance would leave unmerged.
     (0..40).for_each(|n| write(&store, 2 * n..=2 * n + 1));
     drop(store);
     for file in index_files(&folder) {
-        // The length is there, and the last bytes are not.
+        // The length is right, but the last bytes were never written.
         let mut bytes = fs::read(&file).unwrap();
         let half = bytes.len() / 2;
         bytes[half..].fill(0);
@@ -155,7 +155,7 @@ fn a_search_finds_everything_although_a_power_cut_has_damaged_all_new_files() {
 }
 
 #[test]
-fn an_index_of_half_made_files_is_opened_without_them() {
+fn temporary_index_files_are_removed_on_open() {
     let folder = indexed();
     let half_made = index_files(&folder)[0].with_extension("index.tmp");
     fs::write(&half_made, b"half").unwrap();
@@ -164,16 +164,15 @@ fn an_index_of_half_made_files_is_opened_without_them() {
 }
 
 #[test]
-fn an_index_that_knows_too_much_forgets_it() {
+fn index_drops_removed_segments() {
     let folder = indexed();
-    // The file of a segment was removed.
     fs::remove_file(&segment_files(&folder)[1]).unwrap();
     assert!(answers_for(&in_files(&folder), &of(0..=9)));
     assert_eq!(index_files(&folder).len(), 1);
 }
 
 #[test]
-fn a_segment_in_the_place_of_another_is_indexed_anew() {
+fn replaced_segment_is_reindexed() {
     let folder = indexed();
     let other = new_folder();
     let mut records = of(10..=19);
@@ -186,7 +185,7 @@ fn a_segment_in_the_place_of_another_is_indexed_anew() {
 }
 
 #[test]
-fn records_that_cannot_be_indexed_are_kept_and_no_answer_passes_for_whole_without_them() {
+fn unindexable_records_are_kept_and_searches_fail() {
     let folder = new_folder();
     let store = in_files(&folder);
     write(&store, 0..=9);
@@ -204,7 +203,7 @@ fn records_that_cannot_be_indexed_are_kept_and_no_answer_passes_for_whole_withou
 }
 
 #[test]
-fn many_records_are_indexed_in_the_background_and_questions_are_refused_until_then() {
+fn searches_are_rejected_during_background_indexing() {
     let folder = new_folder();
     let last = AT_ONCE_RECORDS / 2;
     let store = in_memory(&folder).unwrap();
@@ -216,7 +215,7 @@ fn many_records_are_indexed_in_the_background_and_questions_are_refused_until_th
     assert!(refused.to_string().contains("2 files are left"), "{refused}");
     assert!(store.tend().unwrap());
     assert!(store.find(&query(By::Audit)).is_err());
-    // New segments do not change that.
+    // Writing new segments does not unblock searches.
     write(&store, last + 1..=last + 5);
     assert!(store.find(&query(By::Audit)).is_err());
     while store.tend().unwrap() {}
@@ -228,10 +227,10 @@ fn many_records_are_indexed_in_the_background_and_questions_are_refused_until_th
 }
 
 #[test]
-fn an_index_in_files_finds_what_one_in_memory_finds() {
+fn file_index_matches_memory_index() {
     let (files, memory) = (new_folder(), new_folder());
     let (in_files, in_memory) = (in_files(&files), in_memory(&memory).unwrap());
-    // More records of a queue than fit into one list, and a hole that is filled later.
+    // More records per queue than fit on one page, and a gap that is filled later.
     for range in [200..=299, 300..=301, 302..=450, 0..=99, 100..=199] {
         write(&in_files, range.clone());
         write(&in_memory, range);

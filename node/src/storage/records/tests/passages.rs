@@ -1,4 +1,5 @@
-//! Passages: the first parts of long ways, which are recorded while their contacts are open.
+//! Tests for history chunks: the early parts of a long history, recorded while the contact is still
+//! open.
 
 use acd::contact::Origin;
 use acd::record::{Amended, Amendment};
@@ -6,7 +7,7 @@ use acd::way::{CarryOver, Passage, Passages};
 
 use super::*;
 
-/// What is carried over while a contact waits.
+/// Returns the carry-over state of a waiting contact.
 fn carried() -> CarryOver {
     CarryOver {
         queue: QueueId::new("billing").unwrap(),
@@ -17,7 +18,7 @@ fn carried() -> CarryOver {
     }
 }
 
-/// A passage on the way of this contact. `earlier`: moments before it.
+/// Returns a history chunk of contact `of`. `earlier` is the number of moments preceding it.
 pub(crate) fn passage(of: &ContactRecord, earlier: u32, moments: Vec<Moment>) -> Record {
     let passage = Passage {
         arrived: of.arrived,
@@ -33,20 +34,20 @@ pub(crate) fn passage(of: &ContactRecord, earlier: u32, moments: Vec<Moment>) ->
     Record::Amendment(Box::new(Amendment { contact: of.contact.clone(), what }))
 }
 
-/// What a record has of passages with so many moments.
+/// Returns a contact record's summary of history chunks totalling `moments` moments.
 pub(crate) fn passed(moments: u32) -> Option<Box<Passages>> {
     let (queues, agents, sites) = (Vec::new(), Vec::new(), Vec::new());
     Some(Box::new(Passages { moments, queues, agents, sites, carried: carried() }))
 }
 
-/// Anna in Lviv declines a contact, this long after its arrival.
+/// Returns a history in which Anna in Lviv declines the contact `after` its arrival.
 pub(crate) fn declined(after: Millis) -> Vec<Moment> {
     let (agent, site) = (AgentId::new("anna").unwrap(), SiteId::new("lviv").unwrap());
     let way = [Happened::Offered { agent, site }, Happened::OfferEnded(OfferEnd::Declined)];
     way.map(|what| Moment { after, what }).to_vec()
 }
 
-/// One record an entry, a second apart.
+/// Assigns one record per entry, one second apart.
 fn each_second(records: Vec<Record>) -> Vec<LoggedRecord> {
     let logged = (0..).zip(records).map(|(index, record)| {
         let stamp = LogTime(1_000 * index);
@@ -55,20 +56,20 @@ fn each_second(records: Vec<Record>) -> Vec<LoggedRecord> {
     logged.collect()
 }
 
-/// The closed contact of that number, with earlier passages.
+/// Returns closed contact `n`, which has earlier history chunks.
 fn closed(n: u64) -> Record {
     Record::Contact(Box::new(ContactRecord { passages: passed(2), ..contact(n) }))
 }
 
 #[test]
-fn passages_are_deleted_with_the_record_of_their_contact_and_not_before() {
+fn history_chunks_expire_with_their_contact() {
     let passage_of = |n: u64| passage(&contact(n), 0, declined(Millis(10)));
     let all = each_second(vec![
         passage_of(5),
         passage_of(6),
         closed(7),
         closed(5),
-        // The id was used before.
+        // A chunk from an earlier contact with the same id.
         passage(&ContactRecord { arrived: LogTime(4), ..contact(5) }, 0, declined(Millis(10))),
     ]);
     let open = Unrecorded { index: 9, contacts: [contact(6).contact].into() };
@@ -98,7 +99,7 @@ fn passages_are_deleted_with_the_record_of_their_contact_and_not_before() {
 }
 
 #[test]
-fn a_file_is_not_written_again_as_long_as_all_of_it_stays_with_an_old_passage() {
+fn segment_with_only_spared_records_is_not_rewritten() {
     let all = each_second(vec![passage(&contact(5), 0, declined(Millis(10))), closed(7)]);
     let folder = new_folder();
     let store = in_files(&folder);
@@ -120,7 +121,7 @@ fn a_file_is_not_written_again_as_long_as_all_of_it_stays_with_an_old_passage() 
 }
 
 #[test]
-fn a_damaged_file_keeps_passages_whose_contacts_may_be_in_it_and_nothing_else() {
+fn corrupt_segment_spares_only_chunks_it_may_own() {
     let all =
         each_second(vec![passage(&contact(5), 0, declined(Millis(10))), closed(7), closed(5)]);
     let folder = new_folder();
@@ -137,7 +138,7 @@ fn a_damaged_file_keeps_passages_whose_contacts_may_be_in_it_and_nothing_else() 
 }
 
 #[test]
-fn a_passage_is_found_by_what_counts_in_it_and_not_among_the_notes_on_its_contact() {
+fn history_chunk_is_found_by_report_keys_not_contact_key() {
     let cause = OverflowCause::WaitedTooLong;
     let what = Happened::Overflowed { to: QueueId::new("sales").unwrap(), cause };
     let moments = [declined(Millis(10)), vec![Moment { after: Millis(20), what }]].concat();
@@ -159,6 +160,6 @@ fn a_passage_is_found_by_what_counts_in_it_and_not_among_the_notes_on_its_contac
     ] {
         assert_eq!(found(&store, by.clone()), passages, "{by:?}");
     }
-    // The closed contact was in it, too.
+    // The closed contact was also in this queue.
     assert_eq!(found(&store, By::Queue(sales())), all);
 }

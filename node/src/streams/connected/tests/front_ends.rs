@@ -1,9 +1,9 @@
-//! Streams of front ends.
+//! Tests of ingress streams.
 
 use super::*;
 
 #[test]
-fn a_front_end_is_told_of_its_contacts_from_its_attachment_on() {
+fn ingress_receives_own_contact_events_after_attaching() {
     let mut scene = Scene::new();
     scene.call("edge", "c-0");
     let (_place, edge) = scene.attach("edge");
@@ -21,7 +21,7 @@ fn a_front_end_is_told_of_its_contacts_from_its_attachment_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_front_end_is_detached_with_its_last_stream() {
+async fn ingress_is_detached_with_its_last_stream() {
     let mut scene = Scene::new();
     let (first, _edge) = scene.attach("edge");
     let (second, edge) = scene.attach("edge");
@@ -37,7 +37,7 @@ async fn a_front_end_is_detached_with_its_last_stream() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_front_end_that_is_back_in_time_is_not_detached() {
+async fn ingress_that_reconnects_in_time_is_not_detached() {
     let scene = Scene::new();
     let (first, _) = scene.attach("edge");
     drop(first);
@@ -46,7 +46,7 @@ async fn a_front_end_that_is_back_in_time_is_not_detached() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_front_end_whose_node_counts_as_lost_attaches_again() {
+async fn ingress_reattaches_after_its_node_is_declared_lost() {
     let mut scene = Scene::new();
     let (_place, edge) = scene.attach("edge");
     scene.call("edge", "c-1");
@@ -58,7 +58,7 @@ async fn a_front_end_whose_node_counts_as_lost_attaches_again() {
 }
 
 #[test]
-fn a_front_end_has_a_bounded_number_of_streams() {
+fn streams_per_ingress_are_limited() {
     let scene = Scene::new();
     let streams: Vec<_> = (0..STREAMS_PER_INGRESS_MAX).map(|_| scene.attach("edge")).collect();
     assert_eq!(scene.connected.attaching(principal("edge")).err(), Some(NoPlace::TooMany));
@@ -67,7 +67,7 @@ fn a_front_end_has_a_bounded_number_of_streams() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_front_end_that_does_not_read_is_cut_off() {
+async fn slow_ingress_is_disconnected() {
     let mut scene = Scene::new();
     let (place, edge) = scene.attach("edge");
     for n in 0..=INGRESS_WAITING_MAX {

@@ -1,10 +1,10 @@
-//! Messages that are queued for connections, as text.
+//! Helpers that render queued messages as text.
 
 use std::collections::VecDeque;
 
 use super::*;
 
-/// The messages queued for a desktop, as text.
+/// Drains a desktop's outbox as text.
 pub(super) fn told(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
     let mut all = Vec::new();
     while let Some(next) = outbox.next().now_or_never() {
@@ -40,7 +40,7 @@ pub(super) fn told(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
     all
 }
 
-/// The messages queued for a front end, as text.
+/// Drains an ingress's outbox as text.
 pub(super) fn heard(outbox: &Outbox<IngressEvent>) -> Vec<String> {
     let mut all = Vec::new();
     while let Some(next) = outbox.next().now_or_never() {
