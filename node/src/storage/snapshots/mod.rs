@@ -7,8 +7,9 @@
 //!
 //! A snapshot gets its final name only once it is complete and durable. Until then it is a
 //! temporary file, which is removed at the next startup. A received snapshot is a byte-for-byte
-//! copy of the peer's file, and is renamed only after full verification. The log may be purged up
-//! to a snapshot only after [`SnapshotWriter::finish`] or [`SnapshotReceiver::finish`].
+//! copy of the peer's file, and is renamed only after full verification by
+//! [`SnapshotReceiver::finish`]. The log may be purged up to a snapshot only after
+//! [`SnapshotWriter::finish`] or, for a received one, `Snapshot::keep`.
 //!
 //! All methods block and must run on a blocking thread. Reading or writing takes one pass over the
 //! bytes. Writing also takes a file sync every 4 MiB and two directory syncs.
