@@ -1,4 +1,4 @@
-//! Commands, decoded and applied: contacts are enqueued, accepted and completed.
+//! Benchmarks decoding and applying commands that enqueue, accept and complete contacts.
 
 mod load;
 
@@ -10,7 +10,7 @@ use load::{DESIGN, Load, Size, TENFOLD, UNIQUE};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Contacts a round in each half; three commands each.
+/// Contacts per round in each half of the centre. Each takes three commands.
 const ROUND: usize = 500;
 
 fn commands(c: &mut Criterion, name: &str, size: Size) {

@@ -1,4 +1,5 @@
-//! Head selection alone: the best agent for a contact, the best contact for an agent.
+//! Benchmarks head selection in isolation: the best agent for a contact, and the best contact for
+//! an agent.
 
 mod load;
 

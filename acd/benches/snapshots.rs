@@ -1,10 +1,12 @@
-//! Snapshots beside a running centre: how long taking one stalls it, how long the entries that
-//! follow take while pages are copied, and how long writing and restoring take. And how long a
-//! census or a clone stalls it, and a census takes beside it.
+//! Benchmarks snapshots of a running centre.
 //!
-//! A table, not a statistic: the question is what the slowest one is. On a machine that does other
-//! things it shows those; `chrt -f 10` keeps them away, and `MIMALLOC_ALLOW_THP=0` keeps away the
-//! clearing of huge pages, which takes milliseconds at once on some virtual machines.
+//! Measures the stall from taking a snapshot, the latency of later entries while pages are copied,
+//! and the time to write and restore. Also measures the stall from a census or a clone, and the
+//! time of a concurrent census.
+//!
+//! The output is a table rather than a statistic, because the worst case is what matters. Other
+//! load on the machine distorts it; `chrt -f 10` prevents that. `MIMALLOC_ALLOW_THP=0` avoids
+//! zeroing huge pages, which takes milliseconds at a time on some virtual machines.
 
 #![allow(
     clippy::disallowed_methods,
@@ -45,7 +47,7 @@ fn say(what: &str, mut times: Vec<Duration>) {
     println!("{what:<58} {median:>10.1?} {late:>10.1?} {most:>10.1?}  ({})", times.len());
 }
 
-/// Times of the entries of a few rounds, with a snapshot taken just before.
+/// Measures entry latencies over a few rounds, each run just after taking a snapshot.
 fn entries(load: &mut Load, beside: impl Fn(Snapshot) -> Option<std::thread::JoinHandle<()>>) {
     let mut slowest = Vec::new();
     load.times.clear();
@@ -65,7 +67,7 @@ fn entries(load: &mut Load, beside: impl Fn(Snapshot) -> Option<std::thread::Joi
 fn main() {
     let mut load = Load::new(DESIGN);
     load.ask(10_000);
-    // As many closed contacts as are remembered.
+    // Fill the table of remembered closed contacts.
     (0..100).for_each(|_| _ = load.round(500));
     println!("{:<58} {:>10} {:>10} {:>10}", "", "median", "99 %", "slowest");
 

@@ -1,12 +1,12 @@
-//! Makes a contact centre of a size, runs commands through it, and says what that took:
+//! Builds a contact centre of a given size, runs commands through it and reports memory and time.
 //!
 //! ```text
 //! cargo run --release -p acd --example footprint -- AGENTS CLASSES WAITING ROUNDS
 //! ```
 //!
-//! prints `{"rss_kb": …, "commands": …, "ns_per_command": …}`. Memory of a contact or an agent is
-//! the difference between two sizes; instructions of a command, under an instruction counter, the
-//! difference between two numbers of rounds. A round is 3,000 commands.
+//! This prints `{"rss_kb": …, "commands": …, "ns_per_command": …}`. For the memory per contact or
+//! agent, compare two sizes. For the instructions per command, compare two round counts under an
+//! instruction counter. A round is 3,000 commands.
 
 #[path = "../benches/load/mod.rs"]
 mod load;
@@ -18,7 +18,7 @@ use load::{Load, Size};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Contacts a round in each half.
+/// Contacts per round in each half of the centre.
 const ROUND: usize = 500;
 
 fn main() {
@@ -35,7 +35,7 @@ fn main() {
     println!("{{\"rss_kb\": {rss_kb}, \"commands\": {commands}, \"ns_per_command\": {ns}}}");
 }
 
-/// Memory of this process, as Linux tells it; 0 elsewhere.
+/// Returns the resident memory of this process on Linux, and 0 elsewhere.
 fn resident_kb() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));

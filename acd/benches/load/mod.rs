@@ -1,8 +1,9 @@
-//! A contact centre under load, for benchmarks: half of the agents are busy and their queues are
-//! full, the other half is free.
+//! A loaded contact centre for benchmarks. Half of the agents are busy and their queues are full;
+//! the other half are available.
 //!
-//! Agents of a class have the same site, grades and skills; contacts of a class ask for the same
-//! level of the same language. A contact fits about half of the classes of its half.
+//! Agents in a class have the same site, grades and skills. Contacts in a class require the same
+//! level of the same language. A contact matches about half of the classes in its half of the
+//! centre.
 
 #![allow(dead_code, reason = "each benchmark uses a part of it")]
 #![allow(
@@ -37,19 +38,19 @@ use test_support::label;
 const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: usize = 10;
 const LANGUAGES: usize = 5;
-/// Commands in one log entry, as a leader batches them.
+/// Commands per log entry, as batched by a leader.
 pub const ENTRY: usize = 64;
 
-/// How large.
+/// The size of the centre.
 #[derive(Clone, Copy, Debug)]
 pub struct Size {
     pub agents: usize,
-    /// Supply classes; as many as agents: every agent is unlike any other.
+    /// Number of supply classes. If equal to `agents`, every agent is unique.
     pub classes: usize,
     pub waiting: usize,
 }
 
-/// Where design says it should be: 10,000 agents, 500 classes, 100,000 waiting.
+/// The design target: 10,000 agents, 500 classes and 100,000 waiting contacts.
 pub const DESIGN: Size = Size { agents: 10_000, classes: 500, waiting: 100_000 };
 /// Ten times the agents.
 pub const TENFOLD: Size = Size { agents: 100_000, ..DESIGN };
@@ -65,15 +66,15 @@ pub struct Load {
     ingress: PrincipalId,
     desk: PrincipalId,
     attributes: Attributes,
-    /// Contacts in conversation in the busy half, to be completed in turn.
+    /// Connected contacts in the busy half, to be completed in order.
     busy: Vec<(ContactId, OfferToken)>,
-    /// Commands in one log entry.
+    /// Commands per log entry.
     pub entry: usize,
-    /// How long decoding and applying took, for each entry since this was emptied last.
+    /// Time to decode and apply each entry since this list was last cleared.
     pub times: Vec<std::time::Duration>,
 }
 
-/// Which half of the centre.
+/// One half of the centre.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Half {
     Busy,
@@ -111,7 +112,7 @@ impl Load {
         load.configure();
         load.staff(size);
         if size.waiting > 0 {
-            load.occupy(size); // Otherwise nobody calls, and agents are measured alone.
+            load.occupy(size); // Without contacts, only the agents are measured.
         }
         load
     }
@@ -172,7 +173,7 @@ impl Load {
         }
     }
 
-    /// Puts agents on the roster, logs them in and gets them ready.
+    /// Adds agents to the roster, logs them in and sets them ready.
     fn staff(&mut self, size: Size) {
         for number in 0..size.agents {
             let half = if number % 2 == 0 { Half::Busy } else { Half::Idle };
@@ -204,7 +205,7 @@ impl Load {
         }
     }
 
-    /// A conversation for each agent of the busy half, then the waiting contacts.
+    /// Connects a contact to each agent in the busy half, then enqueues the waiting contacts.
     fn occupy(&mut self, size: Size) {
         for _ in 0..size.agents.div_ceil(2) {
             let enqueue = self.enqueue(Half::Busy, false);
@@ -254,7 +255,7 @@ impl Load {
         self.events.iter().filter_map(offered).collect()
     }
 
-    /// Accepts what was offered in the last run; those contacts are in conversation now.
+    /// Accepts the offers from the last run, which connects those contacts.
     fn accept_offered(&mut self) {
         let offers = self.offers();
         let accepts = offers.iter().map(|offer| self.accept(offer)).collect();
@@ -276,7 +277,7 @@ impl Load {
         self.encode(false, command)
     }
 
-    /// Decodes and applies encoded commands, entries a millisecond apart.
+    /// Decodes and applies encoded commands, in entries one millisecond apart.
     fn run(&mut self, commands: Vec<Vec<u8>>) {
         self.events.clear();
         for entry in commands.chunks(self.entry) {
@@ -292,7 +293,7 @@ impl Load {
         }
     }
 
-    /// Asks for as many changes of configuration, each under a request of its own.
+    /// Submits `requests` configuration changes, each with its own request id.
     pub fn ask(&mut self, requests: usize) {
         for n in 0..requests {
             self.index += 1;
@@ -310,18 +311,18 @@ impl Load {
         }
     }
 
-    /// Runs commands and says how long only that took.
+    /// Runs commands and returns the elapsed time.
     fn timed(&mut self, commands: Vec<Vec<u8>>) -> std::time::Duration {
         let start = std::time::Instant::now();
         self.run(commands);
         start.elapsed()
     }
 
-    /// `n` contacts in each half are enqueued, accepted and completed: 6 n commands. The time is
-    /// that of decoding and applying, not of making the commands.
+    /// Enqueues, accepts and completes `n` contacts in each half, for 6 × `n` commands. Returns the
+    /// time spent decoding and applying them, excluding their construction.
     pub fn round(&mut self, n: usize) -> std::time::Duration {
         let mut time = std::time::Duration::ZERO;
-        // Idle half: each arrival finds its agent at once.
+        // Idle half: each arrival is matched immediately.
         let arrivals = (0..n).map(|_| self.enqueue(Half::Idle, true)).collect();
         time += self.timed(arrivals);
         let offers = self.offers();
@@ -330,7 +331,7 @@ impl Load {
         time += self.timed(accepts);
         let completes = offers.iter().map(|o| self.complete(o)).collect();
         time += self.timed(completes);
-        // Busy half: each agent who gets free takes who waits longest; a new contact arrives.
+        // Busy half: a new contact arrives, and each freed agent takes the longest-waiting contact.
         let arrivals = (0..n).map(|_| self.enqueue(Half::Busy, true)).collect();
         time += self.timed(arrivals);
         let done: Vec<_> = self.busy.drain(..n).collect();
@@ -344,14 +345,14 @@ impl Load {
         time
     }
 
-    /// Contacts whose demand has free agents: some that were just offered, left unanswered.
+    /// Returns `n` newly offered, unanswered contacts whose demand has available agents.
     pub fn probes_for_agents(&mut self, n: usize) -> Vec<ContactId> {
         let arrivals = (0..n).map(|_| self.enqueue(Half::Idle, true)).collect();
         self.run(arrivals);
         self.offers().into_iter().map(|(contact, _)| contact).collect()
     }
 
-    /// Agents of the busy half.
+    /// Returns `n` agents from the busy half.
     pub fn probes_for_contacts(&self, n: usize) -> Vec<AgentId> {
         (0..n).map(|i| AgentId::new(&format!("agent{}", i * 2)).unwrap()).collect()
     }

@@ -1,9 +1,10 @@
-//! The centre decides what a naive model decides that scans everything: same answers, same
-//! events, same state, after every entry of long sequences of sensible, hostile and repeated
-//! commands. A second centre fed the same entries has the same hash.
+//! Compares the centre with a naive reference model that scans everything.
 //!
-//! `QUORUMCALL_CASES` sets the number of sequences, `QUORUMCALL_SEED` where chance begins,
-//! `QUORUMCALL_COVERAGE_CASES` and `QUORUMCALL_CROWDS` the length of the other tests.
+//! After every entry of long sequences of valid, hostile and repeated commands, both must have the
+//! same replies, events and state. A second centre fed the same entries must have the same hash.
+//!
+//! `QUORUMCALL_CASES` sets the number of sequences and `QUORUMCALL_SEED` the random seed.
+//! `QUORUMCALL_COVERAGE_CASES` and `QUORUMCALL_CROWDS` set the length of the other tests.
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -20,7 +21,7 @@ fn from_environment(name: &str, default: u64) -> u64 {
     std::env::var(name).ok().and_then(|n| n.parse().ok()).unwrap_or(default)
 }
 
-/// Plays a sequence; an error says where centre and model part.
+/// Runs a sequence. An error describes where the centre and the model diverge.
 fn play(beginning: u64, numbers: &[u64]) -> Result<Coverage, String> {
     let mut world = world::found(&mut Dice::new(beginning))?;
     for number in numbers {
@@ -30,8 +31,8 @@ fn play(beginning: u64, numbers: &[u64]) -> Result<Coverage, String> {
 }
 
 #[test]
-fn the_centre_decides_as_a_scan_of_everything_would() {
-    // The sequences below are compared in the same way, and have more of everything.
+fn centre_matches_reference_model() {
+    // Few cases suffice: the sequences below are compared in the same way and cover more.
     let cases = from_environment("QUORUMCALL_CASES", 5);
     let config = Config {
         cases: cases as u32,
@@ -52,7 +53,7 @@ fn the_centre_decides_as_a_scan_of_everything_would() {
 }
 
 #[test]
-fn what_a_full_entry_leaves_over_comes_before_commands_on_it() {
+fn deferred_work_of_full_entry_precedes_later_commands() {
     for beginning in 0..from_environment("QUORUMCALL_CROWDS", 1) {
         let mut dice = Dice::new(beginning);
         let played = world::found(&mut dice).and_then(|mut world| {
@@ -70,8 +71,9 @@ fn what_a_full_entry_leaves_over_comes_before_commands_on_it() {
     }
 }
 
-/// What must occur in sequences, by kind. Not here: refusals of bytes and texts, which are parsed
-/// at the edge, and of snapshots, and two that take luck: `last-voter` and `address-taken`.
+/// Everything that the sequences must cover, by kind. Excludes rejections of bytes and texts, which
+/// are parsed at the edge, rejections of snapshots, and two that are too rare: `last-voter` and
+/// `address-taken`.
 const REACHABLE: &[(&str, &str)] = &[
     (
         "carried out",
@@ -146,15 +148,15 @@ const REACHABLE: &[(&str, &str)] = &[
     ("rejection", "not-a-replay not-first request-too-old request-from-future request-reused"),
 ];
 
-/// The beginnings of sequences that have it all. After a change of commands they may not: then others are played, too, and
-/// the test prints which of them showed something new.
+/// Seeds of sequences that together achieve full coverage. If they no longer do after a change to
+/// the commands, the test also tries other seeds and prints those that added coverage.
 const SHOWN_BY: [u64; 26] = [
     176, 115, 152, 177, 209, 43, 139, 52, 120, 154, 137, 200, 59, 175, 119, 94, 90, 57, 64, 3, 5,
     17, 23, 38, 48, 143,
 ];
 
 #[test]
-fn every_command_event_and_refusal_there_is_occurs_in_the_sequences() {
+fn sequences_cover_every_command_event_and_rejection() {
     let mut seen = Coverage::default();
     let mut missing = seen.missing(REACHABLE);
     let others = 0..from_environment("QUORUMCALL_COVERAGE_CASES", 260);

@@ -1,4 +1,4 @@
-//! Agents: presence, sessions, what becomes of those who do not answer, temporary moves.
+//! Tests of agents: presence, sessions, missed offers (RONA) and temporary moves.
 
 use acd::agent::Presence;
 use acd::channel::{Channel, Medium};
@@ -12,7 +12,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// A queue of all channels and one of loans; anna in Kyiv serves the first.
+/// Creates a queue for all channels and a loans queue. Anna in Kyiv serves the first.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
@@ -32,7 +32,7 @@ fn anna() -> acd::ids::AgentId {
 // -- Roster ---------------------------------------------------------------------------------------
 
 #[test]
-fn who_gets_other_queues_leaves_those_of_equal_colleagues_alone() {
+fn changing_agent_queues_does_not_affect_identical_agents() {
     let mut s = scene();
     s.staff("ben", "kyiv", &[("billing", 1)]);
     s.put_agent(roster_entry("anna", "kyiv", &[("loans", 1)]));
@@ -44,7 +44,7 @@ fn who_gets_other_queues_leaves_those_of_equal_colleagues_alone() {
 // -- Presence -------------------------------------------------------------------------------------
 
 #[test]
-fn who_has_just_logged_in_is_not_ready_yet() {
+fn agent_is_not_ready_after_login() {
     let mut s = scene();
     s.log_out("anna");
     assert_eq!(*s.presence("anna"), Presence::Offline);
@@ -57,7 +57,7 @@ fn who_has_just_logged_in_is_not_ready_yet() {
 }
 
 #[test]
-fn a_presence_asked_for_while_busy_is_applied_when_free() {
+fn presence_requested_while_busy_applies_when_free() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -74,7 +74,7 @@ fn a_presence_asked_for_while_busy_is_applied_when_free() {
 }
 
 #[test]
-fn no_new_offers_are_made_to_who_will_not_be_ready() {
+fn agent_with_pending_break_gets_no_offers() {
     let mut s = scene();
     s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
@@ -90,7 +90,7 @@ fn no_new_offers_are_made_to_who_will_not_be_ready() {
 }
 
 #[test]
-fn supervisors_change_the_presence_of_agents() {
+fn supervisor_changes_agent_presence() {
     let mut s = scene();
     s.must("olena", AgentCommand::SetNotReady { agent: anna(), reason: label("training") });
     let by_supervisor = NotReadyReason::Supervisor(label("training"));
@@ -100,7 +100,7 @@ fn supervisors_change_the_presence_of_agents() {
 }
 
 #[test]
-fn a_supervisor_ends_a_session_and_leaves_the_conversation() {
+fn forced_logout_keeps_conversation() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -111,10 +111,10 @@ fn a_supervisor_ends_a_session_and_leaves_the_conversation() {
     assert_eq!(s.record("c1").outcome, Outcome::Handled);
 }
 
-// -- Ringing in vain ------------------------------------------------------------------------------
+// -- RONA -----------------------------------------------------------------------------------------
 
 #[test]
-fn an_agent_who_lets_a_call_ring_is_not_ready() {
+fn missed_call_sets_agent_not_ready() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.pass(Millis(19_999));
@@ -129,14 +129,14 @@ fn an_agent_who_lets_a_call_ring_is_not_ready() {
 }
 
 #[test]
-fn a_break_for_afterwards_is_taken_when_the_call_rings_in_vain_too() {
+fn pending_break_also_starts_after_missed_call() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.not_ready("anna", "lunch");
     s.pass(seconds(20));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
     assert_eq!(*s.presence("anna"), Presence::NotReady(said("lunch")));
-    // The same while there is other work.
+    // The same applies while the agent has other work.
     s.hang_up("c1", "kyiv");
     s.ready("anna");
     s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
@@ -151,7 +151,7 @@ fn a_break_for_afterwards_is_taken_when_the_call_rings_in_vain_too() {
 }
 
 #[test]
-fn a_medium_is_closed_once_however_many_contacts_ring_in_vain() {
+fn medium_is_closed_once_for_several_missed_offers() {
     let mut s = scene();
     let mut entry = roster_entry("anna", "kyiv", &[("billing", 1)]);
     entry.capacity.max = [1, 2, 0, 0];
@@ -168,7 +168,7 @@ fn a_medium_is_closed_once_however_many_contacts_ring_in_vain() {
 }
 
 #[test]
-fn an_agent_who_lets_a_chat_ring_gets_no_more_chats_but_other_work() {
+fn missed_chat_blocks_only_chats() {
     let mut s = scene();
     s.enqueue(other(Channel::Chat, "t1", "billing"), "kyiv");
     s.pass(seconds(20));
@@ -185,7 +185,7 @@ fn an_agent_who_lets_a_chat_ring_gets_no_more_chats_but_other_work() {
 }
 
 #[test]
-fn ringing_in_vain_while_busy_with_mail_waits_for_the_mail() {
+fn rona_state_is_deferred_until_email_is_done() {
     let mut s = scene();
     s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
@@ -201,7 +201,7 @@ fn ringing_in_vain_while_busy_with_mail_waits_for_the_mail() {
 // -- Sessions -------------------------------------------------------------------------------------
 
 #[test]
-fn a_new_session_takes_over_offers_and_contacts_and_is_told_all() {
+fn new_session_takes_over_offers_and_contacts() {
     let mut s = scene();
     s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
@@ -223,7 +223,7 @@ fn a_new_session_takes_over_offers_and_contacts_and_is_told_all() {
 }
 
 #[test]
-fn the_loss_of_an_old_session_does_not_hurt_the_new_one() {
+fn loss_of_old_session_does_not_affect_new_one() {
     let mut s = scene();
     let old = s.epoch("anna");
     s.log_in("anna", "lviv");
@@ -233,7 +233,7 @@ fn the_loss_of_an_old_session_does_not_hurt_the_new_one() {
 }
 
 #[test]
-fn an_unreachable_agent_gets_no_offers_and_is_offline_in_the_end() {
+fn unreachable_agent_gets_no_offers_and_goes_offline() {
     let mut s = scene();
     s.lose_session("anna");
     s.call("c1", "billing", "kyiv");
@@ -245,7 +245,7 @@ fn an_unreachable_agent_gets_no_offers_and_is_offline_in_the_end() {
 }
 
 #[test]
-fn an_agent_who_is_back_in_time_goes_on_as_before() {
+fn agent_reconnecting_in_time_keeps_presence() {
     let mut s = scene();
     s.lose_session("anna");
     s.pass(seconds(100));
@@ -260,7 +260,7 @@ fn an_agent_who_is_back_in_time_goes_on_as_before() {
 }
 
 #[test]
-fn a_state_goes_on_for_people_when_the_session_is_lost_for_a_moment() {
+fn displayed_state_duration_survives_brief_session_loss() {
     let mut s = scene();
     let since = |s: &Scene| {
         let board = s.centre.board();
@@ -273,7 +273,7 @@ fn a_state_goes_on_for_people_when_the_session_is_lost_for_a_moment() {
     s.pass(seconds(12));
     s.log_in("anna", "lviv");
     assert_eq!(since(&s), ready);
-    // The records say what was.
+    // The records still show the interruption.
     let states = s.agent_history("anna").into_iter().filter_map(|event| match event {
         AgentEvent::StateEnded(record) => Some((&record.state, record.ended.since(record.began))),
         _ => None,
@@ -283,7 +283,7 @@ fn a_state_goes_on_for_people_when_the_session_is_lost_for_a_moment() {
         states,
         [(&AgentState::Ready, Millis::hours(2)), (&AgentState::Unreachable, seconds(12))]
     );
-    // Whoever wanted a break meanwhile begins it.
+    // A break requested in the meantime starts now.
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.not_ready("anna", "lunch");
@@ -296,7 +296,7 @@ fn a_state_goes_on_for_people_when_the_session_is_lost_for_a_moment() {
 }
 
 #[test]
-fn an_agent_who_comes_back_too_late_still_has_the_conversation() {
+fn agent_reconnecting_late_keeps_conversation() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -310,7 +310,7 @@ fn an_agent_who_comes_back_too_late_still_has_the_conversation() {
 }
 
 #[test]
-fn an_agent_may_end_a_conversation_while_the_session_is_lost() {
+fn agent_can_end_conversation_while_session_is_lost() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -320,7 +320,7 @@ fn an_agent_may_end_a_conversation_while_the_session_is_lost() {
 }
 
 #[test]
-fn logging_out_gives_an_offer_back_and_is_refused_in_conversation_and_wrap_up() {
+fn logout_returns_offer_but_is_rejected_while_busy() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -347,7 +347,7 @@ fn move_to(queue_id: &str, duration: Option<Millis>) -> ConfigCommand {
 }
 
 #[test]
-fn a_temporary_move_comes_back_by_itself() {
+fn temporary_move_reverts_automatically() {
     let mut s = scene();
     s.call("c1", "loans", "kyiv");
     s.must("olena", move_to("loans", Some(Millis::hours(2))));
@@ -363,7 +363,7 @@ fn a_temporary_move_comes_back_by_itself() {
 }
 
 #[test]
-fn a_move_takes_nothing_away_that_is_with_the_agent() {
+fn move_keeps_current_contacts() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.must("olena", move_to("loans", Some(Millis::hours(2))));
@@ -374,7 +374,7 @@ fn a_move_takes_nothing_away_that_is_with_the_agent() {
 }
 
 #[test]
-fn a_temporary_move_is_ended_before_its_time() {
+fn temporary_move_can_be_ended_early() {
     let mut s = scene();
     s.must("olena", move_to("loans", Some(Millis::hours(2))));
     s.must("olena", ConfigCommand::EndMove { agent: anna(), expected: None });
@@ -385,7 +385,7 @@ fn a_temporary_move_is_ended_before_its_time() {
 }
 
 #[test]
-fn a_move_for_good_stays() {
+fn permanent_move_does_not_revert() {
     let mut s = scene();
     s.must("olena", move_to("loans", None));
     s.pass(Millis::days(30));
@@ -394,7 +394,7 @@ fn a_move_for_good_stays() {
 }
 
 #[test]
-fn an_old_session_does_nothing_with_the_contacts_of_the_new_one() {
+fn old_session_cannot_act_on_contacts() {
     let mut s = scene();
     let old = s.epoch("anna");
     s.call("c1", "billing", "kyiv");
@@ -411,7 +411,7 @@ fn an_old_session_does_nothing_with_the_contacts_of_the_new_one() {
 }
 
 #[test]
-fn who_passes_a_call_on_does_not_get_it_straight_back() {
+fn transferred_call_does_not_return_to_same_agent() {
     let mut s = scene();
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1), ("loans", 1)]));
     s.call("c1", "billing", "kyiv");

@@ -1,4 +1,4 @@
-//! What boards show: rows worked out from a fork, while the centre goes on.
+//! Tests of dashboard snapshots, whose rows are computed from a fork while the centre continues.
 
 use acd::alarm::JUDGED_MIN;
 use acd::board::{AgentTally, Board, BusyTally, Configured, Doing, QueueRow, SiteRow};
@@ -10,8 +10,8 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{in_office, office};
 use crate::scene::*;
 
-/// Two queues; anna in kyiv talks, boris in lviv is free for loans, vira in dnipro is not ready,
-/// taras is not there.
+/// Creates two queues and four agents: Anna in Kyiv is talking, Boris in Lviv is available for
+/// loans, Vira in Dnipro is not ready, and Taras is offline.
 fn day() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -43,7 +43,7 @@ fn at<'a>(rows: &'a [SiteRow<'a>], city: &str) -> &'a SiteRow<'a> {
 }
 
 #[test]
-fn a_queue_tells_who_waits_and_who_serves_it() {
+fn queue_row_shows_waiting_contacts_and_agents() {
     let mut s = day();
     let board = s.centre.board();
     let billing = row(&board, "billing");
@@ -58,7 +58,7 @@ fn a_queue_tells_who_waits_and_who_serves_it() {
     let loans = row(&board, "loans");
     assert_eq!((loans.waiting, loans.oldest_wait), (0, None));
     assert_eq!(loans.agents, AgentTally { free: 1, not_ready: 1, ..AgentTally::default() });
-    // What it expects is what the centre answers when it is asked for one queue.
+    // The expected wait matches the centre's answer for a single queue.
     s.complete("c0");
     let board = s.centre.board();
     for id in ["billing", "loans"] {
@@ -70,7 +70,7 @@ fn a_queue_tells_who_waits_and_who_serves_it() {
 }
 
 #[test]
-fn a_board_is_what_it_was_when_it_was_taken() {
+fn dashboard_snapshot_is_unaffected_by_later_commands() {
     let mut s = day();
     let before = s.centre.board();
     let c1 = s.centre.contact_slot(&contact("c1")).unwrap();
@@ -96,7 +96,7 @@ fn a_board_is_what_it_was_when_it_was_taken() {
 }
 
 #[test]
-fn a_queue_that_somebody_has_closed_opens_when_its_hours_let_it() {
+fn manually_closed_queue_reopens_according_to_calendar() {
     let mut s = Scene::new();
     let begun = s.now;
     office(&mut s);
@@ -119,7 +119,7 @@ fn a_queue_that_somebody_has_closed_opens_when_its_hours_let_it() {
 }
 
 #[test]
-fn an_agent_does_what_supervisors_call_it_since_it_began() {
+fn agent_row_shows_activity_and_its_start() {
     let mut s = day();
     let does = |s: &Scene, id: &str| {
         let board = s.centre.board();
@@ -144,7 +144,7 @@ fn an_agent_does_what_supervisors_call_it_since_it_began() {
 }
 
 #[test]
-fn what_an_agent_does_is_long_near_its_limit_or_far_above_the_average() {
+fn activity_is_long_near_limit_or_far_above_average() {
     let mut s = day();
     let long_after = |s: &Scene, id: &str| {
         let board = s.centre.board();
@@ -170,7 +170,7 @@ fn what_an_agent_does_is_long_near_its_limit_or_far_above_the_average() {
 }
 
 #[test]
-fn busy_agents_are_counted_by_what_they_do_with_their_contacts() {
+fn busy_agents_are_counted_by_contact_stage() {
     let mut s = day();
     let lviv = |s: &Scene| {
         let board = s.centre.board();
@@ -190,7 +190,7 @@ fn busy_agents_are_counted_by_what_they_do_with_their_contacts() {
 }
 
 #[test]
-fn a_contact_knows_who_is_ahead_and_whom_it_is_with() {
+fn contact_row_shows_queue_position_and_agent() {
     let s = day();
     let board = s.centre.board();
     for id in ["c0", "c1", "c2"] {
@@ -202,7 +202,7 @@ fn a_contact_knows_who_is_ahead_and_whom_it_is_with() {
 }
 
 #[test]
-fn a_site_tells_who_works_there_and_for_how_long() {
+fn site_row_shows_agents_and_their_time() {
     let mut s = day();
     s.lose_session("boris");
     let board = s.centre.board();
@@ -213,13 +213,13 @@ fn a_site_tells_who_works_there_and_for_how_long() {
     assert_eq!((kyiv.nodes.len(), kyiv.waiting, kyiv.site.engaged()), (1, 1, 1));
     assert_eq!(kyiv.agents, AgentTally { busy: 1, offline: 1, ..AgentTally::default() });
     assert_eq!(kyiv.busy, BusyTally { talking: 1, ..BusyTally::default() });
-    // A conversation that goes on counts.
+    // A conversation in progress is included.
     assert_eq!(kyiv.handling, seconds(15));
     let lviv = at(&rows, "lviv");
     assert_eq!(lviv.agents, AgentTally { unreachable: 1, ..AgentTally::default() });
     assert_eq!((lviv.waiting, lviv.available), (1, seconds(15)));
     assert_eq!(at(&rows, "dnipro").agents, AgentTally { not_ready: 1, ..AgentTally::default() });
-    // When it is over, it was as long as it was told.
+    // The final duration equals the one shown while it was in progress.
     s.complete("c0");
     s.hang_up("c1", "lviv");
     let board = s.centre.board();
@@ -227,7 +227,7 @@ fn a_site_tells_who_works_there_and_for_how_long() {
 }
 
 #[test]
-fn whoever_works_where_nothing_is_offered_is_not_free() {
+fn agents_at_out_of_service_site_are_not_available() {
     let mut s = day();
     let boris = |s: &Scene| {
         let board = s.centre.board();
@@ -249,9 +249,9 @@ fn whoever_works_where_nothing_is_offered_is_not_free() {
 }
 
 #[test]
-fn a_site_tells_whose_agents_have_its_contacts() {
+fn site_row_shows_which_sites_handle_its_contacts() {
     let mut s = day();
-    // To boris in lviv, while anna in kyiv talks with c0.
+    // Offered to Boris in Lviv, because Anna in Kyiv is talking to c0.
     s.call("c3", "loans", "kyiv");
     let board = s.centre.board();
     let rows = board.site_rows();
@@ -262,7 +262,7 @@ fn a_site_tells_whose_agents_have_its_contacts() {
 }
 
 #[test]
-fn the_configuration_is_in_an_order_in_which_it_can_be_applied() {
+fn configuration_is_listed_in_dependency_order() {
     let mut s = day();
     s.put_skill("russian");
     let configuration = s.centre.configuration();
@@ -302,10 +302,10 @@ fn the_configuration_is_in_an_order_in_which_it_can_be_applied() {
 }
 
 #[test]
-fn an_explanation_lists_the_first_agents_by_id_however_many_there_are() {
+fn explanation_lists_lowest_agent_ids_of_large_roster() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    // The last ones first.
+    // Add the agents in reverse order.
     let hire = |n: usize| {
         let config = roster_entry(&format!("agent-{n:04}"), "kyiv", &[("billing", 1)]);
         Submission::new(

@@ -1,5 +1,4 @@
-//! Customers who are called back: what ends the wish, when they are called, and what happens when they do not
-//! answer.
+//! Tests of callbacks: cancellation, timing and retries.
 
 use acd::channel::Channel;
 use acd::command::{BridgeFailure, ConfigCommand, ContactCommand, TransferTarget, WorkCommand};
@@ -12,7 +11,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Open for an hour from now on, and again the day after.
+/// Creates a calendar that is open for an hour from now, and again the next day.
 pub(crate) fn office(s: &mut Scene) {
     let day = Millis::days(1).0;
     let hours = |from: u64| Interval { start: LogTime(from), end: LogTime(from + 3_600_000) };
@@ -41,7 +40,7 @@ pub(crate) fn fail(s: &mut Scene, id: &str, why: BridgeFailure) {
 }
 
 #[test]
-fn a_hang_up_ends_the_call_and_not_the_wish_to_be_called_back() {
+fn hang_up_does_not_cancel_callback() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig {
         wait_max: seconds(60),
@@ -61,14 +60,14 @@ fn a_hang_up_ends_the_call_and_not_the_wish_to_be_called_back() {
         s.hang_up(id, "kyiv");
         assert_eq!((s.state(id), s.contact(id).effective), ("queued", place), "{id}");
     }
-    // There never was a call that could end.
+    // This contact never had a call that could end.
     s.hang_up("wanted", "kyiv");
     assert_eq!(s.record("wanted").outcome, Outcome::Abandoned);
 
     let withdraw = |id: &str| ContactCommand::WithdrawCallback { contact: contact(id) };
     s.must("edge-kyiv", withdraw("asked"));
     assert_eq!(s.record("asked").outcome, Outcome::Withdrawn);
-    s.must("edge-kyiv", withdraw("asked")); // A repeat.
+    s.must("edge-kyiv", withdraw("asked")); // Idempotent.
     s.call("caller", "billing", "kyiv");
     ask_for_callback(&mut s, "caller");
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -77,7 +76,7 @@ fn a_hang_up_ends_the_call_and_not_the_wish_to_be_called_back() {
 }
 
 #[test]
-fn nobody_is_called_back_while_the_queue_is_closed() {
+fn callback_waits_until_queue_opens() {
     let mut s = Scene::new();
     office(&mut s);
     s.put_queue(in_office("sales", Overflow::Callback));
@@ -100,7 +99,7 @@ fn nobody_is_called_back_while_the_queue_is_closed() {
 }
 
 #[test]
-fn whoever_waits_for_a_queue_to_open_is_called_when_it_opens_sooner() {
+fn callback_is_made_when_queue_opens_early() {
     let mut s = Scene::new();
     s.put_queue(queue_config("sales"));
     s.call("asked", "sales", "kyiv");
@@ -114,7 +113,7 @@ fn whoever_waits_for_a_queue_to_open_is_called_when_it_opens_sooner() {
     s.must("olena", ConfigCommand::ReopenQueue { queue: queue("sales"), expected: None });
     s.pass(Millis(1));
     assert_eq!(s.state("asked"), "offered");
-    // Another queue, which is open.
+    // Moving the callback to an open queue has the same effect.
     s.decline("asked");
     s.put_queue(queue_config("outages"));
     s.must("olena", close);
@@ -125,7 +124,7 @@ fn whoever_waits_for_a_queue_to_open_is_called_when_it_opens_sooner() {
 }
 
 #[test]
-fn a_customer_who_does_not_answer_is_called_again_as_often_as_the_queue_says() {
+fn unanswered_callback_is_retried_up_to_queue_limit() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     let rules = CallbackRules { attempts: 2, pause: Millis::minutes(10) };
@@ -152,7 +151,7 @@ fn a_customer_who_does_not_answer_is_called_again_as_often_as_the_queue_says() {
 }
 
 #[test]
-fn a_queue_says_which_conversations_are_recorded_and_for_how_long() {
+fn queue_configures_recording_share_and_retention() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     let put = |share, keep| {
@@ -165,13 +164,13 @@ fn a_queue_says_which_conversations_are_recorded_and_for_how_long() {
     for wrong in [put(101, Millis(1)), put(1, Millis::ZERO), put(1, Millis::days(3_661))] {
         assert_eq!(s.refused("olena", wrong).code(), "out-of-range");
     }
-    // Whoever puts the queue anew leaves it as it is.
+    // Rewriting the queue keeps its recording rules.
     s.put_queue(queue_config("billing"));
     assert_eq!(s.centre.queue(&queue("billing")).unwrap().recording, kept);
 }
 
 #[test]
-fn a_failed_bridge_is_put_down_to_whoever_it_was() {
+fn bridge_failure_is_attributed_to_its_cause() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for (number, why) in
@@ -192,7 +191,7 @@ fn a_failed_bridge_is_put_down_to_whoever_it_was() {
 }
 
 #[test]
-fn a_phone_that_is_found_off_after_the_time_to_connect_gets_no_more_callers() {
+fn phone_reported_off_after_connect_timeout_gets_no_callers() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -208,7 +207,7 @@ fn a_phone_that_is_found_off_after_the_time_to_connect_gets_no_more_callers() {
 }
 
 #[test]
-fn a_customer_who_rejects_the_call_back_is_called_as_often_as_the_queue_says() {
+fn rejected_callback_is_retried_up_to_queue_limit() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -232,7 +231,7 @@ fn a_customer_who_rejects_the_call_back_is_called_as_often_as_the_queue_says() {
 }
 
 #[test]
-fn agents_of_a_city_that_cannot_be_reached_get_no_callers_from_there_for_a_while() {
+fn unreachable_site_temporarily_gets_no_callers_from_reporting_site() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("lev", "lviv", &[("billing", 1)]);
@@ -253,7 +252,7 @@ fn agents_of_a_city_that_cannot_be_reached_get_no_callers_from_there_for_a_while
 }
 
 #[test]
-fn a_city_that_is_found_out_of_reach_after_the_time_to_connect_gets_no_callers_either() {
+fn site_reported_unreachable_after_connect_timeout_gets_no_callers() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("lev", "lviv", &[("billing", 1)]);
@@ -270,7 +269,7 @@ fn a_city_that_is_found_out_of_reach_after_the_time_to_connect_gets_no_callers_e
 }
 
 #[test]
-fn what_a_queue_says_of_its_closed_hours_holds_at_every_door() {
+fn closed_policy_applies_however_contact_enters_queue() {
     let mut s = Scene::new();
     office(&mut s);
     for id in ["desk", "night"] {
@@ -319,7 +318,7 @@ fn what_a_queue_says_of_its_closed_hours_holds_at_every_door() {
 }
 
 #[test]
-fn opinions_and_late_notes_are_in_the_records() {
+fn csat_and_late_notes_are_recorded() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);

@@ -1,4 +1,4 @@
-//! Calling customers back: without their front end for a while, in vain, and when they are on the line at last.
+//! Tests of callbacks with a disconnected ingress, failed attempts and connected customers.
 
 mod other_cities;
 
@@ -12,7 +12,7 @@ use acd::time::Millis;
 use crate::callbacks::{ask_for_callback, fail, in_office, office};
 use crate::scene::*;
 
-/// A customer who was called back, and talks to Anna. The office has closed since.
+/// Creates a called-back customer who is talking to Anna. The queue has closed since.
 fn called_back(closed: Overflow) -> Scene {
     let mut s = Scene::new();
     office(&mut s);
@@ -28,7 +28,7 @@ fn called_back(closed: Overflow) -> Scene {
 }
 
 #[test]
-fn a_customer_is_called_back_although_the_front_end_was_gone_for_long() {
+fn callback_survives_long_ingress_outage() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.attach("edge-kyiv", "kyiv");
@@ -44,14 +44,14 @@ fn a_customer_is_called_back_although_the_front_end_was_gone_for_long() {
     assert_eq!((s.state("waits"), s.state("later")), ("stranded", "stranded"), "nobody can call");
     s.attach("edge-kyiv", "kyiv");
     assert_eq!((s.state("waits"), s.state("later")), ("offered", "queued"), "nobody claims them");
-    // Whoever talks is there too.
+    // Any command from the ingress shows that it is connected.
     s.detach("edge-kyiv", "kyiv");
     s.call("next", "billing", "kyiv");
     assert_eq!(s.state("waits"), "offered");
 }
 
 #[test]
-fn a_customer_whose_front_end_is_back_may_wish_for_a_callback_before_it_claims_them() {
+fn stranded_customer_can_request_callback_before_reattach() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.attach("edge-kyiv", "kyiv");
@@ -64,7 +64,7 @@ fn a_customer_whose_front_end_is_back_may_wish_for_a_callback_before_it_claims_t
 }
 
 #[test]
-fn whoever_was_called_back_is_a_caller_while_on_the_line() {
+fn connected_callback_is_treated_as_live_call() {
     let mut s = called_back(Overflow::Reject);
     s.staff("petro", "kyiv", &[("office", 1)]);
     s.consult("cust", "ask", to_agent("petro"));
@@ -78,7 +78,7 @@ fn whoever_was_called_back_is_a_caller_while_on_the_line() {
 }
 
 #[test]
-fn whoever_was_called_back_and_hangs_up_while_waiting_has_abandoned() {
+fn connected_callback_hanging_up_in_queue_is_abandoned() {
     let mut s = called_back(Overflow::Reject);
     s.put_queue(queue_config("night"));
     s.transfer("cust", to_queue("night"));
@@ -89,7 +89,7 @@ fn whoever_was_called_back_and_hangs_up_while_waiting_has_abandoned() {
 }
 
 #[test]
-fn whoever_is_passed_on_to_a_closed_queue_after_a_callback_is_called_back_again() {
+fn callback_transferred_to_closed_queue_is_rescheduled() {
     let mut s = called_back(Overflow::Callback);
     s.put_queue(in_office("calls", Overflow::Callback));
     s.transfer("cust", to_queue("calls"));
@@ -98,7 +98,7 @@ fn whoever_is_passed_on_to_a_closed_queue_after_a_callback_is_called_back_again(
 }
 
 #[test]
-fn every_call_in_vain_counts_however_it_is_reported() {
+fn failed_attempt_counts_however_it_is_reported() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for id in ["a1", "a2", "a3", "a4"] {
@@ -106,12 +106,13 @@ fn every_call_in_vain_counts_however_it_is_reported() {
     }
     s.enqueue(other(Channel::Callback, "c1", "billing"), "kyiv");
     let attempts = |s: &Scene| s.contact("c1").callback().attempts;
-    // There is no free line: that is nobody's fault, and no reason to ring the next agent.
+    // No trunk channel is free. That does not count as an attempt, and trying the next agent would
+    // not help.
     s.accept("c1");
     fail(&mut s, "c1", BridgeFailure::NoLine);
     assert_eq!((s.state("c1"), attempts(&s)), ("scheduled", 0));
     s.pass(Millis::minutes(1));
-    // It rings for longer than there is time to connect.
+    // The call rings beyond the connect timeout.
     s.accept("c1");
     let token = s.token("c1");
     s.pass(seconds(30));
@@ -124,7 +125,7 @@ fn every_call_in_vain_counts_however_it_is_reported() {
         s.must("edge-kyiv", in_vain(token));
         assert_eq!(attempts(&s), 1, "it is counted once");
     }
-    // A front end that does not say why.
+    // An ingress that gives no reason for the failure.
     s.pass(Millis::minutes(30));
     s.accept("c1");
     s.bridge_fails("c1");
@@ -140,7 +141,7 @@ fn every_call_in_vain_counts_however_it_is_reported() {
 }
 
 #[test]
-fn a_front_end_that_calls_nobody_uses_no_attempt_up() {
+fn connect_timeout_without_report_uses_no_attempt() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -155,7 +156,7 @@ fn a_front_end_that_calls_nobody_uses_no_attempt_up() {
 }
 
 #[test]
-fn a_customer_who_was_not_called_because_a_phone_is_off_is_called_by_the_next_agent_at_once() {
+fn callback_goes_to_next_agent_when_phone_is_off() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -170,7 +171,7 @@ fn a_customer_who_was_not_called_because_a_phone_is_off_is_called_by_the_next_ag
 }
 
 #[test]
-fn whoever_was_called_back_is_taken_where_callers_are() {
+fn connected_callback_is_accepted_by_voice_queue() {
     let mut s = called_back(Overflow::Reject);
     s.put_queue(QueueConfig { channels: Channels::of(&[Channel::Voice]), ..queue_config("calls") });
     s.staff("petro", "kyiv", &[("calls", 1)]);
@@ -182,7 +183,7 @@ fn whoever_was_called_back_is_taken_where_callers_are() {
 }
 
 #[test]
-fn callbacks_whose_front_end_is_gone_wait_over_the_upgrade() {
+fn stranded_callbacks_survive_upgrade() {
     let mut s = Scene::of_rules(2);
     s.put_queue(queue_config("billing"));
     s.attach("edge-kyiv", "kyiv");
@@ -196,7 +197,7 @@ fn callbacks_whose_front_end_is_gone_wait_over_the_upgrade() {
 }
 
 #[test]
-fn a_queue_that_calls_back_does_so_where_the_next_one_is_closed_too() {
+fn callback_policy_applies_when_overflow_queue_is_closed_too() {
     let mut s = Scene::new();
     office(&mut s);
     s.put_queue(in_office("next", Overflow::Reject));
@@ -210,7 +211,7 @@ fn a_queue_that_calls_back_does_so_where_the_next_one_is_closed_too() {
 }
 
 #[test]
-fn a_colleague_takes_a_customer_after_closing_time_or_the_queue_says_what_becomes_of_them() {
+fn transfer_after_closing_reaches_colleague_or_follows_closed_policy() {
     for (closed, ends) in [(Overflow::Reject, "closed"), (Overflow::Callback, "scheduled")] {
         let mut s = called_back(closed.clone());
         s.staff("petro", "kyiv", &[("office", 1)]);
@@ -232,7 +233,7 @@ fn a_colleague_takes_a_customer_after_closing_time_or_the_queue_says_what_become
 }
 
 #[test]
-fn a_colleague_who_is_just_being_asked_takes_the_customer_after_closing_time() {
+fn consulted_colleague_takes_customer_after_closing() {
     let mut s = called_back(Overflow::Reject);
     s.staff("petro", "kyiv", &[("office", 1)]);
     s.consult("cust", "ask", to_agent("petro"));
@@ -242,7 +243,7 @@ fn a_colleague_who_is_just_being_asked_takes_the_customer_after_closing_time() {
 }
 
 #[test]
-fn what_is_written_waits_for_the_morning_if_a_colleague_does_not_take_it() {
+fn untaken_written_contact_waits_until_queue_opens() {
     let mut s = Scene::new();
     office(&mut s);
     let config = in_office("office", Overflow::Reject);
@@ -262,7 +263,7 @@ fn what_is_written_waits_for_the_morning_if_a_colleague_does_not_take_it() {
 }
 
 #[test]
-fn a_queue_is_not_succeeded_by_one_that_would_keep_its_customers_waiting_for_ever() {
+fn successor_that_would_strand_contacts_is_rejected() {
     let mut s = Scene::new();
     office(&mut s);
     s.put_queue(queue_config("old"));
@@ -281,7 +282,7 @@ fn a_queue_is_not_succeeded_by_one_that_would_keep_its_customers_waiting_for_eve
 }
 
 #[test]
-fn a_callback_may_be_wished_for_at_night() {
+fn callback_can_be_requested_while_queue_is_closed() {
     let mut s = Scene::new();
     office(&mut s);
     s.put_queue(in_office("office", Overflow::Reject));

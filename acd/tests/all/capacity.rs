@@ -1,11 +1,11 @@
-//! How many contacts an agent has at once, and what may interrupt what.
+//! Tests of agent capacity and of which media may interrupt which.
 
 use acd::channel::{Channel, Media, Medium};
 use acd::config::{AgentConfig, Capacity, QueueConfig};
 
 use crate::scene::*;
 
-/// A queue of all channels, anna serves it.
+/// Creates a queue for all channels, served by Anna.
 fn anna(capacity: Capacity) -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
@@ -13,7 +13,7 @@ fn anna(capacity: Capacity) -> Scene {
     s
 }
 
-/// Puts contacts in, says which are with anna.
+/// Enqueues contacts and returns how many of them are with Anna.
 fn taken(s: &mut Scene, channel: Channel, ids: &[&str]) -> usize {
     for id in ids {
         s.enqueue(other(channel, id, "billing"), "kyiv");
@@ -22,7 +22,7 @@ fn taken(s: &mut Scene, channel: Channel, ids: &[&str]) -> usize {
 }
 
 #[test]
-fn by_default_one_call_three_chats_five_mails() {
+fn default_capacity_is_one_call_three_chats_five_emails() {
     let six = ["1", "2", "3", "4", "5", "6"];
     for (channel, most) in [
         (Channel::Voice, 1),
@@ -37,7 +37,7 @@ fn by_default_one_call_three_chats_five_mails() {
 }
 
 #[test]
-fn a_call_may_interrupt_mail_and_mail_never_a_call() {
+fn call_interrupts_email_but_not_vice_versa() {
     let mut s = anna(Capacity::default());
     assert_eq!(taken(&mut s, Channel::Email, &["m1"]), 1);
     s.accept("m1");
@@ -49,7 +49,7 @@ fn a_call_may_interrupt_mail_and_mail_never_a_call() {
 }
 
 #[test]
-fn a_chat_is_not_interrupted_by_a_call() {
+fn call_does_not_interrupt_chat() {
     let mut s = anna(Capacity::default());
     assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
     assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 0);
@@ -57,7 +57,7 @@ fn a_chat_is_not_interrupted_by_a_call() {
 }
 
 #[test]
-fn who_may_interrupt_is_configured() {
+fn interruption_is_configurable() {
     let mut capacity = Capacity::default();
     capacity.interruptible_by[Medium::Chat.index()] = Media::of(&[Medium::Voice]);
     let mut s = anna(capacity);
@@ -67,14 +67,14 @@ fn who_may_interrupt_is_configured() {
 }
 
 #[test]
-fn an_agent_without_capacity_for_a_medium_gets_none_of_it() {
+fn medium_with_zero_capacity_is_never_offered() {
     let mut s = anna(Capacity { max: [0, 3, 0, 0], ..Capacity::default() });
     assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 0);
     assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
 }
 
 #[test]
-fn lowering_the_capacity_evicts_nobody_and_offers_nothing() {
+fn lowering_capacity_keeps_contacts_and_stops_offers() {
     let mut s = anna(Capacity::default());
     assert_eq!(taken(&mut s, Channel::Chat, &["t1", "t2", "t3"]), 3);
     for id in ["t1", "t2", "t3"] {
@@ -92,7 +92,7 @@ fn lowering_the_capacity_evicts_nobody_and_offers_nothing() {
 }
 
 #[test]
-fn raising_the_capacity_offers_at_once() {
+fn raising_capacity_offers_immediately() {
     let mut s = anna(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
     assert_eq!(taken(&mut s, Channel::Chat, &["t1", "t2"]), 1);
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
@@ -111,7 +111,7 @@ fn wrap_up_holds_its_slot() {
 }
 
 #[test]
-fn several_contacts_of_an_agent_end_in_any_order() {
+fn concurrent_contacts_end_in_any_order() {
     let mut s = anna(Capacity::default());
     taken(&mut s, Channel::Email, &["m1", "m2", "m3"]);
     for id in ["m2", "m3", "m1"] {

@@ -1,4 +1,4 @@
-//! How many of what there are.
+//! Tests of the census: counts of agents and contacts.
 
 use acd::census::{AgentCounts, QueueCensus, SiteCensus, StageCounts};
 use acd::command::ConfigCommand;
@@ -17,7 +17,7 @@ fn site_of(s: &Scene, id: &str) -> SiteCensus {
     census.sites.into_iter().find(|site| site.id.as_str() == id).unwrap()
 }
 
-/// Agents of billing in all five ways of being; vira is unreachable in Lviv, her home is Dnipro.
+/// Creates billing agents in all five states. Vira is unreachable in Lviv; her home site is Dnipro.
 fn five_agents() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -36,7 +36,7 @@ fn five_agents() -> Scene {
 }
 
 #[test]
-fn each_agent_is_counted_once_in_each_queue_and_at_one_site() {
+fn agent_is_counted_once_per_queue_and_site() {
     let s = five_agents();
     let all = AgentCounts {
         ready: 1,
@@ -59,7 +59,7 @@ fn each_agent_is_counted_once_in_each_queue_and_at_one_site() {
 }
 
 #[test]
-fn whoever_is_ready_in_a_drained_city_is_counted_by_themselves() {
+fn ready_agents_at_drained_site_are_counted_separately() {
     let mut s = five_agents();
     s.drain("kyiv");
     let kyiv = AgentCounts { out_of_service: 1, busy: 1, not_ready: 1, ..AgentCounts::default() };
@@ -71,7 +71,7 @@ fn whoever_is_ready_in_a_drained_city_is_counted_by_themselves() {
 fn contacts_are_counted_by_stage_queue_and_site() {
     let mut s = five_agents();
     s.pass(seconds(1));
-    s.call("c2", "billing", "lviv"); // To zoya.
+    s.call("c2", "billing", "lviv"); // Offered to Zoya.
     s.pass(seconds(5));
     s.call("c3", "billing", "lviv");
     let first = s.now;
@@ -104,7 +104,7 @@ fn contacts_are_counted_by_stage_queue_and_site() {
 }
 
 #[test]
-fn a_roll_is_as_it_was_and_a_later_reader_sees_a_new_day() {
+fn roll_is_frozen_but_counters_reset_on_new_day() {
     let mut s = five_agents();
     let roll = s.centre.roll();
     s.call("c2", "billing", "kyiv");
@@ -117,7 +117,7 @@ fn a_roll_is_as_it_was_and_a_later_reader_sees_a_new_day() {
 }
 
 #[test]
-fn queues_that_are_gone_are_not_counted_and_their_places_are_used_again() {
+fn deleted_queues_are_not_counted_and_slots_are_reused() {
     let mut s = five_agents();
     for id in ["a", "b", "c"] {
         s.put_queue(queue_config(id));

@@ -1,4 +1,4 @@
-//! Lists that agents choose from: reasons of breaks, and dispositions.
+//! Tests of code lists: break reasons and dispositions.
 
 use acd::command::{AgentCommand, ConfigCommand, WorkCommand};
 use acd::config::{Choice, ChoiceKey, ChoiceList};
@@ -10,7 +10,7 @@ use acd::reply::Reply;
 
 use crate::scene::*;
 
-/// A disposition of the contacts of one queue.
+/// Returns a disposition for one queue.
 pub fn disposition(id: &str, of: &str) -> Choice {
     let key = Some(ChoiceKey::new("7").unwrap());
     Choice { list: ChoiceList::Dispositions, key, queues: vec![queue(of)], ..break_of(id) }
@@ -26,7 +26,7 @@ fn listed(s: &Scene) -> Vec<(ChoiceList, &str, u64)> {
 }
 
 #[test]
-fn an_entry_comes_changes_and_goes() {
+fn list_entry_is_created_updated_and_deleted() {
     let mut s = Scene::new();
     let before = s.state_hash();
     let first = Ok(Reply::Revised { revision: Revision(1) });
@@ -49,7 +49,7 @@ fn an_entry_comes_changes_and_goes() {
 }
 
 #[test]
-fn a_disposition_names_queues_that_are_there() {
+fn disposition_must_refer_to_existing_queues() {
     let mut s = Scene::new();
     assert_eq!(s.refused("olena", put(disposition("sold", "sales"))).code(), "unknown");
     s.put_queue(queue_config("sales"));
@@ -65,7 +65,7 @@ fn a_disposition_names_queues_that_are_there() {
 }
 
 #[test]
-fn a_list_has_an_end() {
+fn list_length_is_limited() {
     let mut s = Scene::new();
     for n in 0..limits::CHOICES_MAX {
         s.must("olena", put(break_of(&format!("break-{n}"))));
@@ -77,7 +77,7 @@ fn a_list_has_an_end() {
 }
 
 #[test]
-fn breaks_that_are_work_are_counted_as_such() {
+fn work_breaks_are_counted_as_work() {
     let mut s = Scene::new();
     s.put_queue(queue_config("sales"));
     s.staff("anna", "kyiv", &[("sales", 1)]);
@@ -96,7 +96,7 @@ fn breaks_that_are_work_are_counted_as_such() {
 }
 
 #[test]
-fn records_keep_the_id_and_any_other_text() {
+fn records_keep_disposition_id_or_free_text() {
     let mut s = Scene::new();
     s.put_queue(queue_config("sales"));
     s.staff("anna", "kyiv", &[("sales", 1)]);

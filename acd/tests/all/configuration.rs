@@ -1,4 +1,4 @@
-//! Configuration: revisions, deletion of what is in use, successors, and taking things back.
+//! Tests of configuration: revisions, deletion of objects in use, successors and undo.
 
 use acd::command::{Command, ConfigCommand, SiteCommand};
 use acd::config::{
@@ -29,7 +29,8 @@ fn calendar(hours: u64) -> Calendar {
     }
 }
 
-/// Queues `billing` (with everything it may refer to) and `loans`, a skill, a calendar, and anna.
+/// Creates the queues `billing` (with every kind of reference) and `loans`, a skill, a calendar and
+/// Anna.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_skill("french");
@@ -58,7 +59,7 @@ fn delete_queue(id: &str, successor: Option<&str>) -> ConfigCommand {
 
 // -- Revisions ------------------------------------------------------------------------------------
 
-/// The revision that was told last, if any.
+/// Returns the object's last revision reported in an event, if any.
 fn told(s: &Scene, kind: ObjectKind, id: &str) -> Option<Revision> {
     let of = |event: &Event| match event {
         Event::Config { kind: k, id: i, revision } if *k == kind && i == id => *revision,
@@ -68,7 +69,7 @@ fn told(s: &Scene, kind: ObjectKind, id: &str) -> Option<Revision> {
 }
 
 #[test]
-fn the_revision_is_told_of_whatever_changes_it_also_by_the_clock() {
+fn revision_is_emitted_for_commands_and_timers() {
     let mut s = scene();
     let close = |s: &mut Scene| {
         let (queue, until) = (queue("loans"), LogTime(s.now + 60_000));
@@ -117,7 +118,7 @@ fn the_revision_is_told_of_whatever_changes_it_also_by_the_clock() {
 }
 
 #[test]
-fn each_change_adds_one_to_the_revision_and_a_stale_one_is_refused() {
+fn change_increments_revision_and_stale_one_is_rejected() {
     let mut s = Scene::new();
     let put = |expected: Option<u64>| ConfigCommand::PutQueue {
         config: queue_config("billing"),
@@ -162,7 +163,7 @@ fn every_kind_of_object_has_revisions() {
     ];
     for command in stale {
         let code = s.refused("olena", command.clone()).code().to_string();
-        // A site that is not drained has no drain to cancel, whatever the plan.
+        // A site that is not draining has no drain to cancel, regardless of the revision.
         let expected = match &command {
             Command::Site(SiteCommand::CancelDrain { .. }) => "wrong-site-state",
             _ => "stale-revision",
@@ -174,7 +175,7 @@ fn every_kind_of_object_has_revisions() {
 // -- Deletion -------------------------------------------------------------------------------------
 
 #[test]
-fn what_is_in_use_is_not_deleted_and_the_user_is_named() {
+fn deleting_object_in_use_fails_and_names_referrer() {
     let mut s = scene();
     s.must(
         "olena",
@@ -204,7 +205,7 @@ fn what_is_in_use_is_not_deleted_and_the_user_is_named() {
 }
 
 #[test]
-fn a_queue_in_which_somebody_waits_or_talks_is_in_use() {
+fn queue_with_live_contacts_is_in_use() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -217,7 +218,7 @@ fn a_queue_in_which_somebody_waits_or_talks_is_in_use() {
 }
 
 #[test]
-fn what_nothing_uses_is_deleted() {
+fn unused_objects_can_be_deleted() {
     let mut s = scene();
     s.log_out("anna");
     let expected = None;
@@ -235,7 +236,7 @@ fn what_nothing_uses_is_deleted() {
 }
 
 #[test]
-fn a_successor_takes_everything_over() {
+fn successor_takes_over_everything() {
     let mut s = Scene::new();
     s.put_queue(queue_config("new"));
     s.put_queue(queue_config("old"));
@@ -276,7 +277,7 @@ fn a_successor_takes_everything_over() {
 }
 
 #[test]
-fn a_successor_takes_the_channels_that_wait() {
+fn successor_must_accept_channels_of_waiting_contacts() {
     let mut s = Scene::new();
     let channels = acd::channel::Channels::of(&[acd::channel::Channel::Email]);
     s.put_queue(QueueConfig { channels, ..queue_config("mail") });
@@ -288,10 +289,10 @@ fn a_successor_takes_the_channels_that_wait() {
     assert_eq!(s.refused("olena", itself).code(), "invalid-config");
 }
 
-// -- Changes under those who wait -----------------------------------------------------------------
+// -- Changes that affect waiting contacts ---------------------------------------------------------
 
 #[test]
-fn a_changed_policy_is_that_of_those_who_wait_too() {
+fn policy_change_applies_to_waiting_contacts() {
     let mut s = Scene::new();
     let site_policy = SitePolicy::LocalFirst { spill_after: Millis::hours(1) };
     s.put_queue(QueueConfig { site_policy, ..queue_config("billing") });
@@ -303,7 +304,7 @@ fn a_changed_policy_is_that_of_those_who_wait_too() {
 }
 
 #[test]
-fn a_skill_that_is_learned_counts_at_once() {
+fn new_skill_takes_effect_immediately() {
     let mut s = Scene::new();
     s.put_skill("french");
     let steps = vec![Step { skills: requires(&[("french", 3)]), ..step_at(0) }];
@@ -316,7 +317,7 @@ fn a_skill_that_is_learned_counts_at_once() {
 }
 
 #[test]
-fn a_queue_made_anew_under_an_old_name_is_a_new_queue() {
+fn recreated_queue_is_distinct_from_deleted_one() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -337,7 +338,7 @@ fn a_queue_made_anew_under_an_old_name_is_a_new_queue() {
 // -- Identities -----------------------------------------------------------------------------------
 
 #[test]
-fn the_last_admin_stays_admin() {
+fn last_admin_cannot_lose_admin_role() {
     let mut s = Scene::new();
     let put = |roles: &[Role]| ConfigCommand::PutPrincipal {
         principal: principal("olena"),
@@ -355,7 +356,7 @@ fn the_last_admin_stays_admin() {
 }
 
 #[test]
-fn queues_do_not_overflow_in_a_circle() {
+fn overflow_cycles_are_prevented() {
     let mut s = Scene::new();
     let to = |id: &str, other: &str| QueueConfig {
         overflow: Overflow::Queue(queue(other)),
@@ -368,7 +369,7 @@ fn queues_do_not_overflow_in_a_circle() {
     s.put_queue(to("b", "c"));
     let back = ConfigCommand::PutQueue { config: to("c", "a"), expected: None };
     assert_eq!(s.refused("olena", back).code(), "invalid-config");
-    // A successor would close the circle: b would send to itself by way of a.
+    // The successor would close the cycle: b would overflow to itself through a.
     let (queue, successor) = (queue("c"), Some(queue("a")));
     s.must("olena", ConfigCommand::DeleteQueue { queue, successor, expected: None });
     let config = &s.centre.queue(&crate::scene::queue("b")).unwrap().config;
@@ -376,7 +377,7 @@ fn queues_do_not_overflow_in_a_circle() {
 }
 
 #[test]
-fn an_agent_is_in_the_teams_that_were_named_last() {
+fn put_teams_replaces_agent_teams() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);

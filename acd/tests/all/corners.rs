@@ -1,4 +1,4 @@
-//! Cases that sequences by chance found: each is one story that once went wrong.
+//! Regression tests for edge cases found by random command sequences.
 
 use acd::channel::{Channel, Channels};
 use acd::command::{
@@ -12,7 +12,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Two queues that take everything, one agent in Kyiv who serves the first.
+/// Creates two queues for all channels, and one agent in Kyiv who serves the first.
 fn one_agent() -> Scene {
     one_agent_of(limits::CLUSTER_VERSION_MAX)
 }
@@ -44,7 +44,7 @@ fn transfer(s: &mut Scene, id: &str, to: &str) {
 }
 
 #[test]
-fn a_callback_scheduled_as_late_as_possible_waits_as_long_as_any_other() {
+fn latest_possible_callback_gets_full_maximum_wait() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     let not_before = Some(LogTime(s.now + limits::DURATION_MAX.0));
@@ -55,7 +55,7 @@ fn a_callback_scheduled_as_late_as_possible_waits_as_long_as_any_other() {
 }
 
 #[test]
-fn a_drain_that_cuts_a_conversation_ends_its_consultation_at_the_same_site_once() {
+fn forced_drain_ends_local_consultation_once() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -70,7 +70,7 @@ fn a_drain_that_cuts_a_conversation_ends_its_consultation_at_the_same_site_once(
 }
 
 #[test]
-fn a_closure_that_flushes_a_contact_ends_its_consultation_in_the_same_queue_once() {
+fn flush_ends_consultation_in_same_queue_once() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -84,8 +84,8 @@ fn a_closure_that_flushes_a_contact_ends_its_consultation_in_the_same_queue_once
 }
 
 #[test]
-fn an_agent_may_lose_a_contact_together_with_its_own_consultation() {
-    // Later rules take a question back that nobody answered.
+fn agent_can_lose_contact_together_with_its_consultation() {
+    // Later feature levels cancel an unanswered consultation.
     let mut s = one_agent_of(2);
     let mut config = queue_config("billing");
     config.channels = Channels::of(&[Channel::Chat]);
@@ -98,7 +98,8 @@ fn an_agent_may_lose_a_contact_together_with_its_own_consultation() {
     s.pass(seconds(1));
     transfer(&mut s, "c1", "billing");
     s.connect_chat("c1");
-    // Its own agent is the one who is asked; then it goes back to the queue, and to that agent.
+    // The consultation goes to the contact's own agent. The contact then returns to the queue and
+    // to that agent.
     consult(&mut s, "c1", "c2", "billing");
     transfer(&mut s, "c1", "billing");
     s.decline("c2");
@@ -110,7 +111,7 @@ fn an_agent_may_lose_a_contact_together_with_its_own_consultation() {
 }
 
 #[test]
-fn a_consultation_is_not_offered_while_nobody_could_bridge_it() {
+fn consultation_is_not_offered_without_ingress() {
     let mut s = one_agent();
     s.staff("boris", "kyiv", &[("cards", 1)]);
     let (ingress, node) = (principal("edge-kyiv"), Scene::node_of("kyiv"));
@@ -128,7 +129,7 @@ fn a_consultation_is_not_offered_while_nobody_could_bridge_it() {
 }
 
 #[test]
-fn a_conversation_is_adopted_by_the_ingress_that_claims_it_whatever_was_reported_of_streams() {
+fn claiming_ingress_adopts_conversation_regardless_of_stream_state() {
     let mut s = one_agent();
     let (ingress, node) = (principal("edge-kyiv"), Scene::node_of("kyiv"));
     s.must("edge-kyiv", ContactCommand::Attach { ingress: ingress.clone(), node });
@@ -142,7 +143,7 @@ fn a_conversation_is_adopted_by_the_ingress_that_claims_it_whatever_was_reported
 }
 
 #[test]
-fn nobody_waits_for_an_agent_who_gets_no_more_of_that_medium() {
+fn contact_stops_waiting_for_agent_with_closed_medium() {
     let mut s = one_agent();
     let mut entry = roster_entry("anna", "kyiv", &[("billing", 1)]);
     entry.capacity.max = [1, 1, 0, 0];
@@ -159,7 +160,7 @@ fn nobody_waits_for_an_agent_who_gets_no_more_of_that_medium() {
 }
 
 #[test]
-fn a_deadline_that_was_left_over_fires_before_a_command_on_its_contact() {
+fn overdue_deadline_fires_before_command_on_its_contact() {
     let mut s = Scene::new();
     let mut config = queue_config("billing");
     config.wait_max = seconds(10);

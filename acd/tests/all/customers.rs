@@ -1,4 +1,4 @@
-//! Customers are found by the attributes by which front ends name them.
+//! Tests of finding customers by the attributes with which ingresses identify them.
 
 use acd::channel::Channel;
 use acd::command::{CompletedNumber, ConfigCommand, Enqueue, Put, Submission};
@@ -16,7 +16,7 @@ fn known_by(names: &[&str]) -> ConfigCommand {
     ConfigCommand::PutCustomerAttributes { attributes, expected: None }
 }
 
-/// A call with these attributes.
+/// Returns a call with the given attributes.
 fn with(id: &str, all: &[(&str, &str)]) -> Enqueue {
     let add = |known: Attributes, (name, value): &(&str, &str)| known.before(name, value).unwrap();
     let attributes = all.iter().fold(Attributes::default(), add);
@@ -30,7 +30,7 @@ fn scene() -> Scene {
 }
 
 #[test]
-fn a_customer_is_found_by_each_attribute_that_the_settings_name() {
+fn customer_is_found_by_each_configured_attribute() {
     let mut s = scene();
     let call = with("before", &[("account", "4711")]);
     s.enqueue(call.clone(), "kyiv");
@@ -61,7 +61,7 @@ fn a_customer_is_found_by_each_attribute_that_the_settings_name() {
 }
 
 #[test]
-fn a_customer_is_also_found_if_the_front_end_has_used_up_the_attributes() {
+fn customer_is_found_when_attributes_are_full() {
     let mut s = scene();
     s.must("olena", known_by(&["account"]));
     s.staff("anna", "kyiv", &[("loans", 1)]);
@@ -82,7 +82,7 @@ fn a_customer_is_also_found_if_the_front_end_has_used_up_the_attributes() {
 }
 
 #[test]
-fn one_customer_is_one_however_a_number_or_an_address_is_written() {
+fn spellings_of_number_or_address_identify_same_customer() {
     for (written, name) in [
         ("+380441234567", CALLER),
         (" +380 (0)44 123-45-67", CALLER),
@@ -96,7 +96,7 @@ fn one_customer_is_one_however_a_number_or_an_address_is_written() {
         ("(044)\u{a0}123\u{2013}45\u{2013}67", "0441234567"),
         ("Anna Koval <Anna.Koval@Example.com>", "anna.koval@example.com"),
         ("mailto:anna.koval@example.com", "anna.koval@example.com"),
-        // Without their signs, these would be others.
+        // Removing the punctuation would turn these into different identifiers.
         ("10.11.1.25", "10.11.1.25"),
         ("10025-11", "10025-11"),
         ("01-12345", "01-12345"),
@@ -112,7 +112,7 @@ fn one_customer_is_one_however_a_number_or_an_address_is_written() {
     }
 }
 
-/// The settings of a centre that says how numbers are dialled.
+/// Returns a command that sets the centre's number plan.
 pub(crate) fn dialled_as(numbers: Option<NumberPlan>) -> Put {
     let mut settings = WholeSettings::default();
     settings.options.numbers = numbers;
@@ -120,14 +120,14 @@ pub(crate) fn dialled_as(numbers: Option<NumberPlan>) -> Put {
 }
 
 #[test]
-fn an_address_on_the_internet_is_no_number() {
+fn ip_address_is_not_completed_as_number() {
     let plan = NumberPlan::new("1");
     assert_eq!(plan.in_full("120.255.50.100"), None);
     assert_eq!(plan.in_full("1 202 555 0100").as_deref(), Some("+12025550100"));
 }
 
 #[test]
-fn contacts_have_the_numbers_of_their_customers_in_full() {
+fn customer_numbers_are_stored_in_full() {
     let mut s = scene();
     let early = with("early", &[("from", "0441234567")]);
     s.enqueue(early.clone(), "kyiv");
@@ -142,7 +142,7 @@ fn contacts_have_the_numbers_of_their_customers_in_full() {
         ("tel:(044) 123 45 67", CALLER),
         (CALLER, CALLER),
         ("1234567", "1234567"),
-        // The id that a messenger gives somebody.
+        // A messenger's user id.
         ("38044123456789012", "38044123456789012"),
         ("201", "201"),
         ("anna@example.com", "anna@example.com"),
@@ -158,7 +158,7 @@ fn contacts_have_the_numbers_of_their_customers_in_full() {
         assert_eq!(told.as_deref() == Some(written), written == name, "{written}: {told:?}");
         calls.push(call);
     }
-    // Ids stay as they are, and so does whoever withholds the number.
+    // Ids and withheld numbers are left unchanged.
     for (id, attribute, written) in
         [("id", "customer", "0441234567"), ("nobody", "from", "000000000")]
     {
@@ -167,7 +167,7 @@ fn contacts_have_the_numbers_of_their_customers_in_full() {
         assert!(s.contact(id).attributes == call.attributes, "{id}");
     }
 
-    // Elsewhere, the same digits are another number.
+    // At another site, the same digits are a different number.
     let config = SiteConfig::new(site("lviv"), label("Berlin"));
     let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
     let options = SiteOptions { numbers: Some(plan), ..SiteOptions::default() };
@@ -186,7 +186,7 @@ fn contacts_have_the_numbers_of_their_customers_in_full() {
 }
 
 #[test]
-fn an_attribute_that_names_customers_names_nobody_twice_by_the_same_number() {
+fn customer_attribute_does_not_duplicate_same_number() {
     let mut s = scene();
     s.must("olena", dialled_as(Some(NumberPlan::new("380"))));
     s.must("olena", known_by(&["phone"]));
@@ -197,7 +197,7 @@ fn an_attribute_that_names_customers_names_nobody_twice_by_the_same_number() {
 }
 
 #[test]
-fn who_is_asked_for_is_looked_up_by_the_whole_number_and_as_it_was_written_before() {
+fn lookup_matches_full_number_and_earlier_spellings() {
     let mut s = scene();
     let names = |s: &Scene, asked: &str| {
         let mut names = s.centre.board().names_of(asked);
@@ -212,7 +212,7 @@ fn who_is_asked_for_is_looked_up_by_the_whole_number_and_as_it_was_written_befor
         let options = SiteOptions { numbers, ..SiteOptions::default() };
         s.must("olena", Put::new(WholeSite { config, options }));
     };
-    // The cities say it, or the settings.
+    // The number plan comes from the sites or from the settings.
     let local =
         |area: &str| NumberPlan { area: area.into(), local_digits: 7, ..NumberPlan::new("380") };
     dialled_at(&mut s, "kyiv", Some(local("44")));
@@ -225,11 +225,11 @@ fn who_is_asked_for_is_looked_up_by_the_whole_number_and_as_it_was_written_befor
         assert_eq!(names(&s, other), [other]);
     }
 
-    // What people write is a number of the country in the settings, and 030 another city there.
+    // User input is read in the country from the settings, where 030 is a different area.
     dialled_at(&mut s, "lviv", Some(NumberPlan::new("49")));
     assert_eq!(names(&s, "+493012345678"), ["+493012345678", "493012345678"]);
     assert!(names(&s, "03012345678").contains(&"+3803012345678".to_owned()));
-    // In some countries, nobody dials a 0.
+    // Some countries have no national prefix.
     let plan = NumberPlan { national: String::new(), local_digits: 10, ..NumberPlan::new("1") };
     s.must("olena", dialled_as(Some(plan)));
     assert_eq!(names(&s, "(212) 555-0123"), ["+12125550123", "12125550123", "2125550123"]);
@@ -237,7 +237,7 @@ fn who_is_asked_for_is_looked_up_by_the_whole_number_and_as_it_was_written_befor
 }
 
 #[test]
-fn a_number_without_its_country_is_told_from_other_names() {
+fn number_without_country_code_is_recognised() {
     for short in ["0441234567", "(044) 123-45-67", "380441234567", "1234567"] {
         assert!(lacks_country(short), "{short}");
     }
@@ -249,7 +249,7 @@ fn a_number_without_its_country_is_told_from_other_names() {
 }
 
 #[test]
-fn whoever_withholds_the_number_is_nobody() {
+fn withheld_number_identifies_no_customer() {
     for written in [
         "",
         " ",
@@ -267,7 +267,7 @@ fn whoever_withholds_the_number_is_nobody() {
         "sip:anonymous@anonymous.invalid:5060",
         "<sip:anonymous@anonymous.invalid>;tag=1",
         "sip:unknown@[2001:db8::1]:5060;user=phone",
-        // The same on the keys of a telephone: anonymous, restricted.
+        // "Anonymous" and "restricted" spelled on a telephone keypad.
         "+266696687",
         "266696687",
         "+7378742833",
@@ -286,7 +286,7 @@ fn whoever_withholds_the_number_is_nobody() {
 }
 
 #[test]
-fn few_attributes_name_customers_each_once() {
+fn customer_attributes_are_limited_and_unique() {
     let mut s = scene();
     let many: Vec<_> = (0..9).map(|n| format!("id-{n}")).collect();
     let many: Vec<_> = many.iter().map(String::as_str).collect();
@@ -302,7 +302,7 @@ fn few_attributes_name_customers_each_once() {
 }
 
 #[test]
-fn names_that_look_the_same_have_one_canonical_form() {
+fn lookalike_names_share_canonical_form() {
     for (written, name) in [
         ("Анна <Анна@Приклад.УКР>", "анна@приклад.укр"),
         ("АНДРІИ\u{306}@киі\u{308}в.укр", "андрій@київ.укр"),
@@ -319,7 +319,7 @@ fn names_that_look_the_same_have_one_canonical_form() {
 }
 
 #[test]
-fn a_number_that_the_node_completed_is_used_from_level_5() {
+fn node_completed_number_is_used_from_level_5() {
     for (level, expected) in [(4, "+493008921800"), (5, "+498921800")] {
         let mut s = Scene::of_rules(level);
         s.put_queue(queue_config("loans"));

@@ -1,4 +1,4 @@
-//! The same log gives the same state and the same events, on every replica and on every run.
+//! Tests that the same log yields the same state and events on every replica and every run.
 
 use std::sync::LazyLock;
 
@@ -15,7 +15,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Numbers that look random and are the same on every run.
+/// A deterministic pseudo-random number generator.
 struct Dice(u64);
 
 impl Dice {
@@ -33,7 +33,7 @@ impl Dice {
 const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: [&str; 3] = ["calls", "chats", "shared"];
 
-/// Three queues of different policies, twelve agents in three cities.
+/// Creates three queues with different policies and twelve agents at three sites.
 fn staffed() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("calls") });
@@ -62,14 +62,15 @@ fn staffed() -> Scene {
     s
 }
 
-/// What a centre was asked for, what happened, and its hash in the end.
+/// A recorded run: the log, the resulting events and the final hash.
 struct Story {
     log: Vec<(LogTime, Vec<Submission>)>,
     events: Vec<Event>,
     hash: u128,
 }
 
-/// A day in short: customers come and go, agents answer or do not, a city is lost and comes back.
+/// A condensed day: customers arrive and leave, agents answer or miss offers, and a site is lost
+/// and returns.
 static DAY: LazyLock<Story> = LazyLock::new(|| {
     let mut s = staffed();
     let mut dice = Dice(8);
@@ -122,7 +123,7 @@ fn replay(log: &[(LogTime, Vec<Submission>)]) -> (Centre, Vec<Event>) {
     for (index, (stamp, submissions)) in (1..).zip(log) {
         centre.begin(index, *stamp);
         for submission in submissions {
-            // A refusal is as much an answer as any other; it is compared by its events and hash.
+            // Rejections are expected; the events and the hash are compared instead.
             let _ = centre.execute(submission.clone(), &mut events);
         }
         centre.end(&mut events);
@@ -131,7 +132,7 @@ fn replay(log: &[(LogTime, Vec<Submission>)]) -> (Centre, Vec<Event>) {
 }
 
 #[test]
-fn a_log_replayed_gives_the_same_hash_and_the_same_events() {
+fn replayed_log_yields_same_hash_and_events() {
     let happened = |what: &str| DAY.events.iter().any(|e| format!("{e:?}").contains(what));
     for what in
         ["Connected", "Transferred", "Overflowed", "Spilled", "Stranded", "Orphaned", "Rona"]
@@ -146,7 +147,7 @@ fn a_log_replayed_gives_the_same_hash_and_the_same_events() {
 }
 
 #[test]
-fn a_log_that_was_stored_and_read_gives_the_same_hash() {
+fn encoded_and_decoded_log_yields_same_hash() {
     let stored = |submission: &Submission| {
         codec::decode_submission(&codec::encode_submission(submission)).unwrap()
     };
@@ -155,9 +156,9 @@ fn a_log_that_was_stored_and_read_gives_the_same_hash() {
     assert_eq!(replay(&log).0.state_hash(), DAY.hash);
 }
 
-/// Nodes apply what is encoded; tools and tests what is not.
+/// Nodes apply encoded commands, whereas tools and tests apply decoded ones.
 #[test]
-fn a_command_is_answered_the_same_encoded_and_decoded() {
+fn encoded_and_decoded_commands_get_same_reply() {
     let (mut plain, mut encoded) = (Centre::new(), Centre::new());
     let (mut plain_events, mut encoded_events) = (Vec::new(), Vec::new());
     for (index, (stamp, submissions)) in (1..).zip(&DAY.log) {
@@ -179,9 +180,9 @@ fn a_command_is_answered_the_same_encoded_and_decoded() {
     }
 }
 
-/// The contact is live when the command is read, and closed when it is carried out.
+/// The contact is live when the command is decoded, but closed by the time it is applied.
 #[test]
-fn a_deadline_comes_before_an_encoded_command_for_the_same_contact() {
+fn deadline_precedes_encoded_command_for_same_contact() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wait_max: seconds(60), ..queue_config("calls") });
     s.call("c1", "calls", "kyiv");
@@ -195,7 +196,7 @@ fn a_deadline_comes_before_an_encoded_command_for_the_same_contact() {
 }
 
 #[test]
-fn one_entry_of_many_commands_is_many_entries_of_one() {
+fn batched_commands_equal_separate_entries() {
     let mut one = staffed();
     let mut many = staffed();
     let submissions: Vec<_> = (0..50)
@@ -212,7 +213,7 @@ fn one_entry_of_many_commands_is_many_entries_of_one() {
 }
 
 #[test]
-fn a_change_of_anything_changes_the_hash() {
+fn every_change_alters_hash() {
     let mut s = staffed();
     let mut hashes = vec![s.centre.state_hash()];
     let mut note = |s: &Scene| {
@@ -239,7 +240,7 @@ fn a_change_of_anything_changes_the_hash() {
 
 // -- Checkpoints ----------------------------------------------------------------------------------
 
-/// A checkpoint; its index and hash.
+/// Takes a checkpoint and returns its index and hash.
 fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     let vote = |(node, hash): &(u64, u128)| CheckpointVote { node: NodeId(*node), hash: *hash };
     let votes = votes.iter().map(vote).collect();
@@ -250,7 +251,8 @@ fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     }
 }
 
-/// What this replica says of a vote on the checkpoint it has just taken with hash 1 off or not.
+/// Takes a checkpoint, submits the votes that `hashes` derives from its hash, and returns the
+/// divergence that this replica reports, if any.
 fn diverged(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
     let mut s = staffed();
     let (index, own) = checkpoint(&mut s, 0, &[]);
@@ -266,28 +268,28 @@ fn diverged(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
 }
 
 #[test]
-fn replicas_that_agree_say_nothing() {
+fn agreeing_replicas_report_no_divergence() {
     assert_eq!(diverged(|own| vec![own, own, own]), None);
 }
 
 #[test]
-fn a_replica_in_the_majority_goes_on() {
+fn replica_in_majority_continues() {
     assert_eq!(diverged(|own| vec![own, own + 1, own]), None);
 }
 
 #[test]
-fn a_replica_in_the_minority_says_so() {
+fn replica_in_minority_reports_divergence() {
     assert!(diverged(|own| vec![own, own + 1, own + 1]).is_some());
 }
 
 #[test]
-fn without_a_majority_nobody_is_judged() {
+fn no_divergence_is_reported_without_majority() {
     assert_eq!(diverged(|own| vec![own, own + 1]), None);
     assert_eq!(diverged(|own| vec![own, own + 1, own + 2]), None);
 }
 
 #[test]
-fn a_vote_about_another_checkpoint_says_nothing() {
+fn votes_on_another_checkpoint_are_ignored() {
     let mut s = staffed();
     let (index, own) = checkpoint(&mut s, 0, &[]);
     checkpoint(&mut s, index - 1, &[(1, own + 1), (2, own + 1)]);
@@ -295,15 +297,15 @@ fn a_vote_about_another_checkpoint_says_nothing() {
 }
 
 #[test]
-fn a_checkpoint_is_the_hash_of_the_state_it_was_taken_in() {
+fn checkpoint_hash_equals_state_hash() {
     let mut s = staffed();
     let (_, hash) = checkpoint(&mut s, 0, &[]);
     assert_eq!(hash, s.centre.state_hash());
 }
 
 #[test]
-fn a_few_votes_or_those_of_strangers_judge_nobody() {
-    // Three nodes are members. One vote is no quorum, and nodes 8 and 9 are not asked.
+fn too_few_votes_and_non_member_votes_are_ignored() {
+    // The cluster has three members. One vote is not a quorum, and nodes 8 and 9 are not members.
     assert_eq!(diverged(|own| vec![own + 1]), None);
     let mut s = staffed();
     let (index, own) = checkpoint(&mut s, 0, &[]);

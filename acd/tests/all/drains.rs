@@ -1,4 +1,4 @@
-//! A city is given no new work and finishes what it has.
+//! Tests of drains: a site gets no new work and finishes its current work.
 
 use acd::channel::Channel;
 use acd::command::{ClusterCommand, SiteCommand};
@@ -8,7 +8,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// One queue; anna works in Lviv, boris in Kyiv.
+/// Creates one queue, with Anna in Lviv and Boris in Kyiv.
 fn two_cities() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -17,7 +17,7 @@ fn two_cities() -> Scene {
     s
 }
 
-/// A drain of Lviv with deadline in a minute and expiry in ten.
+/// Returns a drain of Lviv with a one-minute deadline and a ten-minute expiry.
 fn drain_lviv(callback: bool, force: bool) -> SiteCommand {
     let (deadline, expiry) = (seconds(60), seconds(600));
     SiteCommand::Drain { site: site("lviv"), deadline, expiry, callback, force, expected: None }
@@ -32,7 +32,7 @@ fn alarms(s: &Scene) -> Vec<&Alarm> {
 }
 
 #[test]
-fn a_draining_site_gets_no_new_work_and_finishes_what_it_has() {
+fn draining_site_finishes_work_and_gets_no_more() {
     let mut s = two_cities();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -52,14 +52,14 @@ fn a_draining_site_gets_no_new_work_and_finishes_what_it_has() {
 }
 
 #[test]
-fn an_idle_site_is_drained_at_once() {
+fn idle_site_is_drained_immediately() {
     let mut s = two_cities();
     s.drain("lviv");
     assert_eq!(s.site_state("lviv"), "drained");
 }
 
 #[test]
-fn at_the_deadline_offers_go_back_and_conversations_go_on() {
+fn deadline_requeues_offers_and_keeps_conversations() {
     let mut s = two_cities();
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
@@ -93,7 +93,7 @@ fn at_the_deadline_offers_go_back_and_conversations_go_on() {
 }
 
 #[test]
-fn at_the_deadline_nobody_is_torn_away_who_is_being_connected() {
+fn deadline_spares_contacts_being_connected() {
     let mut s = two_cities();
     s.call("c1", "billing", "kyiv");
     let drain = SiteCommand::Drain {
@@ -113,7 +113,7 @@ fn at_the_deadline_nobody_is_torn_away_who_is_being_connected() {
 }
 
 #[test]
-fn a_plan_about_one_city_is_stale_when_another_one_went_out_of_service() {
+fn plan_is_stale_after_another_site_leaves_service() {
     let mut s = two_cities();
     let planned = |s: &Scene, id: &str| s.centre.site(&site(id)).map(|site| site.revision);
     let kyiv = planned(&s, "kyiv");
@@ -130,7 +130,7 @@ fn a_plan_about_one_city_is_stale_when_another_one_went_out_of_service() {
 }
 
 #[test]
-fn at_the_deadline_customers_with_their_media_there_are_called_back() {
+fn deadline_turns_local_waiting_contacts_into_callbacks() {
     let mut s = two_cities();
     s.call("there", "billing", "kyiv");
     s.connect("there");
@@ -147,7 +147,7 @@ fn at_the_deadline_customers_with_their_media_there_are_called_back() {
 }
 
 #[test]
-fn at_the_deadline_a_customer_there_whose_call_still_rings_is_called_back_too() {
+fn deadline_turns_local_ringing_contact_into_callback() {
     let mut s = two_cities();
     s.not_ready("boris", "lunch");
     s.call("c1", "billing", "lviv");
@@ -171,7 +171,7 @@ fn at_the_deadline_a_customer_there_whose_call_still_rings_is_called_back_too() 
 }
 
 #[test]
-fn a_jump_over_deadline_and_expiry_does_both_in_their_order() {
+fn time_jump_fires_deadline_then_expiry() {
     let mut s = two_cities();
     s.not_ready("boris", "lunch");
     s.call("talking", "billing", "kyiv");
@@ -190,7 +190,7 @@ fn a_jump_over_deadline_and_expiry_does_both_in_their_order() {
 }
 
 #[test]
-fn a_drain_that_expires_before_its_deadline_has_none() {
+fn expiry_before_deadline_cancels_deadline() {
     let mut s = two_cities();
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
@@ -202,7 +202,7 @@ fn a_drain_that_expires_before_its_deadline_has_none() {
 }
 
 #[test]
-fn a_deadline_that_passes_while_the_site_is_lost_comes_when_it_is_back() {
+fn deadline_of_lost_site_fires_on_return() {
     let mut s = two_cities();
     s.not_ready("boris", "lunch");
     s.call("talking", "billing", "kyiv");
@@ -225,7 +225,7 @@ fn a_deadline_that_passes_while_the_site_is_lost_comes_when_it_is_back() {
 }
 
 #[test]
-fn with_force_the_deadline_cuts_conversations() {
+fn forced_drain_ends_conversations_at_deadline() {
     let mut s = two_cities();
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
@@ -239,7 +239,7 @@ fn with_force_the_deadline_cuts_conversations() {
 }
 
 #[test]
-fn the_cordon_lifts_at_its_expiry() {
+fn cordon_lifts_at_expiry() {
     let mut s = two_cities();
     s.drain("lviv");
     s.not_ready("boris", "lunch");
@@ -252,7 +252,7 @@ fn the_cordon_lifts_at_its_expiry() {
 }
 
 #[test]
-fn at_the_expiry_of_a_lost_site_there_is_an_alarm_and_the_cordon_stays() {
+fn expiry_of_lost_site_raises_alarm_and_keeps_cordon() {
     let mut s = two_cities();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -266,7 +266,7 @@ fn at_the_expiry_of_a_lost_site_there_is_an_alarm_and_the_cordon_stays() {
 }
 
 #[test]
-fn a_drained_site_that_was_switched_off_does_not_come_back_by_the_clock() {
+fn shut_down_site_does_not_return_at_expiry() {
     let mut s = two_cities();
     s.drain("lviv");
     assert_eq!(s.site_state("lviv"), "drained");
@@ -277,7 +277,7 @@ fn a_drained_site_that_was_switched_off_does_not_come_back_by_the_clock() {
 }
 
 #[test]
-fn a_drain_outlives_the_loss_of_its_site() {
+fn drain_survives_site_loss() {
     let mut s = two_cities();
     s.drain("lviv");
     s.lose("lviv");
@@ -288,7 +288,7 @@ fn a_drain_outlives_the_loss_of_its_site() {
 }
 
 #[test]
-fn a_cancelled_drain_puts_the_site_back_into_service() {
+fn cancelled_drain_returns_site_to_service() {
     let mut s = two_cities();
     s.call("c1", "billing", "kyiv");
     s.drain("lviv");
@@ -301,7 +301,7 @@ fn a_cancelled_drain_puts_the_site_back_into_service() {
 }
 
 #[test]
-fn a_drained_site_returns_when_an_operator_says_so() {
+fn operator_returns_drained_site() {
     let mut s = two_cities();
     s.drain("lviv");
     s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
@@ -309,7 +309,7 @@ fn a_drained_site_returns_when_an_operator_says_so() {
 }
 
 #[test]
-fn a_site_is_not_drained_twice_nor_when_it_is_lost() {
+fn draining_drained_or_lost_site_is_rejected() {
     let mut s = two_cities();
     s.drain("lviv");
     assert_eq!(s.refused("olena", drain_lviv(false, true)).code(), "wrong-site-state");
@@ -318,7 +318,7 @@ fn a_site_is_not_drained_twice_nor_when_it_is_lost() {
 }
 
 #[test]
-fn a_city_whose_drain_expired_while_it_was_lost_comes_back_with_its_cordon() {
+fn cordon_persists_if_drain_expired_while_site_was_lost() {
     let mut s = Scene::new();
     s.drain("lviv");
     s.lose("lviv");
@@ -333,7 +333,7 @@ fn a_city_whose_drain_expired_while_it_was_lost_comes_back_with_its_cordon() {
 }
 
 #[test]
-fn a_city_of_which_nothing_is_heard_is_not_put_into_service() {
+fn unreachable_site_is_not_returned_to_service() {
     let mut s = Scene::new();
     s.suspect("lviv");
     s.drain("lviv");

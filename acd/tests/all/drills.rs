@@ -1,4 +1,4 @@
-//! Drills: who may begin one, and what is measured of it.
+//! Tests of drills: preconditions and measurements.
 
 use acd::Centre;
 use acd::command::{ClusterCommand, DrillCommand, SiteCommand, Submission};
@@ -14,7 +14,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Three cities with an agent each who serves the one queue.
+/// Creates three sites, each with one agent who serves the only queue.
 fn centre() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -60,10 +60,10 @@ fn stages(s: &Scene) -> Vec<&'static str> {
     s.centre.drills().iter().map(|drill| drill.phase(s.centre.now()).word()).collect()
 }
 
-// -- Who may begin ----------------------------------------------------------------------------------
+// -- Preconditions --------------------------------------------------------------------------------
 
 #[test]
-fn a_drill_begins_only_while_all_cities_are_well() {
+fn drill_requires_all_sites_healthy() {
     let mut s = centre();
     s.suspect("kyiv");
     assert_eq!(refused(&mut s, drill_of("lviv")), "wrong-site-state");
@@ -84,7 +84,7 @@ fn a_drill_begins_only_while_all_cities_are_well() {
 }
 
 #[test]
-fn a_drill_never_takes_the_majority_or_the_last_city_that_takes_people_in() {
+fn drill_never_removes_quorum_or_last_serving_site() {
     let mut s = centre();
     let role = |node, role| SiteCommand::SetNodeRole {
         node: NodeId(node),
@@ -92,7 +92,7 @@ fn a_drill_never_takes_the_majority_or_the_last_city_that_takes_people_in() {
         fewer: true,
         expected: None,
     };
-    // Who is left to vote is node 1 alone.
+    // Node 1 would be the only remaining voter.
     s.must("olena", role(3, NodeRole::Learner));
     let why = s.refused("olena", start(drill_of("kyiv")));
     assert_eq!(
@@ -108,7 +108,7 @@ fn a_drill_never_takes_the_majority_or_the_last_city_that_takes_people_in() {
 }
 
 #[test]
-fn a_drill_that_leaves_more_work_than_hands_has_to_be_meant() {
+fn overloading_drill_requires_confirmation() {
     let mut s = centre();
     s.put_queue(queue_config("loans"));
     s.staff("dan", "lviv", &[("loans", 1)]);
@@ -119,7 +119,7 @@ fn a_drill_that_leaves_more_work_than_hands_has_to_be_meant() {
 }
 
 #[test]
-fn what_is_out_of_bounds_unknown_or_stale_is_refused_without_a_trace() {
+fn invalid_unknown_or_stale_plan_is_rejected_without_effect() {
     let mut s = centre();
     let plan = |duration| DrillPlan { duration, ..drill_of("lviv") };
     for duration in [Millis(9_999), Millis(3_600_001), Millis(u64::MAX)] {
@@ -143,7 +143,7 @@ fn what_is_out_of_bounds_unknown_or_stale_is_refused_without_a_trace() {
 }
 
 #[test]
-fn there_is_one_drill_at_a_time() {
+fn only_one_drill_runs_at_a_time() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
     assert_eq!(refused(&mut s, drill_of("dnipro")), "drill-running");
@@ -161,7 +161,7 @@ fn there_is_one_drill_at_a_time() {
 }
 
 #[test]
-fn who_aborts_and_why_is_told() {
+fn abort_records_principal_and_reason() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
     s.pass(seconds(3));
@@ -172,20 +172,20 @@ fn who_aborts_and_why_is_told() {
     assert_eq!(last(&s).failed_until(), LogTime(last(&s).started.0 + 3_000));
 }
 
-// -- What is measured -------------------------------------------------------------------------------
+// -- Measurements ---------------------------------------------------------------------------------
 
 #[test]
-fn what_happens_to_a_city_and_its_work_is_measured_in_the_time_of_the_log() {
+fn drill_measures_site_and_contacts_in_log_time() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("lviv"), label("Lviv"));
     config.return_mode = ReturnMode::After(seconds(5));
     s.must("olena", SiteCommand::Put { config, expected: None });
-    // Before anna in Lviv, the others being busy.
+    // Offered to Anna in Lviv, because the others are not ready.
     s.not_ready("boris", "lunch");
     s.not_ready("clara", "lunch");
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
-    // With its media in Lviv, and nowhere else.
+    // This contact's media is only in Lviv.
     s.call("c2", "billing", "lviv");
 
     let plan = DrillPlan { overload: true, ..drill_of("lviv") };
@@ -236,7 +236,7 @@ fn what_happens_to_a_city_and_its_work_is_measured_in_the_time_of_the_log() {
 }
 
 #[test]
-fn how_waiting_ended_is_counted_before_during_and_after() {
+fn outcomes_are_counted_before_during_and_after_drill() {
     let mut s = centre();
     s.call("before", "billing", "kyiv");
     s.connect("before");
@@ -271,7 +271,7 @@ fn how_waiting_ended_is_counted_before_during_and_after() {
 }
 
 #[test]
-fn a_log_that_differs_is_a_loss_and_one_that_is_not_told_is_unknown() {
+fn differing_log_is_loss_and_unreported_log_is_unknown() {
     let mut s = centre();
     let log = |same| LogCheck { node: NodeId(2), index: 40, same };
     for (logs, differ, words) in [
@@ -291,7 +291,7 @@ fn a_log_that_differs_is_a_loss_and_one_that_is_not_told_is_unknown() {
 }
 
 #[test]
-fn a_city_that_returns_by_hand_is_a_deviation() {
+fn manual_site_return_is_deviation() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("lviv"), label("Lviv"));
     config.return_mode = ReturnMode::ByHand;
@@ -306,7 +306,7 @@ fn a_city_that_returns_by_hand_is_a_deviation() {
 }
 
 #[test]
-fn a_city_that_is_called_back_is_in_service_also_before_the_abort_is_written() {
+fn site_return_is_recorded_before_abort_is_written() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("lviv"), label("Lviv"));
     config.return_mode = ReturnMode::After(Millis::ZERO);
@@ -317,7 +317,7 @@ fn a_city_that_is_called_back_is_in_service_also_before_the_abort_is_written() {
     s.pass(seconds(2));
     s.caught_up("lviv");
     assert_eq!(s.site_state("lviv"), "active");
-    // That was a moment only.
+    // The return was only brief.
     s.pass(seconds(2));
     s.suspect("lviv");
     assert_eq!(last(&s).facts.active, None);
@@ -334,7 +334,7 @@ fn a_city_that_is_called_back_is_in_service_also_before_the_abort_is_written() {
 }
 
 #[test]
-fn what_is_offered_after_the_failure_is_no_recovery_from_it() {
+fn offer_after_failure_does_not_count_as_recovery() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
     s.pass(seconds(20));
@@ -347,7 +347,7 @@ fn what_is_offered_after_the_failure_is_no_recovery_from_it() {
 }
 
 #[test]
-fn front_ends_of_any_city_are_counted_and_told_as_such() {
+fn ingresses_of_any_site_are_counted_and_reported() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
     for name in ["anna", "boris", "clara"] {
@@ -362,10 +362,10 @@ fn front_ends_of_any_city_are_counted_and_told_as_such() {
     assert!(told.iter().any(|text| text.contains("in whichever city")), "{told:?}");
 }
 
-// -- What is kept -----------------------------------------------------------------------------------
+// -- Retention ------------------------------------------------------------------------------------
 
 #[test]
-fn the_last_drills_are_kept_and_their_numbers_go_on() {
+fn only_latest_drills_are_kept_and_ids_keep_increasing() {
     let mut s = centre();
     let many = limits::DRILLS_KEPT as u64 + 8;
     for number in 1..=many {
@@ -381,7 +381,7 @@ fn the_last_drills_are_kept_and_their_numbers_go_on() {
 }
 
 #[test]
-fn a_restored_replica_goes_on_measuring() {
+fn restored_replica_continues_measuring() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
     s.pass(seconds(1));

@@ -1,4 +1,4 @@
-//! Being on duty: who may change something from a console, and what people have to know.
+//! Tests of write access (elevation) and alarms.
 
 use acd::Centre;
 use acd::alarm::Alarm;
@@ -15,7 +15,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Three cities, two operators, a supervisor, a viewer.
+/// Creates three sites, two operators, a supervisor and a viewer.
 fn centre() -> Scene {
     let mut s = Scene::new();
     let people = [
@@ -37,7 +37,7 @@ fn elevate(s: &mut Scene, who: &str, duration: Millis) -> Elevation {
     }
 }
 
-/// Drains lviv from a console, under a request with this number.
+/// Drains Lviv from a console, with request id `id`.
 fn drains(s: &mut Scene, id: u128, who: &str, elevation: Option<Seq>) -> Result<Reply, Rejection> {
     asks(s, id, who, elevation, drain("lviv"))
 }
@@ -74,7 +74,7 @@ fn raise(s: &mut Scene, alarm: &str, critical: bool) -> Result<Reply, Rejection>
 // -- Elevations -----------------------------------------------------------------------------------
 
 #[test]
-fn a_console_changes_something_only_while_it_is_elevated() {
+fn console_makes_changes_only_while_elevated() {
     let mut s = centre();
     let code = |outcome: Result<Reply, Rejection>| outcome.unwrap_err().code().to_owned();
     assert_eq!(code(drains(&mut s, 1, "oksana", Some(Seq(0)))), "not-elevated");
@@ -94,14 +94,14 @@ fn a_console_changes_something_only_while_it_is_elevated() {
     assert_eq!(s.centre.elevations_of(&principal("oksana")).count(), 0);
     assert_eq!(code(asks(&mut s, 4, "oksana", Some(good.number), drain("kyiv"))), "not-elevated");
     assert_eq!(s.site_state("kyiv"), "active");
-    // What was done stays done.
+    // A retry still gets its original reply.
     assert!(drains(&mut s, 3, "oksana", Some(good.number)).is_ok(), "a repeat");
-    // Whoever has no console needs none.
+    // Clients other than consoles need no elevation.
     asks(&mut s, 5, "oksana", None, drain("kyiv")).unwrap();
 }
 
 #[test]
-fn a_request_that_was_refused_for_want_of_an_elevation_may_be_made_under_one() {
+fn request_rejected_as_not_elevated_can_be_retried_elevated() {
     let mut s = centre();
     drains(&mut s, 1, "oksana", Some(Seq(0))).unwrap_err();
     let good = elevate(&mut s, "oksana", Millis::minutes(5));
@@ -109,7 +109,7 @@ fn a_request_that_was_refused_for_want_of_an_elevation_may_be_made_under_one() {
 }
 
 #[test]
-fn being_on_duty_takes_no_elevation() {
+fn duty_commands_need_no_elevation() {
     let mut s = centre();
     let elevate = DutyCommand::Elevate { duration: Millis::hours(8) };
     asks(&mut s, 1, "sofia", Some(Seq(0)), elevate).unwrap();
@@ -119,7 +119,7 @@ fn being_on_duty_takes_no_elevation() {
 }
 
 #[test]
-fn an_elevation_gives_nobody_more_than_their_roles() {
+fn elevation_grants_no_additional_roles() {
     let mut s = centre();
     let elevate_for = |duration| DutyCommand::Elevate { duration };
     assert_eq!(s.refused("vira", elevate_for(Millis::minutes(5))).code(), "not-permitted");
@@ -132,7 +132,7 @@ fn an_elevation_gives_nobody_more_than_their_roles() {
 }
 
 #[test]
-fn an_elevation_ends_when_its_owner_or_an_admin_says_so() {
+fn owner_or_admin_can_end_elevation() {
     let mut s = centre();
     let first = elevate(&mut s, "oksana", Millis::minutes(5)).number;
     let inverse = s.audit().pop().unwrap().inverse.clone();
@@ -162,7 +162,7 @@ fn elevations_are_limited_per_principal_until_they_expire() {
 }
 
 #[test]
-fn nobody_is_elevated_when_the_cluster_begins_anew() {
+fn recovery_clears_elevations() {
     let mut s = centre();
     let good = elevate(&mut s, "oksana", Millis::minutes(5)).number;
     let recovered = ClusterCommand::Recovered {
@@ -180,7 +180,7 @@ fn nobody_is_elevated_when_the_cluster_begins_anew() {
 // -- Alarms ---------------------------------------------------------------------------------------
 
 #[test]
-fn an_alarm_keeps_its_beginning_and_what_people_did_about_it_until_it_is_over() {
+fn alarm_keeps_start_and_acknowledgement_until_cleared() {
     let mut s = centre();
     raise(&mut s, "site-lost:lviv", false).unwrap();
     let since = LogTime(s.now);
@@ -209,7 +209,7 @@ fn an_alarm_keeps_its_beginning_and_what_people_did_about_it_until_it_is_over() 
 }
 
 #[test]
-fn whoever_has_an_alarm_leaves_a_note_for_the_next_shift() {
+fn acknowledgement_leaves_note_for_next_shift() {
     let mut s = centre();
     raise(&mut s, "site-lost:lviv", true).unwrap();
     s.pass(seconds(5));
@@ -229,7 +229,7 @@ fn whoever_has_an_alarm_leaves_a_note_for_the_next_shift() {
         (Some(first), Some(&label("it is a digger: until noon")))
     );
     s.pass(seconds(60));
-    // The next shift takes it over, and the note stays until they write another one.
+    // The next shift takes over the alarm, and the note stays until it is replaced.
     let alarm = acknowledge(&mut s, "orest", None);
     assert_eq!(
         (alarm.acknowledged_by, alarm.acknowledged_since),
@@ -239,7 +239,7 @@ fn whoever_has_an_alarm_leaves_a_note_for_the_next_shift() {
 }
 
 #[test]
-fn before_version_4_an_alarm_has_no_notes() {
+fn alarm_has_no_note_before_level_4() {
     let mut s = Scene::of_rules(3);
     raise(&mut s, "site-lost:lviv", true).unwrap();
     let command = DutyCommand::AcknowledgeAlarm { alarm: id("site-lost:lviv") };
@@ -251,7 +251,7 @@ fn before_version_4_an_alarm_has_no_notes() {
 }
 
 #[test]
-fn what_is_shelved_comes_last_and_is_back_by_itself() {
+fn shelved_alarm_sorts_last_and_returns_automatically() {
     let mut s = centre();
     for alarm in ["queue-behind:loans", "queue-behind:billing", "site-silent:lviv"] {
         raise(&mut s, alarm, false).unwrap();
@@ -273,7 +273,7 @@ fn what_is_shelved_comes_last_and_is_back_by_itself() {
 }
 
 #[test]
-fn shelving_is_taken_back_by_what_was_before() {
+fn undoing_shelve_restores_previous_state() {
     let mut s = centre();
     raise(&mut s, "site-silent:lviv", false).unwrap();
     let shelve = |duration| DutyCommand::ShelveAlarm { alarm: id("site-silent:lviv"), duration };
@@ -287,7 +287,7 @@ fn shelving_is_taken_back_by_what_was_before() {
 }
 
 #[test]
-fn when_there_are_too_many_alarms_the_least_severe_and_latest_is_left_out() {
+fn alarm_limit_drops_least_severe_and_newest() {
     let mut s = centre();
     for n in 0..limits::ALARMS_MAX {
         raise(&mut s, &format!("queue-behind:q{n}"), n == 0).unwrap();
@@ -305,10 +305,10 @@ fn when_there_are_too_many_alarms_the_least_severe_and_latest_is_left_out() {
     assert_eq!(restored(&s.centre).state_hash(), s.centre.state_hash());
 }
 
-// -- Before there was any of it -------------------------------------------------------------------
+// -- Feature level 1 ------------------------------------------------------------------------------
 
 #[test]
-fn under_the_first_rules_an_elevation_means_nothing() {
+fn elevation_is_ignored_at_level_1() {
     let run = |elevation| {
         let mut s = Scene::blank();
         let (cluster, site, admin) = (label("test"), site("kyiv"), principal("olena"));
@@ -322,7 +322,7 @@ fn under_the_first_rules_an_elevation_means_nothing() {
             expected: None,
         };
         asks(&mut s, 1, "olena", elevation, put()).unwrap();
-        // A repeat is one, whatever it names.
+        // This counts as a retry, regardless of its elevation.
         asks(&mut s, 1, "olena", None, put()).unwrap();
         (s.centre.state_hash(), s.events)
     };

@@ -1,4 +1,4 @@
-//! Customers who are forgotten.
+//! Tests of customer erasure.
 
 use acd::channel::Channel;
 use acd::command::{ClusterCommand, Command, ContactCommand, Enqueue, TransferTarget, WorkCommand};
@@ -13,7 +13,7 @@ use crate::ways::restore;
 
 const CALLER: &str = "+380441234567";
 
-/// A call from that number.
+/// Returns a call from `CALLER`.
 fn from_caller(id: &str) -> Enqueue {
     let attributes = Attributes::default().behind("from", CALLER).unwrap();
     Enqueue { attributes, ..call(id, "billing") }
@@ -26,7 +26,7 @@ fn erase(key: u128, customers: impl IntoIterator<Item = u128>) -> ClusterCommand
 }
 
 #[test]
-fn a_customer_is_forgotten_up_to_the_last_time_somebody_wanted_it() {
+fn erasure_covers_records_up_to_latest_request() {
     let mut s = Scene::new();
     s.must("olena", erase(7, [1, 2]));
     let first = s.centre.erasures().of(1);
@@ -38,7 +38,7 @@ fn a_customer_is_forgotten_up_to_the_last_time_somebody_wanted_it() {
 }
 
 #[test]
-fn all_hashes_have_one_key_which_the_audit_trail_does_not_tell() {
+fn erasures_share_one_key_that_audit_log_omits() {
     let mut s = Scene::new();
     s.must("olena", erase(7, [1]));
     assert_eq!(s.refused("olena", erase(8, [1])).code(), "malformed");
@@ -50,7 +50,7 @@ fn all_hashes_have_one_key_which_the_audit_trail_does_not_tell() {
 }
 
 #[test]
-fn there_is_room_for_so_many() {
+fn number_of_erasures_is_limited() {
     let mut s = Scene::new();
     let (max, some) = (limits::ERASURES_MAX as u128, limits::ERASED_AT_ONCE_MAX as u128);
     for from in (0..max).step_by(some as usize) {
@@ -67,7 +67,7 @@ fn there_is_room_for_so_many() {
 }
 
 #[test]
-fn recordings_are_named_until_connectors_have_had_their_time() {
+fn erased_recordings_stay_listed_for_connectors() {
     let mut s = Scene::new();
     let named = |customer: u128| {
         let name = |n| label(&format!("kyiv:2026-12-21/{customer}.{n}-*"));
@@ -75,7 +75,7 @@ fn recordings_are_named_until_connectors_have_had_their_time() {
         ClusterCommand::Erase { key: 7, customers: vec![customer], recordings, contacts: vec![] }
     };
     s.must("olena", named(0));
-    // Nothing is recorded of them any more: what was to be deleted still is.
+    // Erasing again without recordings keeps those that are still to be deleted.
     let (customers, recordings, contacts) = (vec![0], vec![], vec![]);
     s.must("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
     let count = |s: &Scene, customer| {
@@ -93,11 +93,11 @@ fn recordings_are_named_until_connectors_have_had_their_time() {
 }
 
 #[test]
-fn a_recording_that_is_named_after_its_customer_was_erased_is_deleted_like_the_others() {
+fn recording_reported_after_erasure_is_deleted_too() {
     let mut s = Scene::new();
     let (recordings, contacts) = (vec![label("kyiv:2026-12-21/c1-*")], vec![contact("c2")]);
     s.must("olena", ClusterCommand::Erase { key: 7, customers: vec![1], recordings, contacts });
-    // The connector was cut off.
+    // The connector was partitioned.
     for id in ["c2", "c3"] {
         let reference = label(&format!("kyiv:2026-12-21/{id}-*"));
         s.must("edge-kyiv", ContactCommand::SetRecording { contact: contact(id), reference });
@@ -114,7 +114,7 @@ fn a_recording_that_is_named_after_its_customer_was_erased_is_deleted_like_the_o
 }
 
 #[test]
-fn what_is_told_of_a_new_contact_is_kept_although_an_erased_customer_had_its_id() {
+fn new_contact_reusing_erased_id_keeps_its_data() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     let (customers, recordings, contacts) = (vec![1], vec![], vec![contact("c1")]);
@@ -127,7 +127,7 @@ fn what_is_told_of_a_new_contact_is_kept_although_an_erased_customer_had_its_id(
     assert!(matches!(s.records.last(), Some(Record::Amendment(_))), "{:?}", s.records.last());
 }
 
-/// Erases the caller, of whom these contacts are not over.
+/// Erases the caller, whose contacts in `live` are still open.
 fn erase_caller(s: &mut Scene, live: &[&str]) {
     let (customers, recordings) = (vec![1], vec![]);
     let contacts = live.iter().map(|id| contact(id)).collect();
@@ -135,7 +135,7 @@ fn erase_caller(s: &mut Scene, live: &[&str]) {
 }
 
 #[test]
-fn a_customer_who_was_erased_is_not_called_back() {
+fn erased_customer_is_not_called_back() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -154,7 +154,7 @@ fn a_customer_who_was_erased_is_not_called_back() {
 }
 
 #[test]
-fn a_conversation_that_goes_on_is_recorded_without_the_customer_who_was_erased() {
+fn live_conversation_is_recorded_without_erased_customer() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -207,7 +207,7 @@ fn a_conversation_that_goes_on_is_recorded_without_the_customer_who_was_erased()
 }
 
 #[test]
-fn a_question_about_a_customer_is_recorded_under_the_names_of_the_customer() {
+fn consultation_is_recorded_under_customer_identifiers() {
     const BANK: &str = "+380447654321";
 
     let asked = |rules| {
@@ -225,7 +225,7 @@ fn a_question_about_a_customer_is_recorded_under_the_names_of_the_customer() {
     s.staff("vira", "kyiv", &[("billing", 1)]);
     s.consult("ask", "ask-too", to_agent("vira"));
     s.consult("c1", "bank", TransferTarget::Number(PhoneNumber::new(BANK).unwrap()));
-    // Boris talks on when the customer is gone.
+    // Boris's consultation continues after the customer has left.
     s.complete("c1");
     assert_eq!(s.contact("ask").customers(), [CALLER]);
     s.complete("ask");

@@ -1,4 +1,4 @@
-//! Position and expected wait, and why a contact waits.
+//! Tests of queue position, expected wait and routing explanations.
 
 use acd::command::Enqueue;
 use acd::explain::Rule;
@@ -17,7 +17,7 @@ fn busy_queue() -> Scene {
 }
 
 #[test]
-fn a_position_counts_those_of_the_queue_who_are_ahead() {
+fn position_counts_contacts_ahead_in_same_queue() {
     let mut s = busy_queue();
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "lviv");
@@ -27,7 +27,7 @@ fn a_position_counts_those_of_the_queue_who_are_ahead() {
 }
 
 #[test]
-fn expected_wait_is_told_by_the_head_of_the_line_and_by_its_length() {
+fn expected_wait_uses_head_of_line_and_queue_length() {
     let mut s = busy_queue();
     let nothing = ExpectedWait { head_of_line: None, queue_length: None };
     assert_eq!(s.centre.expected_wait(&queue("billing")), Some(nothing), "nothing handled yet");
@@ -38,7 +38,7 @@ fn expected_wait_is_told_by_the_head_of_the_line_and_by_its_length() {
     s.call("c2", "billing", "kyiv");
     s.enqueue(Enqueue { preferred: Some(agent("anna")), ..call("c3", "billing") }, "kyiv");
     s.pass(seconds(10));
-    // Handled so far: one conversation of 60 s. Two wait, one agent: (2 + 1) × 60 s.
+    // One conversation of 60 s has been handled. Two contacts wait for one agent: (2 + 1) × 60 s.
     let told = s.centre.expected_wait(&queue("billing")).unwrap();
     assert_eq!(told.head_of_line, Some(seconds(10)));
     assert_eq!(told.queue_length, Some(seconds(180)));
@@ -46,7 +46,7 @@ fn expected_wait_is_told_by_the_head_of_the_line_and_by_its_length() {
 }
 
 #[test]
-fn an_explanation_names_the_first_rule_that_excludes_each_agent() {
+fn explanation_names_first_rule_excluding_each_agent() {
     let mut s = busy_queue();
     s.staff("boris", "lviv", &[("loans", 1)]);
     s.staff("vira", "dnipro", &[("billing", 1)]);
@@ -67,7 +67,7 @@ fn an_explanation_names_the_first_rule_that_excludes_each_agent() {
 }
 
 #[test]
-fn an_explanation_of_an_offer_tells_the_keys_that_won() {
+fn offer_explanation_reports_winning_keys() {
     let mut s = busy_queue();
     let told = s.centre.explain(&contact("c0")).unwrap();
     let with = told.with.unwrap();

@@ -1,4 +1,5 @@
-//! Why many contacts wait, looked at together: each is told what it would be told alone.
+//! Tests that explaining many waiting contacts in a batch gives the same result as explaining each
+//! alone.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,7 @@ fn contacts(centre: &Centre) -> Vec<ContactId> {
 }
 
 #[test]
-fn each_of_many_is_told_what_it_is_told_alone() {
+fn batch_explanation_matches_individual_ones() {
     const RULES: [&str; 5] =
         ["busy", "cooling-down", "site-not-allowed", "skill-missing", "waits-for-another"];
     let mut met: BTreeSet<&str> = BTreeSet::new();
@@ -48,7 +49,7 @@ fn each_of_many_is_told_what_it_is_told_alone() {
 }
 
 #[test]
-fn only_so_many_demands_are_looked_at_and_the_first_in_line_come_first() {
+fn examined_demands_are_limited_and_taken_in_queue_order() {
     let mut s = Scene::new();
     for id in ["billing", "loans", "cards"] {
         s.put_queue(queue_config(id));
@@ -58,7 +59,7 @@ fn only_so_many_demands_are_looked_at_and_the_first_in_line_come_first() {
         s.call(id, to, "kyiv");
     }
     let looked = s.centre.exclusions(&contacts(&s.centre), 2);
-    // One that comes later is like others that were looked at.
+    // A later arrival has the same demand as contacts already examined.
     s.call("b3", "billing", "kyiv");
     let board = s.centre.board();
     let is_told = |id: &str| {

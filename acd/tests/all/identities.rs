@@ -1,4 +1,4 @@
-//! Which certificates of people and machines are good.
+//! Tests of the validity of credentials of people and machines.
 
 use acd::command::{
     AgentCommand, ClusterCommand, ConfigCommand, DutyCommand, IdentityCommand, NewSession,
@@ -32,13 +32,13 @@ fn revoke(who: &str, serial: Option<u128>) -> IdentityCommand {
     IdentityCommand::Revoke { principal: principal(who), serial, expected: None }
 }
 
-/// Which of the serial numbers 1 to 4 are good.
+/// Returns which of the serial numbers 1 to 4 are valid.
 fn good(s: &Scene, who: &str) -> Vec<u128> {
     (1..5).filter(|serial| s.centre.admits(&principal(who), *serial)).collect()
 }
 
 #[test]
-fn a_revoked_principal_may_do_nothing_and_a_new_certificate_is_the_only_one_that_is_good() {
+fn revoked_principal_is_admitted_only_by_new_certificate() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Supervisor], None);
     s.must("olena", issue("petro", 1));
@@ -54,7 +54,7 @@ fn a_revoked_principal_may_do_nothing_and_a_new_certificate_is_the_only_one_that
 }
 
 #[test]
-fn who_is_revoked_in_one_command_is_nobody_in_the_next() {
+fn revocation_takes_effect_within_same_entry() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Supervisor], None);
     let put = ConfigCommand::PutSkill { skill: skill("x"), name: label("x"), expected: None };
@@ -66,7 +66,7 @@ fn who_is_revoked_in_one_command_is_nobody_in_the_next() {
 }
 
 #[test]
-fn one_certificate_is_revoked_and_the_others_stay() {
+fn revoking_one_certificate_keeps_others() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Supervisor], None);
     for serial in [1, 2] {
@@ -85,8 +85,8 @@ fn one_certificate_is_revoked_and_the_others_stay() {
 }
 
 #[test]
-fn the_next_one_of_a_name_gets_none_of_the_certificates_of_whoever_was_removed() {
-    // Of those that are listed, and of those that were made where the authority's key is.
+fn reused_name_inherits_no_certificates() {
+    // Covers both listed certificates and those signed offline with the CA key.
     for (rules, listed) in [(3, true), (3, false), (4, true), (4, false)] {
         let mut s = Scene::of_rules(rules);
         s.grant("vera", &[Role::Supervisor], None);
@@ -113,7 +113,7 @@ fn the_next_one_of_a_name_gets_none_of_the_certificates_of_whoever_was_removed()
 }
 
 #[test]
-fn whoever_was_removed_before_the_upgrade_leaves_no_listed_certificate_either() {
+fn removal_before_upgrade_leaves_no_listed_certificate() {
     let mut s = Scene::of_rules(3);
     for who in ["vera", "petro"] {
         s.grant(who, &[Role::Supervisor], None);
@@ -130,14 +130,14 @@ fn whoever_was_removed_before_the_upgrade_leaves_no_listed_certificate_either() 
 }
 
 #[test]
-fn where_clients_own_the_time_the_next_one_of_a_name_needs_a_certificate_that_is_listed() {
+fn reused_name_needs_listed_certificate_in_replay_cluster() {
     let mut s = Scene::blank();
     let (cluster, site, admin) = (label("replayed"), site("kyiv"), principal("olena"));
     let rules = Some(limits::CLUSTER_VERSION_MAX);
     s.must("olena", ClusterCommand::Init { cluster, site, admin, replay: true, rules });
     let vera = principal("vera");
     s.grant("vera", &[Role::Supervisor], None);
-    // Clocks of the world say nothing about the time that is replayed.
+    // Wall-clock signing times are unrelated to replayed time.
     let signed = [LogTime(0), LogTime(s.now), LogTime(limits::STAMP_MAX)];
     let is_good = |s: &Scene, serial| signed.map(|at| s.centre.admits_signed(&vera, serial, at));
     assert_eq!(is_good(&s, 1), [true; 3]);
@@ -148,11 +148,11 @@ fn where_clients_own_the_time_the_next_one_of_a_name_needs_a_certificate_that_is
     s.must("olena", invite("vera", 1));
     s.must("olena", issue("vera", 2));
     assert_eq!((is_good(&s, 1), is_good(&s, 2)), ([false; 3], [true; 3]));
-    // Nor does a removal leave more to the third one.
+    // A third principal of the same name inherits nothing either.
     s.must("olena", ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
     s.grant("vera", &[Role::Supervisor], None);
     assert_eq!((is_good(&s, 1), is_good(&s, 2)), ([false; 3], [false; 3]));
-    // Nor is she an admin who could do anything.
+    // Without a valid certificate, she does not count as an admin.
     s.grant("vera", &[Role::Admin], None);
     assert_eq!(s.refused("olena", revoke("olena", None)), Rejection::LastAdmin);
     s.must("olena", issue("vera", 3));
@@ -160,7 +160,7 @@ fn where_clients_own_the_time_the_next_one_of_a_name_needs_a_certificate_that_is
 }
 
 #[test]
-fn a_certificate_of_openssh_is_no_good_after_its_holder_was_removed_or_revoked() {
+fn openssh_certificate_is_invalid_after_removal_or_revocation() {
     for (rules, is_removed) in [(3, true), (3, false), (4, true), (4, false)] {
         let mut s = Scene::of_rules(rules);
         s.grant("vera", &[Role::Supervisor], None);
@@ -176,7 +176,7 @@ fn a_certificate_of_openssh_is_no_good_after_its_holder_was_removed_or_revoked()
             s.must("olena", revoke("vera", None));
             assert!(!s.centre.admits_by_ssh(&vera, LogTime(s.now)));
         }
-        // Nor does a new certificate of the cluster make the old ones of OpenSSH good again.
+        // A new cluster certificate does not revalidate old OpenSSH certificates.
         s.must("olena", instead("vera", 1));
         assert_eq!(s.centre.admits_by_ssh(&vera, before), rules == 3);
         assert!(s.centre.admits_by_ssh(&vera, LogTime(s.now)));
@@ -184,7 +184,7 @@ fn a_certificate_of_openssh_is_no_good_after_its_holder_was_removed_or_revoked()
 }
 
 #[test]
-fn whoever_was_revoked_and_then_removed_leaves_the_name_as_good_as_new() {
+fn name_is_reusable_after_revocation_and_removal() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     s.must("olena", revoke("petro", None));
@@ -216,7 +216,7 @@ fn rotation_leaves_one_certificate() {
 }
 
 #[test]
-fn a_repeat_changes_nothing_and_is_not_told() {
+fn repeated_command_changes_nothing_and_emits_no_event() {
     let mut s = Scene::new();
     let first = s.must("olena", issue("desk", 1));
     let hash = s.state_hash();
@@ -231,7 +231,7 @@ fn a_repeat_changes_nothing_and_is_not_told() {
 }
 
 #[test]
-fn the_last_admin_is_not_revoked() {
+fn last_admin_cannot_be_revoked() {
     let mut s = Scene::new();
     assert_eq!(s.refused("olena", revoke("olena", None)), Rejection::LastAdmin);
     s.grant("petro", &[Role::Admin], None);
@@ -239,7 +239,7 @@ fn the_last_admin_is_not_revoked() {
     assert_eq!(s.refused("petro", revoke("petro", None)), Rejection::LastAdmin);
     s.must("petro", instead("petro", 1));
     assert_eq!(s.refused("petro", revoke("petro", Some(1))), Rejection::LastAdmin);
-    // Nor does one who is revoked count when the role is taken away.
+    // A revoked admin does not count when the role is removed either.
     let viewer = ConfigCommand::PutPrincipal {
         principal: principal("petro"),
         roles: Roles::of(&[Role::Viewer]),
@@ -253,7 +253,7 @@ fn the_last_admin_is_not_revoked() {
 }
 
 #[test]
-fn an_admin_whose_certificates_have_expired_does_not_count() {
+fn admin_with_expired_certificates_does_not_count() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Admin], None);
     let soon = LogTime(MORNING).plus(Millis::hours(1));
@@ -268,14 +268,14 @@ fn an_admin_whose_certificates_have_expired_does_not_count() {
     s.pass(Millis::hours(2));
     assert_eq!(s.refused("olena", revoke("olena", None)), Rejection::LastAdmin);
     assert_eq!(s.refused("olena", brief).code(), "out-of-range");
-    // Nothing is left of it when the next one is issued a day later.
+    // The expired certificate is pruned when the next one is issued more than a day later.
     s.pass(Millis::days(2));
     s.must("olena", issue("petro", 2));
     assert_eq!(good(&s, "petro"), [2]);
 }
 
 #[test]
-fn a_stale_plan_is_refused_and_so_is_a_name_that_nobody_has() {
+fn stale_revision_and_unknown_principal_are_rejected() {
     let mut s = Scene::new();
     let at = |revision| IdentityCommand::Revoke {
         principal: principal("desk"),
@@ -291,7 +291,7 @@ fn a_stale_plan_is_refused_and_so_is_a_name_that_nobody_has() {
 }
 
 #[test]
-fn nodes_are_not_revoked_but_removed() {
+fn nodes_cannot_be_revoked() {
     let mut s = Scene::new();
     for command in [issue("node-1", 1), revoke("node-1", None), revoke("node-x", Some(1))] {
         let refused = s.refused("olena", command);
@@ -301,7 +301,7 @@ fn nodes_are_not_revoked_but_removed() {
 }
 
 #[test]
-fn how_many_are_listed_and_revoked_is_bounded() {
+fn listed_and_revoked_certificates_are_limited() {
     let mut s = Scene::new();
     let max = limits::CERTIFICATES_PER_HOLDER_MAX as u128;
     for serial in 0..max {
@@ -318,7 +318,7 @@ fn how_many_are_listed_and_revoked_is_bounded() {
 }
 
 #[test]
-fn a_rotation_takes_nothing_away_that_it_has_not_seen() {
+fn rotation_with_stale_revision_revokes_nothing() {
     let mut s = Scene::new();
     s.must("olena", issue("vera", 1));
     let seen = s.centre.holder(&principal("vera")).unwrap().revision;
@@ -340,7 +340,7 @@ fn a_rotation_takes_nothing_away_that_it_has_not_seen() {
 }
 
 #[test]
-fn an_ssh_key_lets_its_owner_in_until_it_ends_or_is_revoked_or_the_owner_is() {
+fn ssh_key_is_valid_until_expiry_or_revocation() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let key = PublicKey::new("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA").unwrap();
@@ -370,7 +370,7 @@ fn an_ssh_key_lets_its_owner_in_until_it_ends_or_is_revoked_or_the_owner_is() {
 }
 
 #[test]
-fn a_program_comes_in_by_the_hash_of_its_secret_until_its_principal_is_revoked() {
+fn api_key_is_valid_until_principal_is_revoked() {
     let mut s = Scene::new();
     s.grant("crm", &[Role::Ingress], None);
     let key = PublicKey::of_program([7; 32]);
@@ -400,14 +400,14 @@ fn sign_in(number: u8, expires: LogTime, ssh_key: Option<&PublicKey>) -> DutyCom
     DutyCommand::SignIn { way: label("ssh from 10.0.0.1"), session: Some(session) }
 }
 
-/// Whose session it is a while after the morning began, and when it is over.
+/// Returns a session's owner and expiry as of `later` after `MORNING`.
 fn found(s: &Scene, number: u8, later: Millis) -> Option<(String, Option<LogTime>)> {
     let found = s.centre.owner_of(&session(number), LogTime(MORNING).plus(later));
     found.map(|(principal, until)| (principal.to_string(), until))
 }
 
 #[test]
-fn a_session_is_its_persons_until_it_ends_or_they_sign_out_or_are_revoked() {
+fn session_is_valid_until_expiry_sign_out_or_revocation() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let before = s.centre.state_hash();
@@ -431,7 +431,7 @@ fn a_session_is_its_persons_until_it_ends_or_they_sign_out_or_are_revoked() {
 }
 
 #[test]
-fn nobody_has_to_sign_in_again_while_a_customer_is_on_the_line() {
+fn session_is_extended_while_agent_has_contact() {
     for (rules, goes_on) in [(3, false), (4, true)] {
         let mut s = Scene::of_rules(rules);
         s.put_queue(queue_config("billing"));
@@ -441,7 +441,7 @@ fn nobody_has_to_sign_in_again_while_a_customer_is_on_the_line() {
         s.call("c-1", "billing", "kyiv");
         s.connect("c-1");
         s.pass(Millis::hours(1));
-        // Sessions that are over are forgotten now.
+        // This sign-in prunes expired sessions.
         s.must("olena", sign_in(2, LogTime(s.now).plus(SHIFT), None));
         let is_in = |s: &Scene| found(s, 1, Millis(s.now - MORNING)).is_some();
         assert_eq!(is_in(&s), goes_on, "rules {rules}");
@@ -454,20 +454,20 @@ fn nobody_has_to_sign_in_again_while_a_customer_is_on_the_line() {
 }
 
 #[test]
-fn a_session_that_has_ended_is_not_good_again_with_the_next_contact() {
+fn expired_session_is_not_revived_by_new_contact() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.must("anna", sign_in(1, LogTime(MORNING).plus(SHIFT), None));
     s.pass(Millis(SHIFT.0 + 60_000));
-    // She works at another desk.
+    // She is working from another desktop.
     s.call("c-1", "billing", "kyiv");
     s.connect("c-1");
     assert_eq!(found(&s, 1, Millis(s.now - MORNING)), None);
 }
 
 #[test]
-fn a_session_ends_with_the_ssh_key_by_which_it_began() {
+fn session_ends_with_its_ssh_key() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let key = PublicKey::new("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA").unwrap();
@@ -484,7 +484,7 @@ fn a_session_ends_with_the_ssh_key_by_which_it_began() {
     s.must("olena", put("petro", Some(soon)));
     assert_eq!(found(&s, 1, Millis::ZERO), Some(("petro".into(), Some(soon))));
     assert_eq!(found(&s, 1, Millis::hours(1)), None);
-    // Neither does it go on when the key is somebody else's, nor when it comes back.
+    // The session stays ended when the key changes owner, and when it changes back.
     s.must("olena", put("olena", None));
     s.must("olena", put("petro", None));
     assert_eq!(found(&s, 1, Millis::ZERO), None);
@@ -495,7 +495,7 @@ fn a_session_ends_with_the_ssh_key_by_which_it_began() {
 }
 
 #[test]
-fn of_too_many_sessions_the_one_that_ends_first_makes_room_and_none_is_longer_than_a_shift() {
+fn sessions_are_limited_in_number_and_length() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let at = |minutes| LogTime(MORNING).plus(Millis::minutes(minutes));
@@ -510,7 +510,7 @@ fn of_too_many_sessions_the_one_that_ends_first_makes_room_and_none_is_longer_th
     assert_eq!(s.centre.sign_ins().count(), usize::from(max) + 1);
     let (_, until) = found(&s, 101, Millis::ZERO).expect("it is good");
     assert!(until.is_some_and(|until| until <= LogTime(s.now).plus(SHIFT)), "{until:?}");
-    // Those that are over are forgotten when the next one comes.
+    // Expired sessions are pruned at the next sign-in.
     s.pass(Millis::hours(2));
     assert_eq!(s.refused("petro", sign_in(102, at(1), None)).code(), "out-of-range");
     s.must("petro", sign_in(102, at(200), None));
@@ -518,7 +518,7 @@ fn of_too_many_sessions_the_one_that_ends_first_makes_room_and_none_is_longer_th
 }
 
 #[test]
-fn a_session_is_no_key_and_a_key_is_no_session() {
+fn sessions_and_keys_are_not_interchangeable() {
     let mut s = Scene::new();
     let put = IdentityCommand::PutSshKey {
         principal: principal("olena"),
@@ -555,7 +555,7 @@ fn has_password(s: &Scene, who: &str) -> bool {
 }
 
 #[test]
-fn whoever_is_invited_chooses_a_password_once() {
+fn invitation_sets_password_once() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     assert_eq!(s.refused("petro", choose(1)).code(), "unknown");
@@ -573,7 +573,7 @@ fn whoever_is_invited_chooses_a_password_once() {
 }
 
 #[test]
-fn a_new_password_ends_the_other_invitations_and_the_sessions_that_hang_on_no_key() {
+fn new_password_ends_invitations_and_keyless_sessions() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let key = PublicKey::new("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA").unwrap();
@@ -601,7 +601,7 @@ fn a_new_password_ends_the_other_invitations_and_the_sessions_that_hang_on_no_ke
 }
 
 #[test]
-fn an_invitation_ends_and_none_is_longer_than_holidays() {
+fn invitation_expires_and_has_maximum_lifetime() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     s.must("olena", invite("petro", 1));
@@ -619,7 +619,7 @@ fn an_invitation_ends_and_none_is_longer_than_holidays() {
 }
 
 #[test]
-fn a_key_is_no_invitation_and_a_password_has_a_hash() {
+fn invitation_and_password_must_be_well_formed() {
     let mut s = Scene::new();
     let expires = LogTime(MORNING).plus(limits::INVITATION_FOR);
     let wrong =
@@ -633,7 +633,7 @@ fn a_key_is_no_invitation_and_a_password_has_a_hash() {
 }
 
 #[test]
-fn a_password_is_deleted_with_what_was_opened_by_it() {
+fn deleting_password_ends_its_sessions() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let delete = IdentityCommand::DeletePassword { principal: principal("petro") };
@@ -651,7 +651,7 @@ fn a_password_is_deleted_with_what_was_opened_by_it() {
 }
 
 #[test]
-fn a_program_gets_no_password() {
+fn integration_cannot_have_password() {
     for (rules, refused) in [(3, false), (4, true)] {
         let mut s = Scene::of_rules(rules);
         s.grant("crm", &[Role::Ingress, Role::Viewer], None);
@@ -667,7 +667,7 @@ fn a_program_gets_no_password() {
 }
 
 #[test]
-fn whoever_is_revoked_comes_in_by_no_password() {
+fn revoked_principal_cannot_use_password() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     s.must("olena", invite("petro", 1));
@@ -682,7 +682,7 @@ fn whoever_is_revoked_comes_in_by_no_password() {
 }
 
 #[test]
-fn whoever_leaves_the_roster_and_has_no_other_role_comes_in_by_nothing() {
+fn removed_agent_without_other_roles_loses_credentials() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for (who, number) in [("anna", 1), ("ihor", 2)] {
@@ -696,7 +696,7 @@ fn whoever_leaves_the_roster_and_has_no_other_role_comes_in_by_nothing() {
         s.must("olena", ConfigCommand::DeleteAgent { agent: agent(who), expected: None });
     }
     assert!(!has_password(&s, "anna") && has_password(&s, "ihor"));
-    // Somebody new of the same name.
+    // A new agent with the same name.
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     let log_in = AgentCommand::LogIn { agent: agent("anna"), node: NodeId(1) };
     s.must("anna", log_in);
@@ -704,7 +704,7 @@ fn whoever_leaves_the_roster_and_has_no_other_role_comes_in_by_nothing() {
 }
 
 #[test]
-fn renewal_extends_a_listed_certificate_and_cannot_undo_its_revocation() {
+fn renewal_extends_certificate_but_cannot_undo_revocation() {
     let (pbx, expires) = (principal("pbx"), LogTime(MORNING).plus(Millis::days(600)));
     let renew = |expires| IdentityCommand::Renew { principal: pbx.clone(), serial: 1, expires };
     let mut s = Scene::new();

@@ -1,4 +1,4 @@
-//! What would become of the work if a city were drained or lost, before anybody does it.
+//! Tests of the preview of how draining or losing a site would affect its work.
 
 use std::collections::BTreeSet;
 
@@ -9,8 +9,8 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Lviv: anna talks, anton is rung, olha is at lunch. Kyiv: boris is free for loans and billing, too.
-/// A call waits in each city.
+/// In Lviv, Anna is talking, Anton has an offer and Olha is at lunch. In Kyiv, Boris is available
+/// for loans and also billing. One call waits at each site.
 fn day() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "loans", "sales"] {
@@ -44,7 +44,7 @@ fn of<'a, 'b>(impact: &'a SiteImpact<'b>, id: &str) -> &'a QueueImpact<'b> {
 }
 
 #[test]
-fn what_a_site_has_is_told_by_what_would_become_of_it() {
+fn impact_lists_site_contacts_agents_and_nodes() {
     let s = day();
     impact(&s, "lviv", |lviv| {
         assert_eq!((lviv.offered, lviv.talking, lviv.wrapping_up), (1, 1, 0));
@@ -60,7 +60,7 @@ fn what_a_site_has_is_told_by_what_would_become_of_it() {
 }
 
 #[test]
-fn a_drain_that_is_carried_out_does_what_was_foretold() {
+fn site_loss_matches_preview() {
     let mut s = day();
     let foretold = impact(&s, "lviv", |lviv| (lviv.offered, lviv.talking, lviv.agents.not_ready));
     s.lose("lviv");
@@ -71,22 +71,23 @@ fn a_drain_that_is_carried_out_does_what_was_foretold() {
 }
 
 #[test]
-fn a_queue_is_told_who_would_be_left() {
+fn impact_shows_remaining_staff_per_queue() {
     let mut s = day();
     impact(&s, "lviv", |lviv| {
         let billing = of(&lviv, "billing");
         assert_eq!((billing.waiting, billing.handled, billing.handled_there), (2, 2, 2));
         assert_eq!(billing.agents_elsewhere, AgentTally::default());
-        // Two wait and two are handled, by two who have room for one each; olha is at lunch.
+        // Two contacts wait and two are being handled, by two agents with a capacity of one each.
+        // Olha is at lunch.
         assert_eq!(billing.load_now, Load::PerMille(2_000));
         assert_eq!(billing.load_then, Load::Nobody);
         let loans = of(&lviv, "loans");
         assert_eq!(loans.agents_elsewhere, AgentTally { free: 1, ..AgentTally::default() });
         assert_eq!((loans.load_now, loans.load_then), (Load::PerMille(0), Load::PerMille(0)));
-        // In the whole, each of the four who are ready counts once.
+        // Overall, each of the four ready agents counts once.
         assert_eq!((lviv.load_now, lviv.load_then), (Load::PerMille(1_000), Load::PerMille(2_000)));
     });
-    // Dnipro is drained: who works there is nobody to count on.
+    // Agents at drained Dnipro do not count as remaining staff.
     s.staff("dasha", "dnipro", &[("billing", 1)]);
     impact(&s, "lviv", |lviv| assert_eq!(of(&lviv, "billing").agents_elsewhere.busy, 1));
     s.drain("dnipro");
@@ -94,7 +95,7 @@ fn a_queue_is_told_who_would_be_left() {
 }
 
 #[test]
-fn the_return_of_a_site_takes_load_off_the_others() {
+fn site_return_reduces_load_on_others() {
     let mut s = day();
     let before = impact(&s, "lviv", |lviv| (lviv.load_now, lviv.load_back));
     assert_eq!(before, (Load::PerMille(1_000), Load::PerMille(1_000)));
@@ -108,7 +109,7 @@ fn the_return_of_a_site_takes_load_off_the_others() {
 }
 
 #[test]
-fn load_is_by_what_an_agent_can_have_at_once() {
+fn load_accounts_for_agent_capacity() {
     let mut s = Scene::new();
     let mut config = queue_config("care");
     config.channels = all_channels();
@@ -119,17 +120,17 @@ fn load_is_by_what_an_agent_can_have_at_once() {
     for n in 0..3 {
         s.enqueue(other(Channel::Chat, &format!("chat-{n}"), "care"), "kyiv");
     }
-    // Two agents with three chats each, then one.
+    // Two agents with a capacity of three chats each, then only one.
     impact(&s, "lviv", |lviv| {
         assert_eq!((lviv.load_now, lviv.load_then), (Load::PerMille(500), Load::PerMille(1_000)));
     });
-    // A call keeps chats out: its part is added.
+    // A call blocks chats, so its share is added.
     s.call("call", "care", "kyiv");
     impact(&s, "lviv", |lviv| assert_eq!(lviv.load_then, Load::PerMille(2_000)));
 }
 
 #[test]
-fn contacts_of_a_front_end_with_streams_to_one_site_only_are_cut_off_with_it() {
+fn contacts_of_single_site_ingress_count_as_cut_off() {
     let mut s = day();
     s.attach("edge-kyiv", "lviv");
     impact(&s, "lviv", |lviv| assert_eq!(lviv.cut_off, 2, "those of edge-lviv"));
@@ -144,7 +145,7 @@ fn contacts_of_a_front_end_with_streams_to_one_site_only_are_cut_off_with_it() {
 }
 
 #[test]
-fn a_site_that_is_out_has_nothing_to_lose() {
+fn lost_site_has_no_further_impact() {
     let mut s = day();
     s.lose("lviv");
     impact(&s, "lviv", |lviv| {
@@ -155,7 +156,7 @@ fn a_site_that_is_out_has_nothing_to_lose() {
 }
 
 #[test]
-fn a_question_to_colleagues_is_nobody_who_waits() {
+fn consultation_does_not_count_as_waiting() {
     let mut s = day();
     let waiting = |s: &Scene| {
         let billing = |lviv: SiteImpact<'_>| (of(&lviv, "billing").waiting, lviv.load_now);

@@ -1,4 +1,5 @@
-//! Front ends that lose their streams: contacts strand and come back, conversations go on.
+//! Tests of ingresses that lose their streams: contacts are stranded and resume, and conversations
+//! continue.
 
 use acd::channel::Channel;
 use acd::command::{ContactCommand, HeldContact, WorkCommand};
@@ -11,7 +12,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// One queue, one agent in Kyiv; the ingress of Lviv has a stream to Lviv's node.
+/// Creates one queue and attaches Lviv's ingress to Lviv's node.
 fn attached() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
@@ -20,7 +21,7 @@ fn attached() -> Scene {
 }
 
 #[test]
-fn a_contact_strands_with_the_last_stream_of_its_ingress_only() {
+fn contact_strands_only_when_last_stream_is_lost() {
     let mut s = attached();
     s.attach("edge-lviv", "kyiv");
     s.call("c1", "billing", "lviv");
@@ -31,7 +32,7 @@ fn a_contact_strands_with_the_last_stream_of_its_ingress_only() {
 }
 
 #[test]
-fn a_stranded_contact_is_not_offered_and_comes_back_to_its_place() {
+fn stranded_contact_is_not_offered_and_keeps_position() {
     let mut s = attached();
     s.call("c1", "billing", "lviv");
     s.pass(seconds(1));
@@ -48,7 +49,7 @@ fn a_stranded_contact_is_not_offered_and_comes_back_to_its_place() {
 }
 
 #[test]
-fn an_offer_is_taken_back_when_the_ingress_is_gone() {
+fn offer_is_withdrawn_when_ingress_is_lost() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -59,7 +60,7 @@ fn an_offer_is_taken_back_when_the_ingress_is_gone() {
 }
 
 #[test]
-fn an_ingress_that_comes_back_soon_can_still_say_that_it_has_connected_the_two() {
+fn ingress_returning_in_time_can_still_report_bridge() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -73,7 +74,7 @@ fn an_ingress_that_comes_back_soon_can_still_say_that_it_has_connected_the_two()
 }
 
 #[test]
-fn an_ingress_that_stays_away_connects_nobody() {
+fn accepted_offer_ends_if_ingress_stays_down() {
     for channel in [Channel::Voice, Channel::Callback] {
         let mut s = attached();
         s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -88,7 +89,7 @@ fn an_ingress_that_stays_away_connects_nobody() {
 }
 
 #[test]
-fn a_stranded_contact_closes_as_lost_ingress_at_its_deadline() {
+fn stranded_contact_closes_as_lost_ingress_at_deadline() {
     let mut s = attached();
     s.call("c1", "billing", "lviv");
     s.enqueue(other(Channel::Callback, "c2", "billing"), "lviv");
@@ -101,7 +102,7 @@ fn a_stranded_contact_closes_as_lost_ingress_at_its_deadline() {
 }
 
 #[test]
-fn mail_does_not_need_its_ingress() {
+fn email_is_not_stranded_without_ingress() {
     let mut s = attached();
     s.enqueue(other(Channel::Email, "c1", "billing"), "lviv");
     s.detach("edge-lviv", "lviv");
@@ -109,7 +110,7 @@ fn mail_does_not_need_its_ingress() {
 }
 
 #[test]
-fn each_contact_of_a_re_attached_ingress_gets_its_verdict() {
+fn reattach_returns_verdict_for_each_contact() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("talking", "billing", "lviv");
@@ -133,7 +134,7 @@ fn each_contact_of_a_re_attached_ingress_gets_its_verdict() {
     assert_eq!(s.reattach("edge-lviv", &asked), verdicts, "asked again");
 }
 
-/// The front end is back, and says that its customer talks with an agent by this offer.
+/// Reattaches the ingress, which claims that its customer is talking to an agent under `token`.
 fn claims_talk(s: &mut Scene, token: OfferToken) -> Reply {
     s.attach("edge-lviv", "dnipro");
     let held = HeldContact { contact: contact("c1"), token: Some(token) };
@@ -141,7 +142,7 @@ fn claims_talk(s: &mut Scene, token: OfferToken) -> Reply {
 }
 
 #[test]
-fn whoever_was_connected_just_before_the_front_end_was_cut_off_does_not_wait_again() {
+fn contact_bridged_just_before_partition_is_not_requeued() {
     for (is_city_lost, end) in [(false, OfferEnd::IngressLost), (true, OfferEnd::AgentLost)] {
         let mut s = attached();
         s.staff("anna", "lviv", &[("billing", 1)]);
@@ -160,7 +161,7 @@ fn whoever_was_connected_just_before_the_front_end_was_cut_off_does_not_wait_aga
 }
 
 #[test]
-fn whoever_was_passed_on_while_the_front_end_was_away_waits_again() {
+fn contact_transferred_while_ingress_was_down_waits_again() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -174,7 +175,7 @@ fn whoever_was_passed_on_while_the_front_end_was_away_waits_again() {
 // -- Orphans --------------------------------------------------------------------------------------
 
 #[test]
-fn a_conversation_goes_on_without_its_ingress_until_the_orphan_deadline() {
+fn conversation_continues_without_ingress_until_orphan_deadline() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -190,7 +191,7 @@ fn a_conversation_goes_on_without_its_ingress_until_the_orphan_deadline() {
 }
 
 #[test]
-fn an_orphan_is_adopted_when_its_ingress_claims_it() {
+fn orphan_is_adopted_when_ingress_claims_it() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -205,7 +206,7 @@ fn an_orphan_is_adopted_when_its_ingress_claims_it() {
 }
 
 #[test]
-fn an_orphan_is_adopted_when_its_agent_logs_in_again() {
+fn orphan_is_adopted_when_agent_logs_in_again() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -221,7 +222,7 @@ fn an_orphan_is_adopted_when_its_agent_logs_in_again() {
 }
 
 #[test]
-fn an_orphan_of_both_is_adopted_when_both_are_back() {
+fn double_orphan_is_adopted_when_both_return() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -236,16 +237,16 @@ fn an_orphan_of_both_is_adopted_when_both_are_back() {
 }
 
 #[test]
-fn nobody_is_cut_off_while_their_front_end_carries_the_conversation() {
+fn conversation_survives_while_ingress_carries_it() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
-    // The agent's desktop is gone, and the telephone is not.
+    // The agent's desktop is lost, but the phone is not.
     s.lose_session("anna");
     s.pass(Millis::minutes(60));
     assert_eq!(s.state("c1"), "connected");
-    // Its front end is away for a while, too, and comes back.
+    // The ingress also disconnects for a while and returns.
     s.detach("edge-lviv", "lviv");
     s.pass(Millis::minutes(9));
     s.attach("edge-lviv", "lviv");
@@ -258,7 +259,7 @@ fn nobody_is_cut_off_while_their_front_end_carries_the_conversation() {
 }
 
 #[test]
-fn what_is_written_goes_to_a_colleague_when_its_agent_stays_away() {
+fn written_contact_moves_to_colleague_when_agent_is_lost() {
     for channel in [Channel::Chat, Channel::Email, Channel::Message] {
         let mut s = attached();
         s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -271,7 +272,7 @@ fn what_is_written_goes_to_a_colleague_when_its_agent_stays_away() {
         assert_eq!(s.with("c1").as_deref(), Some("anna"), "she may have closed her laptop");
         s.pass(Millis(1));
         assert_eq!(s.state("c1"), "queued");
-        // Her last words come when she opens it.
+        // Her last notes arrive when she reconnects.
         s.log_in("anna", "lviv");
         let notes = notes("Wants a refund.");
         let late = WorkCommand::SetNotes { contact: contact("c1"), token, notes: notes.clone() };
@@ -287,7 +288,7 @@ fn what_is_written_goes_to_a_colleague_when_its_agent_stays_away() {
 }
 
 #[test]
-fn a_question_in_writing_ends_when_the_colleague_stays_away() {
+fn written_consultation_ends_when_colleague_is_lost() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.enqueue(other(Channel::Chat, "c1", "billing"), "lviv");
@@ -302,7 +303,7 @@ fn a_question_in_writing_ends_when_the_colleague_stays_away() {
 }
 
 #[test]
-fn a_held_contact_is_an_orphan_too() {
+fn held_contact_can_be_orphaned() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -315,7 +316,7 @@ fn a_held_contact_is_an_orphan_too() {
 }
 
 #[test]
-fn a_customer_who_hangs_up_on_a_lost_agent_is_done() {
+fn hang_up_with_lost_agent_closes_contact() {
     let mut s = attached();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
@@ -326,7 +327,7 @@ fn a_customer_who_hangs_up_on_a_lost_agent_is_done() {
 }
 
 #[test]
-fn a_callback_whose_ingress_is_gone_strands_when_its_time_comes() {
+fn callback_without_ingress_strands_when_due() {
     let mut s = attached();
     let not_before = Some(acd::time::LogTime(s.now + 60_000));
     let later = acd::command::Enqueue { not_before, ..other(Channel::Callback, "c1", "billing") };

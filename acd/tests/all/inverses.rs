@@ -1,5 +1,4 @@
-//! The audit trail names the command that takes an act back. Here each is taken back, and the
-//! configuration is as it was.
+//! Tests that the undo command in each audit entry restores the previous configuration.
 
 use acd::agent::Presence;
 use acd::command::{AgentCommand, Command, ConfigCommand, ContactCommand, SiteCommand};
@@ -36,7 +35,7 @@ fn scene() -> Scene {
     s
 }
 
-/// What is configured, revisions apart.
+/// Returns the configuration without revisions.
 fn configuration(s: &Scene) -> String {
     let tables = s.centre.tables();
     let mut all: Vec<String> = Vec::new();
@@ -61,7 +60,8 @@ fn configuration(s: &Scene) -> String {
     all.join("\n")
 }
 
-/// Acts, takes it back as the audit trail says, and compares.
+/// Applies `act` and its undo command from the audit log, and asserts that the configuration is
+/// unchanged.
 fn undo(s: &mut Scene, act: impl Into<Command>) {
     let (act, before) = (act.into(), configuration(s));
     s.must("olena", act.clone());
@@ -74,7 +74,7 @@ fn undo(s: &mut Scene, act: impl Into<Command>) {
     assert_eq!(before.len(), after.len());
 }
 
-/// Acts; nothing takes it back.
+/// Applies `act` and asserts that it has no undo command.
 fn no_undo(s: &mut Scene, act: impl Into<Command>) {
     s.must("olena", act);
     assert_eq!(s.audit().pop().unwrap().inverse, None);
@@ -91,7 +91,7 @@ fn close(seconds_from_now: u64) -> ConfigCommand {
 }
 
 #[test]
-fn whatever_was_made_or_changed_can_be_taken_back() {
+fn creation_and_update_can_be_undone() {
     let mut s = scene();
     let expected = None;
     undo(&mut s, ConfigCommand::PutQueue { config: queue_config("new"), expected });
@@ -149,7 +149,7 @@ fn whatever_was_made_or_changed_can_be_taken_back() {
 }
 
 #[test]
-fn whatever_was_deleted_can_be_made_again() {
+fn deletion_can_be_undone() {
     let mut s = scene();
     let expected = None;
     undo(&mut s, ConfigCommand::DeleteQueue { queue: queue("loans"), successor: None, expected });
@@ -163,7 +163,7 @@ fn whatever_was_deleted_can_be_made_again() {
 }
 
 #[test]
-fn moves_can_be_taken_back_and_made_again() {
+fn agent_moves_can_be_undone_and_redone() {
     let mut s = scene();
     undo(&mut s, move_anna("loans", None));
     undo(&mut s, move_anna("loans", Some(Millis::hours(1))));
@@ -174,14 +174,14 @@ fn moves_can_be_taken_back_and_made_again() {
 }
 
 #[test]
-fn a_move_for_good_that_ends_a_temporary_one_has_no_inverse() {
+fn permanent_move_ending_temporary_one_has_no_undo() {
     let mut s = scene();
     s.must("olena", move_anna("loans", Some(Millis::hours(1))));
     no_undo(&mut s, move_anna("loans", None));
 }
 
 #[test]
-fn closures_can_be_taken_back() {
+fn closures_can_be_undone() {
     let mut s = scene();
     undo(&mut s, close(60));
     s.must("olena", close(60));
@@ -190,7 +190,7 @@ fn closures_can_be_taken_back() {
 }
 
 #[test]
-fn a_drain_is_cancelled() {
+fn drain_can_be_undone() {
     let mut s = scene();
     undo(&mut s, drain("lviv"));
     s.suspect("lviv");
@@ -198,7 +198,7 @@ fn a_drain_is_cancelled() {
 }
 
 #[test]
-fn a_moved_contact_is_moved_back() {
+fn contact_move_can_be_undone() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     undo(&mut s, ContactCommand::Move { contact: contact("c1"), to: queue("loans") });
@@ -207,7 +207,7 @@ fn a_moved_contact_is_moved_back() {
 }
 
 #[test]
-fn an_agent_set_not_ready_is_set_ready_again_only_if_ready_before() {
+fn set_not_ready_has_undo_only_if_agent_was_ready() {
     let mut s = scene();
     let not_ready =
         || AgentCommand::SetNotReady { agent: agent("anna"), reason: label("training") };

@@ -1,4 +1,4 @@
-//! A city that is cut off serves its own callers, and gives everything back.
+//! Tests of island mode: a partitioned site serves its own callers and merges its state afterwards.
 
 mod by_chance;
 mod cross_site;
@@ -25,7 +25,8 @@ use acd::time::{LogTime, Millis};
 use crate::scene::*;
 use crate::ways::restore;
 
-/// Three cities that may serve themselves, each with a connector (`edge-kyiv` …), and the queue `billing`.
+/// Creates three sites with island mode enabled, each with a connector (`edge-kyiv`, …), and the
+/// queue `billing`.
 fn centre() -> Scene {
     let mut s = Scene::new();
     let_serve_alone(&mut s);
@@ -44,7 +45,7 @@ fn let_serve_alone(s: &mut Scene) {
     }
 }
 
-/// The state of one side for another.
+/// Copies one side's state for the other side.
 fn apart(s: &Scene) -> Scene {
     let (events, log, records) = (Vec::new(), Vec::new(), Vec::new());
     Scene { centre: s.centre.clone(), now: s.now, index: s.index, events, log, records }
@@ -58,7 +59,8 @@ fn ends() -> ClusterCommand {
     ClusterCommand::EndIsland { site: site("kyiv") }
 }
 
-/// The line to Kyiv is cut. The others count it as lost after three seconds, and it serves itself after ten.
+/// Partitions Kyiv. The cluster declares it lost after three seconds, and it enters island mode
+/// after ten.
 fn cut(s: &mut Scene) -> Scene {
     let mut island = apart(s);
     s.now += 3_000;
@@ -68,7 +70,7 @@ fn cut(s: &mut Scene) -> Scene {
     island
 }
 
-/// The connector of Kyiv and agents come to a side, and it names its calls.
+/// Attaches Kyiv's connector and logs in `agents` on one side, then reattaches `calls`.
 fn come(s: &mut Scene, agents: &[&str], calls: &[(&str, Option<OfferToken>)]) -> Vec<Verdict> {
     s.attach("edge-kyiv", "kyiv");
     for agent in agents {
@@ -82,7 +84,7 @@ fn come(s: &mut Scene, agents: &[&str], calls: &[(&str, Option<OfferToken>)]) ->
     }
 }
 
-/// All that an island hands back.
+/// Returns all of an island's merge commands.
 fn parts(island: &Scene) -> Vec<ClusterCommand> {
     let mut back = HandBack::new(&island.centre).expect("an island");
     let mut parts: Vec<_> = island.records.iter().filter_map(|record| back.add(record)).collect();
@@ -90,7 +92,7 @@ fn parts(island: &Scene) -> Vec<ClusterCommand> {
     parts
 }
 
-/// The line is mended, and the city in service again.
+/// Heals the partition and returns the site to service.
 fn mend(s: &mut Scene, island: &mut Scene) {
     s.now = s.now.max(island.now);
     island.now = s.now;
@@ -106,7 +108,7 @@ fn give_back(s: &mut Scene, island: &mut Scene) {
     }
 }
 
-/// The contacts that were closed, in their order.
+/// Returns the closed contacts, in order.
 fn closed(s: &Scene) -> Vec<String> {
     let ids = s.events.iter().filter_map(|event| match event {
         Event::Contact { contact, what: ContactEvent::Closed(_) } => Some(contact.to_string()),
@@ -115,7 +117,7 @@ fn closed(s: &Scene) -> Vec<String> {
     ids.collect()
 }
 
-/// Of how many contacts reports have the end of their waiting, and when.
+/// Returns how many contacts the interval statistics count as offered, by interval.
 fn counted(s: &Scene) -> Vec<(LogTime, u32)> {
     let recorded = s.records.iter().filter_map(|record| match record {
         Record::Tally(tally) => Some(&**tally),
@@ -132,7 +134,7 @@ fn waiting(s: &Scene) -> u32 {
 }
 
 #[test]
-fn who_talks_talks_on_and_who_waits_keeps_the_place() {
+fn island_keeps_conversations_and_queue_positions() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -163,7 +165,7 @@ fn who_talks_talks_on_and_who_waits_keeps_the_place() {
 }
 
 #[test]
-fn agents_whose_sessions_went_to_another_city_go_on_where_their_phones_are() {
+fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
     let mut s = centre();
     for (id, name) in [("anna", "201"), ("boris", "202")] {
         s.staff(id, "lviv", &[("billing", 1)]);
@@ -193,7 +195,7 @@ fn agents_whose_sessions_went_to_another_city_go_on_where_their_phones_are() {
 }
 
 #[test]
-fn a_city_that_joins_serves_alone_if_the_others_do() {
+fn joining_site_inherits_island_mode() {
     for (mut s, after) in [(centre(), Some(seconds(10))), (Scene::new(), None)] {
         s.must("olena", crate::joining::issue(1, "odesa", acd::site::NodeRole::Voter));
         s.must("node-1", crate::joining::redeem(1, 1, "odesa-1:7400"));
@@ -202,7 +204,7 @@ fn a_city_that_joins_serves_alone_if_the_others_do() {
 }
 
 #[test]
-fn calls_from_before_an_upgrade_go_on_like_others() {
+fn calls_from_before_upgrade_continue_on_island() {
     let mut s = Scene::of_rules(3);
     s.put_queue(queue_config("billing"));
     s.attach("edge-kyiv", "kyiv");
@@ -226,7 +228,7 @@ fn calls_from_before_an_upgrade_go_on_like_others() {
 }
 
 #[test]
-fn a_city_that_waits_for_an_operator_keeps_its_callers_for_as_long() {
+fn site_awaiting_manual_return_keeps_its_callers() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("kyiv"), label("kyiv"));
     config.return_mode = ReturnMode::ByHand;
@@ -246,7 +248,7 @@ fn a_city_that_waits_for_an_operator_keeps_its_callers_for_as_long() {
 }
 
 #[test]
-fn a_call_comes_back_from_every_stage() {
+fn call_is_merged_from_every_stage() {
     let called = |island: &mut Scene| island.call("c1", "billing", "kyiv");
     type Stage = (&'static str, fn(&mut Scene), &'static str);
     let stages: [Stage; 7] = [
@@ -307,7 +309,7 @@ fn a_call_comes_back_from_every_stage() {
 }
 
 #[test]
-fn what_is_over_is_recorded_once_where_it_ended() {
+fn closed_contact_is_recorded_once_where_it_ended() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -339,7 +341,7 @@ fn what_is_over_is_recorded_once_where_it_ended() {
 }
 
 #[test]
-fn each_part_is_taken_once_whoever_sends_it_again() {
+fn merge_parts_are_idempotent() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     let mut island = cut(&mut s);
@@ -353,7 +355,7 @@ fn each_part_is_taken_once_whoever_sends_it_again() {
         island.complete(&id);
     }
     island.call("waits", "billing", "kyiv");
-    // What is over is handed back while it serves.
+    // Closed contacts are merged while the island is still serving.
     let mut early = HandBack::new(&island.centre).expect("an island");
     let first: Vec<_> = island.records.iter().filter_map(|record| early.add(record)).collect();
     assert!(first.len() >= 2 && early.rest().is_empty());
@@ -390,12 +392,12 @@ fn each_part_is_taken_once_whoever_sends_it_again() {
     s.must("node-1", all[last].clone());
     assert_eq!(s.centre.given_back_by(7).cloned(), known);
     assert_eq!((closed(&s).len(), s.state("waits")), (80, "stranded"));
-    // Told once more by a connector that got no answer.
+    // A retry by a connector that got no reply.
     s.hang_up("c79", "kyiv");
 }
 
 #[test]
-fn an_island_leaves_all_else_to_the_others() {
+fn island_leaves_all_other_work_to_cluster() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.staff("lesia", "lviv", &[("billing", 1)]);
@@ -428,11 +430,11 @@ fn an_island_leaves_all_else_to_the_others() {
 }
 
 #[test]
-fn the_time_of_agents_counts_once_when_all_cities_were_apart() {
+fn agent_time_counts_once_when_all_sites_were_partitioned() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.pass(seconds(60));
-    // Nobody has a majority, so nobody counts Kyiv as lost.
+    // There is no quorum, so Kyiv is never declared lost.
     let mut island = apart(&s);
     island.now += 10_000;
     island.must("node-1", isolated(7));
@@ -452,12 +454,12 @@ fn the_time_of_agents_counts_once_when_all_cities_were_apart() {
 }
 
 #[test]
-fn the_time_of_agents_counts_once_when_leaders_change_while_their_city_is_suspect() {
+fn agent_time_counts_once_across_leader_changes_while_suspect() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.pass(seconds(60));
     s.must("node-2", SiteCommand::Suspect { site: site("kyiv") });
-    // Each gap is too short for an island, but not all of them.
+    // Each gap alone is too short to start an island, but together they are long enough.
     for _ in 0..3 {
         s.now += 8_000;
         s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: seconds(8) });
@@ -468,7 +470,7 @@ fn the_time_of_agents_counts_once_when_leaders_change_while_their_city_is_suspec
 }
 
 #[test]
-fn an_island_where_nobody_works_is_passed_over_when_its_city_is_back_from_a_later_one() {
+fn unused_island_is_superseded_by_later_merged_one() {
     let mut s = centre();
     let mut later = apart(&s);
     let mut earlier = cut(&mut s);
@@ -489,14 +491,14 @@ fn an_island_where_nobody_works_is_passed_over_when_its_city_is_back_from_a_late
 }
 
 #[test]
-fn an_island_counts_no_time_of_agents_before_their_front_end_comes() {
+fn island_counts_no_agent_time_before_ingress_attaches() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     let held = [("c1", Some(s.token("c1")))];
     let mut island = cut(&mut s);
-    // Until then it was on another island of the city.
+    // Until now the ingress was on another island of the same site.
     island.pass(seconds(60));
     come(&mut island, &["anna"], &held);
     island.pass(seconds(20));
@@ -506,7 +508,7 @@ fn an_island_counts_no_time_of_agents_before_their_front_end_comes() {
 }
 
 #[test]
-fn another_island_begins_where_the_one_before_ended() {
+fn next_island_continues_from_previous_one() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     let mut first = cut(&mut s);
@@ -515,7 +517,7 @@ fn another_island_begins_where_the_one_before_ended() {
     first.connect("c1");
     let token = first.token("c1");
     mend(&mut s, &mut first);
-    // The line is cut again before anything was handed back.
+    // The link fails again before anything has been merged.
     let mut second = apart(&first);
     second.now += 60_000;
     second.must("node-1", isolated(8));
@@ -532,7 +534,7 @@ fn another_island_begins_where_the_one_before_ended() {
 }
 
 #[test]
-fn a_city_is_cut_off_for_a_drill_if_it_may_serve_itself() {
+fn island_drill_requires_island_mode() {
     let mut s = centre();
     let isolate = |city| DrillCommand::Isolate { plan: drill_of(city), expected: None };
     let config = SiteConfig::new(site("lviv"), label("lviv"));
@@ -544,7 +546,7 @@ fn a_city_is_cut_off_for_a_drill_if_it_may_serve_itself() {
 }
 
 #[test]
-fn a_city_that_is_not_back_after_a_drill_may_be_serving_its_callers_still() {
+fn site_not_back_after_drill_may_still_be_island() {
     let mut s = centre();
     s.must("olena", DrillCommand::Isolate { plan: drill_of("kyiv"), expected: None });
     s.now += 3_000;
@@ -556,7 +558,7 @@ fn a_city_that_is_not_back_after_a_drill_may_be_serving_its_callers_still() {
 }
 
 #[test]
-fn the_account_of_a_drill_says_what_the_city_did_alone_and_whom_it_parted() {
+fn drill_report_covers_island_work_and_disconnected_calls() {
     for is_parted in [false, true] {
         let mut s = centre();
         s.staff("anna", "kyiv", &[("billing", 1)]);

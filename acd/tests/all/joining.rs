@@ -1,4 +1,4 @@
-//! How nodes join by tokens, what they are meant to be, and how they leave.
+//! Tests of join tokens, node roles and node retirement.
 
 use acd::command::{AgentCommand, Command, ContactCommand, SiteCommand};
 use acd::ids::{NodeId, Revision};
@@ -32,7 +32,7 @@ fn retire(node: u64, fewer: bool) -> SiteCommand {
 }
 
 #[test]
-fn a_token_is_good_once() {
+fn token_is_single_use() {
     let mut s = Scene::new();
     s.must("olena", issue(1, "lviv", NodeRole::Voter));
     let joined = s.must("node-1", redeem(1, 5, "lviv-2:7400"));
@@ -47,7 +47,7 @@ fn a_token_is_good_once() {
 }
 
 #[test]
-fn a_repeat_with_the_same_key_gets_the_same_number_also_after_the_token_has_expired() {
+fn retry_with_same_key_gets_same_id_after_expiry() {
     let mut s = Scene::new();
     s.must("olena", issue(1, "lviv", NodeRole::Voter));
     let first = s.must("node-1", redeem(1, 5, "lviv-2:7400"));
@@ -59,7 +59,7 @@ fn a_repeat_with_the_same_key_gets_the_same_number_also_after_the_token_has_expi
 }
 
 #[test]
-fn an_expired_unknown_or_revoked_token_changes_nothing() {
+fn expired_unknown_or_revoked_token_changes_nothing() {
     let mut s = Scene::new();
     assert_eq!(s.refused("node-1", redeem(9, 5, "a:1")), Rejection::TokenUnknown);
     let Reply::TokenIssued { token, expires } = s.must("olena", issue(1, "lviv", NodeRole::Voter))
@@ -78,7 +78,7 @@ fn an_expired_unknown_or_revoked_token_changes_nothing() {
 }
 
 #[test]
-fn a_new_city_comes_with_its_first_node() {
+fn site_is_created_when_its_first_node_joins() {
     let mut s = Scene::new();
     s.must("olena", issue(1, "odesa", NodeRole::Witness));
     assert!(s.centre.site(&site("odesa")).is_none(), "not before somebody joins");
@@ -88,7 +88,7 @@ fn a_new_city_comes_with_its_first_node() {
 }
 
 #[test]
-fn an_address_belongs_to_one_node() {
+fn address_belongs_to_one_node() {
     let mut s = Scene::new();
     s.must("olena", issue(1, "lviv", NodeRole::Voter));
     s.must("olena", issue(2, "lviv", NodeRole::Voter));
@@ -99,7 +99,7 @@ fn an_address_belongs_to_one_node() {
     s.must("node-1", SiteCommand::RemoveNode { node: NodeId(4) });
     let removed = s.refused("node-1", redeem(1, 5, "lviv-2:7400"));
     assert_eq!(removed, Rejection::TokenUsed { node: NodeId(4) }, "it does not come back");
-    // A wiped disk joins anew, as another node.
+    // A node with a wiped disk joins as a new node.
     let anew = s.must("node-1", redeem(2, 6, "lviv-2:7400"));
     assert_eq!(anew, Reply::NodeAdded { node: NodeId(5) });
 }
@@ -127,7 +127,7 @@ fn replacement_takes_over_site_role_and_address() {
 }
 
 #[test]
-fn replacement_cannot_take_the_address_of_another_member() {
+fn replacement_cannot_take_another_members_address() {
     let mut s = Scene::new();
     assert_eq!(s.refused("olena", replace(1, 9)).code(), "unknown");
     s.must("olena", issue(1, "lviv", NodeRole::Voter));
@@ -139,7 +139,7 @@ fn replacement_cannot_take_the_address_of_another_member() {
 }
 
 #[test]
-fn a_node_that_moves_leaves_its_address_to_others() {
+fn moved_node_frees_its_address() {
     let mut s = Scene::new();
     s.must("olena", issue(1, "lviv", NodeRole::Voter));
     s.must("node-1", redeem(1, 5, "lviv-2:7400"));
@@ -147,7 +147,7 @@ fn a_node_that_moves_leaves_its_address_to_others() {
         let address = Address::new(address).unwrap();
         SiteCommand::MoveNode { node: NodeId(node), address, expected: None }
     };
-    // The state does not know where a founder was.
+    // The state does not know the bootstrap node's previous address.
     s.must("olena", to(1, "kyiv-1:7400"));
     assert_eq!(s.audit().pop().unwrap().inverse, None);
     let taken = s.refused("olena", to(4, "kyiv-1:7400"));
@@ -166,7 +166,7 @@ fn a_node_that_moves_leaves_its_address_to_others() {
 }
 
 #[test]
-fn tokens_are_bounded_and_the_oldest_that_ended_are_forgotten_first() {
+fn tokens_are_limited_and_oldest_ended_are_pruned_first() {
     let mut s = Scene::new();
     for hash in 0..limits::TOKENS_OPEN_MAX as u128 {
         s.must("olena", issue(hash, "lviv", NodeRole::Voter));
@@ -186,7 +186,7 @@ fn tokens_are_bounded_and_the_oldest_that_ended_are_forgotten_first() {
 }
 
 #[test]
-fn the_last_voter_stays() {
+fn last_voter_cannot_be_demoted_or_retired() {
     let mut s = Scene::new();
     s.must("olena", role(2, NodeRole::Learner, true));
     s.must("olena", role(3, NodeRole::Learner, true));
@@ -195,7 +195,7 @@ fn the_last_voter_stays() {
 }
 
 #[test]
-fn fewer_voters_only_when_that_is_meant() {
+fn reducing_voters_requires_confirmation() {
     let mut s = Scene::new();
     let fewer = Rejection::FewerVoters { now: 3, then: 1 };
     assert_eq!(s.refused("olena", role(2, NodeRole::Learner, false)), fewer);
@@ -206,7 +206,7 @@ fn fewer_voters_only_when_that_is_meant() {
 }
 
 #[test]
-fn the_second_plan_is_stale() {
+fn second_membership_plan_is_stale() {
     let mut s = Scene::new();
     let seen = s.centre.members_revision();
     let plan = |node| SiteCommand::SetNodeRole {
@@ -222,7 +222,7 @@ fn the_second_plan_is_stale() {
 }
 
 #[test]
-fn a_witness_and_a_node_that_leaves_take_nobody_in() {
+fn witness_and_retiring_node_accept_no_clients() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.put_agent(roster_entry("boris", "lviv", &[("billing", 1)]));

@@ -1,6 +1,7 @@
-//! The life of a contact: every arrow of the drawing in `acd::contact` that an agent or a
-//! conversation takes. What happens to those who wait is in `waiting.rs`, what happens when an
-//! ingress is gone in `ingress.rs`.
+//! Tests of the contact lifecycle: each transition in the diagram in `acd::contact` that involves
+//! an agent or a conversation.
+//!
+//! Waiting contacts are tested in `waiting.rs`, and ingress loss in `ingress.rs`.
 
 use acd::channel::Channel;
 use acd::command::{ConfigCommand, ContactCommand, Put, SiteCommand, WorkCommand};
@@ -12,7 +13,7 @@ use acd::way::{Happened, Moment, Plain};
 
 use crate::scene::*;
 
-/// One queue, one agent in Kyiv who serves it.
+/// Creates one queue, served by one agent in Kyiv.
 fn one_agent() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -20,7 +21,7 @@ fn one_agent() -> Scene {
     s
 }
 
-/// One queue, agents in Kyiv and Lviv who serve it.
+/// Creates one queue, served by agents in Kyiv and Lviv.
 fn two_agents() -> Scene {
     let mut s = one_agent();
     s.staff("boris", "lviv", &[("billing", 1)]);
@@ -28,7 +29,7 @@ fn two_agents() -> Scene {
 }
 
 #[test]
-fn a_call_is_offered_accepted_bridged_wrapped_up_and_closed() {
+fn call_is_offered_accepted_bridged_wrapped_up_and_closed() {
     let mut s = one_agent();
     s.call("c1", "billing", "lviv");
     assert_eq!((s.state("c1"), s.with("c1").as_deref()), ("offered", Some("anna")));
@@ -50,7 +51,7 @@ fn a_call_is_offered_accepted_bridged_wrapped_up_and_closed() {
 }
 
 #[test]
-fn the_record_says_where_who_and_what_it_was_about() {
+fn record_has_site_agent_and_disposition() {
     let mut s = one_agent();
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -82,7 +83,7 @@ fn the_record_says_where_who_and_what_it_was_about() {
 }
 
 #[test]
-fn the_record_tells_each_queue_offer_hold_question_transfer_and_wrap_up_with_its_time() {
+fn record_history_lists_every_event_with_its_time() {
     use Happened as H;
 
     let offered = |who, city| H::Offered { agent: agent(who), site: site(city) };
@@ -137,7 +138,7 @@ fn the_record_tells_each_queue_offer_hold_question_transfer_and_wrap_up_with_its
 }
 
 #[test]
-fn the_customers_opinion_is_taken_long_after_the_contact_is_closed() {
+fn csat_is_accepted_long_after_close() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -149,7 +150,7 @@ fn the_customers_opinion_is_taken_long_after_the_contact_is_closed() {
 }
 
 #[test]
-fn the_place_of_a_recording_is_taken_long_after_the_contact_is_closed() {
+fn recording_reference_is_accepted_long_after_close() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -160,7 +161,7 @@ fn the_place_of_a_recording_is_taken_long_after_the_contact_is_closed() {
         let (contact, reference) = (contact("c1"), label("kyiv:2026-12-21/c1-*"));
         s.must("edge-kyiv", ContactCommand::SetRecording { contact, reference: reference.clone() });
         if is_taken_again {
-            // In the same entry, another contact gets this id.
+            // Another contact reuses the id in the same entry.
             s.call("c1", "billing", "kyiv");
         }
         let records = record::of_entry(&s.centre, &s.events[before..]);
@@ -169,10 +170,10 @@ fn the_place_of_a_recording_is_taken_long_after_the_contact_is_closed() {
     }
 }
 
-// -- Offers that come to nothing ------------------------------------------------------------------
+// -- Failed offers --------------------------------------------------------------------------------
 
 #[test]
-fn a_contact_keeps_its_place_when_the_agent_lets_it_ring() {
+fn missed_contact_keeps_its_queue_position() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
@@ -184,7 +185,7 @@ fn a_contact_keeps_its_place_when_the_agent_lets_it_ring() {
 }
 
 #[test]
-fn a_declined_contact_goes_to_somebody_else_and_not_back_for_a_while() {
+fn declined_contact_avoids_same_agent_during_cool_down() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "idle for longer");
@@ -199,7 +200,7 @@ fn a_declined_contact_goes_to_somebody_else_and_not_back_for_a_while() {
 }
 
 #[test]
-fn an_offer_goes_back_at_once_when_the_agent_is_lost() {
+fn offer_is_requeued_immediately_when_agent_is_lost() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.lose_session("anna");
@@ -213,7 +214,7 @@ fn an_offer_goes_back_at_once_when_the_agent_is_lost() {
 }
 
 #[test]
-fn a_call_that_cannot_be_bridged_goes_back_to_its_place_but_not_to_that_agent() {
+fn failed_bridge_keeps_position_and_avoids_same_agent() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
@@ -226,7 +227,7 @@ fn a_call_that_cannot_be_bridged_goes_back_to_its_place_but_not_to_that_agent() 
 }
 
 #[test]
-fn a_front_end_that_says_nothing_has_not_bridged() {
+fn bridge_times_out_without_report_from_ingress() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
@@ -240,7 +241,7 @@ fn a_front_end_that_says_nothing_has_not_bridged() {
 // -- Conversation ---------------------------------------------------------------------------------
 
 #[test]
-fn chats_and_mail_are_answered_without_bridging() {
+fn written_contacts_are_answered_without_bridging() {
     for channel in [Channel::Chat, Channel::Email, Channel::Message] {
         let mut s = Scene::new();
         s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
@@ -252,7 +253,7 @@ fn chats_and_mail_are_answered_without_bridging() {
 }
 
 #[test]
-fn hold_is_counted_apart_from_talk() {
+fn hold_is_counted_separately_from_talk() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -271,7 +272,7 @@ fn hold_is_counted_apart_from_talk() {
 }
 
 #[test]
-fn wrap_up_ends_by_itself_and_the_agent_is_offered_the_next() {
+fn wrap_up_times_out_and_next_contact_is_offered() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -286,7 +287,7 @@ fn wrap_up_ends_by_itself_and_the_agent_is_offered_the_next() {
 }
 
 #[test]
-fn the_wrap_up_time_of_an_agent_goes_before_that_of_the_queue() {
+fn agent_wrap_up_time_overrides_queue() {
     let mut s = one_agent();
     s.put_queue(queue_config("loans"));
     let put = |wrap_up| {
@@ -316,7 +317,7 @@ fn the_wrap_up_time_of_an_agent_goes_before_that_of_the_queue() {
 }
 
 #[test]
-fn a_queue_without_wrap_up_closes_when_the_conversation_ends() {
+fn contact_closes_immediately_in_queue_without_wrap_up() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..queue_config("billing") });
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -327,7 +328,7 @@ fn a_queue_without_wrap_up_closes_when_the_conversation_ends() {
 }
 
 #[test]
-fn nobody_talks_for_ever() {
+fn conversation_is_orphaned_after_maximum_handle_time() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -338,7 +339,7 @@ fn nobody_talks_for_ever() {
 // -- Transfer -------------------------------------------------------------------------------------
 
 #[test]
-fn a_transfer_keeps_the_arrival_and_starts_the_steps_anew() {
+fn transfer_keeps_arrival_and_restarts_steps() {
     let mut s = one_agent();
     s.put_queue(QueueConfig { steps: vec![step_at(0), step_at(10)], ..queue_config("loans") });
     s.call("c1", "billing", "kyiv");
@@ -361,7 +362,7 @@ fn a_transfer_keeps_the_arrival_and_starts_the_steps_anew() {
 }
 
 #[test]
-fn a_transfer_to_an_agent_waits_for_that_agent() {
+fn transfer_to_agent_waits_for_that_agent() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -376,7 +377,7 @@ fn a_transfer_to_an_agent_waits_for_that_agent() {
 }
 
 #[test]
-fn a_transferred_customer_who_hangs_up_is_gone() {
+fn hang_up_after_transfer_is_abandoned() {
     let mut s = one_agent();
     s.put_queue(queue_config("loans"));
     s.call("c1", "billing", "kyiv");
@@ -390,7 +391,7 @@ fn a_transferred_customer_who_hangs_up_is_gone() {
 // -- Consultation ---------------------------------------------------------------------------------
 
 #[test]
-fn a_consultation_is_a_second_contact_linked_to_the_first() {
+fn consultation_is_second_contact_linked_to_parent() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -404,7 +405,7 @@ fn a_consultation_is_a_second_contact_linked_to_the_first() {
 }
 
 #[test]
-fn an_unanswered_consultation_ends_with_the_contact_it_is_for() {
+fn unanswered_consultation_ends_with_parent() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -415,7 +416,7 @@ fn an_unanswered_consultation_ends_with_the_contact_it_is_for() {
 }
 
 #[test]
-fn a_colleague_who_is_talking_is_not_cut_off() {
+fn connected_consultation_outlives_parent() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -425,7 +426,7 @@ fn a_colleague_who_is_talking_is_not_cut_off() {
     assert_eq!(s.state("ask"), "connected");
 }
 
-/// Anna, in Lviv, talks to a customer there and has asked a colleague who is not there yet.
+/// Anna is talking to a customer in Lviv and has started a consultation that is not answered yet.
 fn asked_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -437,7 +438,7 @@ fn asked_in_lviv() -> Scene {
 }
 
 #[test]
-fn a_forced_drain_that_cuts_a_call_ends_its_consultation_too() {
+fn forced_drain_also_ends_consultation() {
     let mut s = asked_in_lviv();
     s.must(
         "olena",
@@ -456,7 +457,7 @@ fn a_forced_drain_that_cuts_a_call_ends_its_consultation_too() {
 }
 
 #[test]
-fn a_flush_that_turns_a_customer_away_ends_the_consultation_too() {
+fn flush_also_ends_consultation() {
     let mut s = asked_in_lviv();
     s.not_ready("anna", "lunch");
     s.transfer("c1", to_queue("billing"));
@@ -466,10 +467,10 @@ fn a_flush_that_turns_a_customer_away_ends_the_consultation_too() {
     assert_eq!(s.record("ask").outcome, Outcome::ConsultOver);
 }
 
-// -- Fences ---------------------------------------------------------------------------------------
+// -- Fencing tokens -------------------------------------------------------------------------------
 
 #[test]
-fn a_token_means_one_offer_only() {
+fn token_identifies_exactly_one_offer() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     let first = s.token("c1");
@@ -482,7 +483,7 @@ fn a_token_means_one_offer_only() {
 }
 
 #[test]
-fn every_event_of_an_offer_says_why_this_agent() {
+fn offer_event_explains_choice_of_agent() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     let reason = s.reason("c1");

@@ -1,4 +1,4 @@
-//! One line, one call: no customer is called who is on the line, and no phone rings that is in use.
+//! Tests that a customer already on a call is not called, and that a phone in use is not rung.
 
 use acd::agent::Presence;
 use acd::channel::{Channel, Channels};
@@ -21,7 +21,7 @@ use crate::scene::*;
 
 const ANN: &str = "+380441234567";
 
-/// Two queues with callbacks, and connectors in Kyiv and Lviv.
+/// Creates two queues with callbacks, and connectors in Kyiv and Lviv.
 fn of_rules(rules: u32) -> Scene {
     let mut s = Scene::of_rules(rules);
     for id in ["support", "sales"] {
@@ -41,7 +41,7 @@ fn scene() -> Scene {
     of_rules(acd::limits::CLUSTER_VERSION_MAX)
 }
 
-/// A contact of somebody with this number.
+/// Enqueues a contact from `number`.
 fn comes(s: &mut Scene, channel: Channel, id: &str, to: &str, number: &str, city: &str) {
     let attributes = Attributes::default().behind("from", number).unwrap();
     s.enqueue(Enqueue { attributes, ..other(channel, id, to) }, city);
@@ -53,7 +53,7 @@ fn put_phone(s: &mut Scene, id: &str, phone: Phone) {
 }
 
 #[test]
-fn a_customer_who_calls_in_is_called_back_when_they_have_hung_up() {
+fn callback_waits_until_inbound_call_ends() {
     let mut s = scene();
     comes(&mut s, Channel::Callback, "back", "support", ANN, "kyiv");
     comes(&mut s, Channel::Voice, "call", "sales", ANN, "lviv");
@@ -71,7 +71,7 @@ fn a_customer_who_calls_in_is_called_back_when_they_have_hung_up() {
 }
 
 #[test]
-fn nobody_is_to_call_a_customer_back_who_has_just_called() {
+fn inbound_call_withdraws_offered_callback() {
     for accepts in [false, true] {
         let mut s = scene();
         comes(&mut s, Channel::Callback, "back", "support", ANN, "kyiv");
@@ -82,7 +82,7 @@ fn nobody_is_to_call_a_customer_back_who_has_just_called() {
         comes(&mut s, Channel::Voice, "call", "support", ANN, "lviv");
         assert_eq!(s.offer_ends("back"), [OfferEnd::Withdrawn]);
         assert_eq!((s.with("call").as_deref(), s.state("back")), (Some("anna"), "scheduled"));
-        // They have had enough.
+        // The customer abandons the call.
         s.hang_up("call", "lviv");
         s.pass(seconds(1));
         assert_eq!(s.with("back").as_deref(), Some("anna"));
@@ -90,7 +90,7 @@ fn nobody_is_to_call_a_customer_back_who_has_just_called() {
 }
 
 #[test]
-fn two_callbacks_to_a_customer_are_made_one_after_the_other() {
+fn two_callbacks_to_one_customer_are_made_sequentially() {
     let mut s = scene();
     comes(&mut s, Channel::Callback, "one", "support", ANN, "kyiv");
     comes(&mut s, Channel::Callback, "two", "sales", ANN, "lviv");
@@ -109,7 +109,7 @@ fn two_callbacks_to_a_customer_are_made_one_after_the_other() {
     assert_eq!(s.state("one"), "offered");
 }
 
-/// Anna talks with Ann, whom Petro is to call back.
+/// Anna is talking to Ann, for whom Petro has a pending callback.
 fn to_be_called_back() -> Scene {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("sales", 1)]);
@@ -122,7 +122,7 @@ fn to_be_called_back() -> Scene {
 }
 
 #[test]
-fn a_customer_who_may_be_in_a_survey_or_with_somebody_outside_is_called_back_later() {
+fn callback_is_delayed_after_survey_or_external_transfer() {
     let bank = PhoneNumber::new("0447654321").unwrap();
     for (is_passed_on, later) in [(false, limits::SURVEY_FOR), (true, limits::ON_THE_LINE_FOR)] {
         let mut s = to_be_called_back();
@@ -138,14 +138,14 @@ fn a_customer_who_may_be_in_a_survey_or_with_somebody_outside_is_called_back_lat
     }
 }
 
-/// The connector in Kyiv says whether Ann is on the line of her call, which is over.
+/// Reports from Kyiv's connector whether Ann is still on the line after her contact has closed.
 fn say_on_the_line(s: &mut Scene, number: &str, stays: bool) {
     let number = PhoneNumber::new(number).unwrap();
     s.must("edge-kyiv", ContactCommand::OnTheLine { contact: contact("call"), number, stays });
 }
 
 #[test]
-fn a_customer_is_not_called_back_however_long_they_talk_with_somebody_outside() {
+fn callback_waits_for_external_conversation_of_any_length() {
     let mut s = to_be_called_back();
     s.transfer("call", TransferTarget::Number(PhoneNumber::new("0447654321").unwrap()));
     for _ in 0..45 {
@@ -159,7 +159,7 @@ fn a_customer_is_not_called_back_however_long_they_talk_with_somebody_outside() 
 }
 
 #[test]
-fn a_callback_that_is_asked_for_in_a_survey_waits_for_its_end() {
+fn callback_requested_in_survey_waits_for_its_end() {
     for is_known_before in [false, true] {
         let mut s = scene();
         s.staff("petro", "lviv", &[("support", 1)]);
@@ -177,7 +177,7 @@ fn a_callback_that_is_asked_for_in_a_survey_waits_for_its_end() {
 }
 
 #[test]
-fn a_customer_is_called_back_whose_line_nobody_reports_any_more() {
+fn callback_proceeds_when_line_reports_stop() {
     let mut s = scene();
     s.staff("petro", "lviv", &[("support", 1)]);
     say_on_the_line(&mut s, ANN, true);
@@ -187,7 +187,7 @@ fn a_customer_is_called_back_whose_line_nobody_reports_any_more() {
 }
 
 #[test]
-fn nobody_calls_a_customer_back_at_the_end_of_a_call_for_which_all_agents_were_busy() {
+fn callback_queued_during_call_is_deferred_at_its_end() {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("sales", 1)]);
     comes(&mut s, Channel::Voice, "call", "sales", ANN, "kyiv");
@@ -201,7 +201,7 @@ fn nobody_calls_a_customer_back_at_the_end_of_a_call_for_which_all_agents_were_b
 }
 
 #[test]
-fn a_customer_whose_conversation_was_given_up_is_called_back_later() {
+fn callback_is_delayed_after_orphaned_conversation() {
     let mut s = to_be_called_back();
     s.lose_session("anna");
     s.detach("edge-kyiv", "kyiv");
@@ -213,7 +213,7 @@ fn a_customer_whose_conversation_was_given_up_is_called_back_later() {
 }
 
 #[test]
-fn a_customer_is_called_back_as_soon_as_a_connector_that_was_lost_says_that_their_call_is_over() {
+fn callback_proceeds_when_returning_connector_reports_hang_up() {
     let mut s = to_be_called_back();
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::minutes(9));
@@ -225,7 +225,7 @@ fn a_customer_is_called_back_as_soon_as_a_connector_that_was_lost_says_that_thei
 }
 
 #[test]
-fn a_promised_call_waits_until_its_customer_has_hung_up_and_then_for_whoever_has_promised_it() {
+fn promised_callback_waits_for_hang_up_then_promising_agent() {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("support", 1)]);
     comes(&mut s, Channel::Voice, "first", "support", ANN, "kyiv");
@@ -252,7 +252,7 @@ fn a_promised_call_waits_until_its_customer_has_hung_up_and_then_for_whoever_has
 }
 
 #[test]
-fn a_number_that_is_withheld_is_nobodys() {
+fn withheld_number_does_not_block_callback() {
     for number in ["anonymous", "Unbekannt", "+266696687"] {
         let mut s = scene();
         comes(&mut s, Channel::Voice, "call", "sales", number, "kyiv");
@@ -263,7 +263,7 @@ fn a_number_that_is_withheld_is_nobodys() {
 }
 
 #[test]
-fn a_customer_who_is_on_the_line_is_known_however_the_number_is_written() {
+fn busy_customer_is_recognised_in_any_number_format() {
     for (country, written) in [(None, "00380 (44) 123-45-67"), (Some("380"), "0441234567")] {
         let mut s = scene();
         s.must("olena", dialled_as(country.map(NumberPlan::new)));
@@ -276,7 +276,7 @@ fn a_customer_who_is_on_the_line_is_known_however_the_number_is_written() {
 }
 
 #[test]
-fn a_customer_on_the_line_is_recognised_in_any_letter_case_from_level_5() {
+fn busy_customer_is_recognised_case_insensitively_from_level_5() {
     for (level, state) in [(4, "offered"), (5, "scheduled")] {
         let mut s = of_rules(level);
         comes(&mut s, Channel::Voice, "call", "sales", "Анна@Приклад.укр", "kyiv");
@@ -290,7 +290,7 @@ fn a_customer_on_the_line_is_recognised_in_any_letter_case_from_level_5() {
 }
 
 #[test]
-fn callers_from_one_switchboard_are_called_back_at_the_numbers_that_they_left() {
+fn callers_sharing_number_are_distinguished_by_callback_number() {
     const LEFT: [&str; 2] = ["+380501234567", "+380671234567"];
 
     let mut s = scene();
@@ -308,7 +308,7 @@ fn callers_from_one_switchboard_are_called_back_at_the_numbers_that_they_left() 
 }
 
 #[test]
-fn an_agent_calls_no_customer_who_is_on_the_line() {
+fn outbound_call_to_busy_customer_is_rejected() {
     let mut s = scene();
     s.must("olena", dialled_as(Some(NumberPlan::new("380"))));
     s.staff("anna", "kyiv", &[("support", 1)]);
@@ -331,7 +331,7 @@ fn an_agent_calls_no_customer_who_is_on_the_line() {
 }
 
 #[test]
-fn agents_who_share_a_phone_get_one_call_at_a_time() {
+fn agents_sharing_phone_get_one_call_at_a_time() {
     let mut s = scene();
     for (id, city) in [("anna", "kyiv"), ("lena", "lviv")] {
         s.staff(id, city, &[("support", 1)]);
@@ -363,12 +363,12 @@ fn agents_who_share_a_phone_get_one_call_at_a_time() {
 }
 
 #[test]
-fn a_phone_at_which_somebody_talks_who_has_moved_to_another_one_rings_for_nobody() {
+fn previous_phone_stays_busy_while_its_call_continues() {
     let use_phone = |s: &Scene, phone| {
         let (agent, epoch) = (agent("anna"), s.epoch("anna"));
         AgentCommand::UsePhone { agent, epoch, phone, alone: false }
     };
-    // Lena's phone has her own name unless another one is named.
+    // Lena's phone defaults to her own name.
     for name in ["201", "lena"] {
         let (mut s, desk) = (scene(), phone(name, "kyiv"));
         s.grant("archive", &[Role::Listener], None);
@@ -393,7 +393,8 @@ fn a_phone_at_which_somebody_talks_who_has_moved_to_another_one_rings_for_nobody
     }
 }
 
-/// A supervisor wants to hear the conversation `talk`, and then a recording, at this phone. What each was answered.
+/// Requests monitoring of the conversation `talk`, then playback of a recording, at `phone`.
+/// Returns both results.
 fn listens_at(s: &mut Scene, phone: Phone) -> [Result<(), Rejection>; 2] {
     let (talk, how) = (contact("talk"), Overhearing::Listen);
     let hear = ContactCommand::Overhear { contact: talk.clone(), phone: phone.clone(), how };
@@ -406,7 +407,7 @@ fn listens_at(s: &mut Scene, phone: Phone) -> [Result<(), Rejection>; 2] {
     })
 }
 
-/// Anna and Lena share phone 201, and Petro has 202. Anna talks with a customer.
+/// Anna and Lena share phone 201, and Petro has 202. Anna is talking to a customer.
 fn two_at_a_phone(rules: u32) -> Scene {
     let mut s = of_rules(rules);
     s.grant("archive", &[Role::Listener], None);
@@ -421,7 +422,7 @@ fn two_at_a_phone(rules: u32) -> Scene {
 }
 
 #[test]
-fn nobody_listens_at_a_phone_at_which_an_agent_has_a_call() {
+fn monitoring_is_rejected_at_phone_with_agent_call() {
     let busy = |id: &str| [(); 2].map(|()| Err(Rejection::AgentBusy { agent: id.into() }));
     let mut s = two_at_a_phone(4);
     let before = s.state_hash();
@@ -429,24 +430,24 @@ fn nobody_listens_at_a_phone_at_which_an_agent_has_a_call() {
     assert_eq!(s.state_hash(), before);
     assert_eq!(listens_at(&mut s, phone("202", "kyiv")), [Ok(()), Ok(())]);
     assert_eq!(listens_at(&mut s, phone("201", "lviv")), [Ok(()), Ok(())], "it is another one");
-    // It is offered to Petro, whose phone is to ring.
+    // The call is offered to Petro, whose phone is about to ring.
     s.call("next", "support", "lviv");
     assert_eq!(s.with("next").as_deref(), Some("petro"));
     assert_eq!(listens_at(&mut s, phone("202", "kyiv")), busy("petro"));
     s.hang_up("next", "lviv");
     assert_eq!(listens_at(&mut s, phone("202", "kyiv")), [Ok(()), Ok(())]);
-    // A phone outside is the same from everywhere.
+    // An external number is the same phone from every site.
     put_phone(&mut s, "anna", phone("+380501234567", "kyiv"));
     assert_eq!(listens_at(&mut s, phone("+380501234567", "lviv")), busy("anna"));
     assert_eq!(listens_at(&mut s, phone("201", "kyiv")), busy("anna"), "she still talks there");
 }
 
 #[test]
-fn whoever_wants_to_listen_is_told_whether_the_phone_rings() {
+fn listener_is_notified_whether_phone_rings() {
     let mut s = two_at_a_phone(4);
     let (phone, outcome) = (phone("7001", "kyiv"), ListenerPhone::Busy);
     let before = s.state_hash();
-    // The recording may be of a contact that nobody remembers.
+    // The recording may belong to a contact that is no longer remembered.
     for id in ["talk", "long-ago"] {
         let contact = contact(id);
         s.must(
@@ -460,13 +461,13 @@ fn whoever_wants_to_listen_is_told_whether_the_phone_rings() {
 }
 
 #[test]
-fn a_phone_whose_conversation_was_given_up_is_in_use_until_its_connector_says_that_it_is_free() {
+fn orphaned_phone_stays_in_use_until_connector_frees_it() {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("support", 1)]);
     put_phone(&mut s, "anna", phone("201", "kyiv"));
     s.call("talk", "support", "kyiv");
     s.connect("talk");
-    // Kyiv is cut off for longer than the others wait.
+    // Kyiv stays partitioned beyond the orphan deadline.
     s.lose_session("anna");
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::minutes(11));
@@ -482,7 +483,7 @@ fn a_phone_whose_conversation_was_given_up_is_in_use_until_its_connector_says_th
 }
 
 #[test]
-fn whoever_is_at_a_phone_whose_connector_is_gone_says_when_the_conversation_there_is_over() {
+fn agent_frees_phone_when_its_connector_is_lost() {
     let mut s = scene();
     for id in ["anna", "lena"] {
         s.staff(id, "kyiv", &[("support", 1)]);
@@ -491,7 +492,7 @@ fn whoever_is_at_a_phone_whose_connector_is_gone_says_when_the_conversation_ther
     s.call("talk", "support", "kyiv");
     s.connect("talk");
     assert_eq!(s.with("talk").as_deref(), Some("anna"));
-    // She works on at her desktop, and her telephone system, too.
+    // Her desktop session and her PBX keep working.
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::minutes(11));
     assert_eq!(s.record("talk").outcome, acd::record::Outcome::Orphaned);
@@ -505,7 +506,7 @@ fn whoever_is_at_a_phone_whose_connector_is_gone_says_when_the_conversation_ther
 }
 
 #[test]
-fn an_agent_at_a_phone_outside_says_when_its_other_call_is_over() {
+fn agent_at_external_phone_reports_end_of_other_call() {
     let mut s = scene();
     s.staff("anna", "kyiv", &[("support", 1)]);
     put_phone(&mut s, "anna", phone("+380501234567", "kyiv"));
@@ -516,7 +517,7 @@ fn an_agent_at_a_phone_outside_says_when_its_other_call_is_over() {
 }
 
 #[test]
-fn a_colleague_calls_a_customer_back_if_the_phone_of_the_first_agent_was_in_use() {
+fn callback_goes_to_colleague_if_first_phone_was_busy() {
     let mut s = scene();
     comes(&mut s, Channel::Callback, "back", "support", ANN, "kyiv");
     s.staff("anna", "kyiv", &[("support", 1)]);
@@ -526,14 +527,14 @@ fn a_colleague_calls_a_customer_back_if_the_phone_of_the_first_agent_was_in_use(
     fail(&mut s, "back", BridgeFailure::NoLine);
     assert_eq!(s.with("back").as_deref(), Some("petro"));
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
-    // There was no line to the customer.
+    // This time no trunk channel to the customer was free.
     s.accept("back");
     fail(&mut s, "back", BridgeFailure::NoLine);
     assert_eq!(s.state("back"), "scheduled");
 }
 
 #[test]
-fn none_of_it_is_there_before_the_fourth_rules() {
+fn busy_checks_are_disabled_before_level_4() {
     let mut s = of_rules(3);
     comes(&mut s, Channel::Callback, "back", "support", ANN, "kyiv");
     comes(&mut s, Channel::Voice, "call", "sales", ANN, "lviv");

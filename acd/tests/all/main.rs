@@ -1,5 +1,7 @@
-//! All tests of the contact centre that use it from outside, in one program: a file a subject, and
-//! what they share. `cargo test -p acd drains::` runs those of one file.
+//! All integration tests of the contact centre in one binary, with one file per topic plus shared
+//! helpers.
+//!
+//! `cargo test -p acd drains::` runs the tests of one file.
 
 mod against_model;
 mod agents;

@@ -1,4 +1,4 @@
-//! Which agent for a contact, which contact for an agent.
+//! Tests of matching: choosing an agent for a contact, and a contact for an agent.
 
 use acd::command::{Enqueue, SiteCommand};
 use acd::config::{AgentConfig, HeadStart, Priority, QueueConfig, SkillLevel, Step, Strategy};
@@ -15,25 +15,25 @@ fn priority(n: u32) -> Priority {
     Priority::new(n).unwrap()
 }
 
-/// A centre with this queue.
+/// Creates a centre with the given queue.
 fn with(config: QueueConfig) -> Scene {
     let mut s = Scene::new();
     s.put_queue(config);
     s
 }
 
-/// A centre with a queue of this strategy and no wrap-up.
+/// Creates a centre with one queue that uses `strategy` and has no wrap-up.
 fn by(strategy: Strategy) -> Scene {
     with(QueueConfig { strategy, wrap_up: Millis::ZERO, ..queue_config("billing") })
 }
 
-/// An agent in Kyiv with a level of French.
+/// Adds an agent in Kyiv with French at level `n`.
 fn speaks_french(s: &mut Scene, id: &str, n: u32) {
     let skills = vec![(skill("french"), level(n))];
     s.hire(AgentConfig { skills, ..roster_entry(id, "kyiv", &[("billing", 1)]) });
 }
 
-/// A call is answered, takes this long and is over.
+/// Enqueues, answers and completes a call of `talk` seconds, and returns its agent.
 fn serve(s: &mut Scene, id: &str, talk: u64) -> String {
     s.call(id, "billing", "kyiv");
     s.connect(id);
@@ -46,7 +46,7 @@ fn serve(s: &mut Scene, id: &str, talk: u64) -> String {
 // -- Agents: grade, then strategy -----------------------------------------------------------------
 
 #[test]
-fn the_better_grade_comes_before_the_longer_idle() {
+fn grade_takes_precedence_over_idle_time() {
     let mut s = with(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 2)]);
     s.pass(seconds(100));
@@ -58,7 +58,7 @@ fn the_better_grade_comes_before_the_longer_idle() {
 }
 
 #[test]
-fn longest_idle_goes_by_when_the_agent_became_free() {
+fn longest_idle_orders_by_time_of_becoming_available() {
     let mut s = by(Strategy::LongestIdle);
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.staff("boris", "kyiv", &[("billing", 1)]);
@@ -68,7 +68,7 @@ fn longest_idle_goes_by_when_the_agent_became_free() {
 }
 
 #[test]
-fn least_occupied_goes_by_the_day_so_far() {
+fn least_occupied_orders_by_todays_occupancy() {
     let mut s = by(Strategy::LeastOccupied);
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.staff("boris", "kyiv", &[("billing", 1)]);
@@ -79,7 +79,7 @@ fn least_occupied_goes_by_the_day_so_far() {
 }
 
 #[test]
-fn most_skilled_goes_by_the_levels_that_are_required() {
+fn most_skilled_orders_by_levels_of_required_skills() {
     let french = requires(&[("french", 3)]);
     let steps = vec![Step { skills: french, ..step_at(0) }];
     let mut s = Scene::new();
@@ -98,23 +98,23 @@ fn most_skilled_goes_by_the_levels_that_are_required() {
 }
 
 #[test]
-fn round_robin_goes_by_the_last_offer() {
+fn round_robin_orders_by_last_offer() {
     let mut s = by(Strategy::RoundRobin);
     for id in ["anna", "boris", "clara"] {
         s.staff(id, "kyiv", &[("billing", 1)]);
     }
     let mut turns = Vec::new();
     for n in 0..6u64 {
-        // However long they talk.
+        // Talk time does not affect the order.
         turns.push(serve(&mut s, &format!("c{n}"), 100 - 10 * n));
     }
     assert_eq!(turns, ["anna", "boris", "clara", "anna", "boris", "clara"]);
 }
 
-// -- Contacts: grade, effective arrival, number ---------------------------------------------------
+// -- Contacts: grade, effective arrival, sequence number ------------------------------------------
 
 #[test]
-fn a_freed_agent_takes_the_queue_of_the_better_grade_first() {
+fn freed_agent_serves_better_graded_queue_first() {
     let mut s = with(queue_config("billing"));
     s.put_queue(queue_config("loans"));
     s.call("old", "billing", "kyiv");
@@ -125,7 +125,7 @@ fn a_freed_agent_takes_the_queue_of_the_better_grade_first() {
 }
 
 #[test]
-fn of_equal_grade_the_earlier_arrival_comes_first_across_queues() {
+fn earlier_arrival_wins_across_queues_of_equal_grade() {
     let mut s = with(queue_config("billing"));
     s.put_queue(queue_config("loans"));
     s.call("c1", "loans", "kyiv");
@@ -136,7 +136,7 @@ fn of_equal_grade_the_earlier_arrival_comes_first_across_queues() {
 }
 
 #[test]
-fn arrivals_of_one_instant_go_by_their_number() {
+fn simultaneous_arrivals_are_ordered_by_sequence_number() {
     let mut s = with(queue_config("billing"));
     for id in ["z", "y", "a"] {
         s.call(id, "billing", "kyiv");
@@ -146,7 +146,7 @@ fn arrivals_of_one_instant_go_by_their_number() {
 }
 
 #[test]
-fn a_head_start_is_worth_its_time_and_not_more() {
+fn head_start_advances_contact_by_exactly_its_duration() {
     let head_starts = vec![(priority(2), HeadStart::By(seconds(90)))];
     let mut s = with(QueueConfig { head_starts, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
@@ -161,7 +161,7 @@ fn a_head_start_is_worth_its_time_and_not_more() {
 }
 
 #[test]
-fn strict_priority_is_always_before_the_others() {
+fn strict_priority_always_comes_first() {
     let head_starts = vec![(priority(9), HeadStart::Strict)];
     let mut s = with(QueueConfig { head_starts, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
@@ -172,7 +172,7 @@ fn strict_priority_is_always_before_the_others() {
 }
 
 #[test]
-fn a_head_start_survives_the_way_back_to_the_queue_and_to_another() {
+fn head_start_survives_requeue_and_transfer() {
     let head_starts = vec![(priority(2), HeadStart::By(seconds(90)))];
     let mut s = with(QueueConfig { head_starts, ..queue_config("billing") });
     s.put_queue(queue_config("loans"));
@@ -187,10 +187,10 @@ fn a_head_start_survives_the_way_back_to_the_queue_and_to_another() {
     assert_eq!(s.contact("c1").place(), place);
 }
 
-// -- What a contact asks for ----------------------------------------------------------------------
+// -- Contact requirements -------------------------------------------------------------------------
 
 #[test]
-fn a_contacts_own_requirements_hold_in_every_step() {
+fn contact_requirements_apply_in_every_step() {
     let mut s =
         with(QueueConfig { steps: vec![step_at(0), step_at(10)], ..queue_config("billing") });
     s.put_skill("french");
@@ -208,7 +208,7 @@ fn a_contacts_own_requirements_hold_in_every_step() {
 }
 
 #[test]
-fn an_agent_who_begins_to_serve_a_queue_is_offered_who_waits_there() {
+fn agent_added_to_queue_is_offered_waiting_contact() {
     let mut s = with(queue_config("billing"));
     s.put_queue(queue_config("loans"));
     s.staff("anna", "kyiv", &[("loans", 1)]);
@@ -220,7 +220,7 @@ fn an_agent_who_begins_to_serve_a_queue_is_offered_who_waits_there() {
 // -- Personal exclusions --------------------------------------------------------------------------
 
 #[test]
-fn an_agent_who_declined_the_first_in_line_gets_the_second() {
+fn agent_who_declined_first_contact_gets_second() {
     let mut s = with(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -230,7 +230,7 @@ fn an_agent_who_declined_the_first_in_line_gets_the_second() {
 }
 
 #[test]
-fn a_contact_looks_behind_the_agent_who_declined_it() {
+fn declined_contact_skips_to_next_agent() {
     let mut s = with(queue_config("billing"));
     for id in ["anna", "boris", "clara"] {
         s.staff(id, "kyiv", &[("billing", 1)]);
@@ -242,7 +242,7 @@ fn a_contact_looks_behind_the_agent_who_declined_it() {
 }
 
 #[test]
-fn a_cool_down_is_for_one_agent_and_one_contact() {
+fn cool_down_applies_to_one_agent_and_contact() {
     let mut s = with(QueueConfig { cool_down: seconds(10), ..queue_config("billing") });
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -256,7 +256,7 @@ fn a_cool_down_is_for_one_agent_and_one_contact() {
 }
 
 #[test]
-fn every_offer_names_the_step_it_was_made_in() {
+fn offer_records_its_step() {
     let steps = vec![Step { sites: vec![site("lviv")], ..step_at(0) }, step_at(10)];
     let mut s = with(QueueConfig { steps, ..queue_config("billing") });
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -267,7 +267,7 @@ fn every_offer_names_the_step_it_was_made_in() {
 }
 
 #[test]
-fn of_several_agents_who_get_free_at_once_the_best_for_the_contact_takes_it() {
+fn best_of_simultaneously_freed_agents_gets_contact() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("second", "lviv", &[("billing", 2)]);

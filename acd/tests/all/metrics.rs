@@ -1,4 +1,4 @@
-//! What is counted, when, and where; ratios are the readers' business.
+//! Tests of what is counted, when and where. Ratios are computed by readers.
 
 use acd::channel::Channel;
 use acd::command::{ClusterCommand, ConfigCommand, ContactCommand};
@@ -10,7 +10,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Target 20 s, abandons below 5 s are short; anna in Kyiv serves it.
+/// Creates a queue with a 20 s target and a 5 s short-abandon threshold, served by Anna in Kyiv.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -18,7 +18,7 @@ fn scene() -> Scene {
     s
 }
 
-/// A queue's counters of the day.
+/// Returns a queue's counters for the day.
 fn queue_day(s: &Scene, id: &str) -> QueueCounters {
     let queue = s.centre.queue(&queue(id)).unwrap();
     queue.metrics.at(LogTime(s.now), s.centre.settings()).today
@@ -34,7 +34,7 @@ fn agent_day(s: &Scene, id: &str) -> AgentCounters {
     agent.metrics.at(LogTime(s.now), s.centre.settings()).today
 }
 
-/// The counters that are not zero, by name; sums of time and the histogram left out.
+/// Returns the non-zero counters by name, excluding time sums and the histogram.
 fn counts(c: &QueueCounters) -> Vec<(&'static str, u32)> {
     let all = [
         ("offered", c.offered),
@@ -59,7 +59,7 @@ fn counts(c: &QueueCounters) -> Vec<(&'static str, u32)> {
 // -- One transition, one count --------------------------------------------------------------------
 
 #[test]
-fn an_answered_call_is_counted_once_at_the_queue_the_agents_site_and_the_agent() {
+fn answered_call_counts_once_for_queue_site_and_agent() {
     let mut s = scene();
     s.call("c1", "billing", "lviv");
     assert_eq!(counts(&queue_day(&s, "billing")), [], "counted when waiting ends");
@@ -86,7 +86,7 @@ fn an_answered_call_is_counted_once_at_the_queue_the_agents_site_and_the_agent()
 }
 
 #[test]
-fn an_abandon_is_counted_with_its_wait_at_the_customers_site() {
+fn abandon_counts_with_its_wait_at_media_site() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for (id, wait) in [("short", 4_999), ("in-target", 5_000), ("late", 20_001)] {
@@ -103,7 +103,7 @@ fn an_abandon_is_counted_with_its_wait_at_the_customers_site() {
 }
 
 #[test]
-fn a_rona_is_not_a_second_offered() {
+fn rona_does_not_count_as_second_offered() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.pass(seconds(20));
@@ -117,7 +117,7 @@ fn a_rona_is_not_a_second_offered() {
 }
 
 #[test]
-fn a_decline_is_counted_for_who_declined() {
+fn decline_counts_for_declining_agent() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.decline("c1");
@@ -126,7 +126,7 @@ fn a_decline_is_counted_for_who_declined() {
 }
 
 #[test]
-fn a_hang_up_during_an_offer_is_an_abandon_and_neither_decline_nor_rona() {
+fn hang_up_during_offer_counts_only_as_abandoned() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.pass(seconds(10));
@@ -137,7 +137,7 @@ fn a_hang_up_during_an_offer_is_an_abandon_and_neither_decline_nor_rona() {
 }
 
 #[test]
-fn a_transfer_ends_one_wait_and_begins_another() {
+fn transfer_ends_one_wait_and_starts_another() {
     let mut s = scene();
     s.put_queue(queue_config("loans"));
     s.staff("boris", "lviv", &[("loans", 1)]);
@@ -165,7 +165,7 @@ fn a_transfer_ends_one_wait_and_begins_another() {
 }
 
 #[test]
-fn an_overflow_is_offered_in_both_queues_and_answered_in_one() {
+fn overflow_is_offered_in_both_queues_and_answered_in_one() {
     let mut s = Scene::new();
     s.put_queue(queue_config("general"));
     let overflow = Overflow::Queue(queue("general"));
@@ -181,7 +181,7 @@ fn an_overflow_is_offered_in_both_queues_and_answered_in_one() {
 }
 
 #[test]
-fn a_planned_closure_is_no_bad_service() {
+fn planned_closure_does_not_lower_service_level() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -196,7 +196,7 @@ fn a_planned_closure_is_no_bad_service() {
 }
 
 #[test]
-fn a_queue_whose_callers_go_to_another_one_while_it_is_closed_serves_them_no_worse() {
+fn overflow_from_closed_queue_does_not_lower_service_level() {
     for (rules, closed) in [(3, 0), (4, 1)] {
         let mut s = Scene::of_rules(rules);
         s.put_queue(queue_config("sales"));
@@ -212,7 +212,7 @@ fn a_queue_whose_callers_go_to_another_one_while_it_is_closed_serves_them_no_wor
         s.hang_up("c1", "kyiv");
         let tally = s.centre.tally().rows.iter().map(|(_, sums)| sums.contacts.closed);
         assert_eq!(tally.max(), Some(closed), "rules {rules}");
-        // A long way counts in parts.
+        // A long history is counted chunk by chunk.
         s.staff("anna", "kyiv", &[("sales", 1)]);
         s.call("c2", "billing", "kyiv");
         s.connect("c2");
@@ -227,7 +227,7 @@ fn a_queue_whose_callers_go_to_another_one_while_it_is_closed_serves_them_no_wor
 }
 
 #[test]
-fn nodes_of_the_release_before_count_the_same_while_the_upgrade_goes_on() {
+fn closed_counter_is_unused_before_level_4() {
     for (rules, expected) in [(3, 0), (4, 1)] {
         let mut s = Scene::of_rules(rules);
         s.put_queue(queue_config("billing"));
@@ -243,7 +243,7 @@ fn nodes_of_the_release_before_count_the_same_while_the_upgrade_goes_on() {
 }
 
 #[test]
-fn whoever_is_turned_away_is_rejected() {
+fn full_queue_and_maximum_wait_count_as_rejected() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 1, wait_max: seconds(9), ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
@@ -253,7 +253,7 @@ fn whoever_is_turned_away_is_rejected() {
 }
 
 #[test]
-fn a_callback_is_counted_and_goes_on_waiting() {
+fn callback_is_counted_and_keeps_waiting() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
@@ -263,7 +263,7 @@ fn a_callback_is_counted_and_goes_on_waiting() {
 }
 
 #[test]
-fn whoever_is_given_up_is_lost_and_not_an_abandon() {
+fn given_up_contact_counts_as_lost_not_abandoned() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.attach("edge-lviv", "lviv");
@@ -277,7 +277,7 @@ fn whoever_is_given_up_is_lost_and_not_an_abandon() {
 
 // -- Ratios through real commands -----------------------------------------------------------------
 
-/// Answers `calls` calls after this wait.
+/// Answers `calls` calls, each after `wait` seconds.
 fn answer(s: &mut Scene, prefix: &str, calls: usize, wait: u64) {
     for n in 0..calls {
         let id = format!("{prefix}{n}");
@@ -289,7 +289,7 @@ fn answer(s: &mut Scene, prefix: &str, calls: usize, wait: u64) {
 }
 
 #[test]
-fn the_four_service_levels_of_the_published_interval() {
+fn four_service_levels_match_published_example() {
     let mut s = Scene::new();
     let target = ServiceTarget { percent: 80, within: seconds(2), short_abandon: Millis::ZERO };
     s.put_queue(QueueConfig { target, ..queue_config("billing") });
@@ -340,7 +340,7 @@ fn handling_time_and_occupancy() {
 }
 
 #[test]
-fn who_is_at_lunch_is_neither_handling_nor_available() {
+fn break_time_is_neither_handling_nor_available() {
     let mut s = scene();
     s.pass(seconds(10));
     s.not_ready("anna", "lunch");
@@ -355,7 +355,7 @@ fn who_is_at_lunch_is_neither_handling_nor_available() {
 // -- Intervals ------------------------------------------------------------------------------------
 
 #[test]
-fn a_wait_is_counted_in_the_interval_in_which_it_ended() {
+fn wait_counts_in_interval_in_which_it_ended() {
     let mut s = scene();
     s.pass(Millis(limits::INTERVAL.0 - 5_000));
     s.call("c1", "billing", "kyiv");
@@ -374,7 +374,7 @@ fn a_wait_is_counted_in_the_interval_in_which_it_ended() {
 }
 
 #[test]
-fn a_gap_is_waiting_to_the_customer_and_so_to_the_count() {
+fn leaderless_gap_counts_as_waiting_time() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.now += 30_000;
@@ -385,7 +385,7 @@ fn a_gap_is_waiting_to_the_customer_and_so_to_the_count() {
 }
 
 #[test]
-fn mail_is_counted_like_calls() {
+fn email_is_counted_like_calls() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
     s.staff("anna", "kyiv", &[("billing", 1)]);

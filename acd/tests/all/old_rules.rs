@@ -1,11 +1,13 @@
-//! Under an old version of the rules this program computes what a program of that version did: the same
-//! states, the same events, the same bytes of a snapshot.
+//! Tests that at an old feature level this binary computes exactly what the release of that level
+//! did: the same states, events and snapshot bytes.
 //!
-//! `rules_N/log` is a log of commands under version N: a length (4 bytes, big-endian) and an encoded entry,
-//! again and again. After a length of 0, the log of another cluster begins. `rules_N/expected` is what the
-//! release that knew no later version made of it: after some entries, the hash of the state and of all that was
-//! said so far. Neither is ever made anew: if this fails, a change is missing its gate (`Command::since`,
-//! `Centre::version`), or does something it should not.
+//! `rules_N/log` is a command log at level N: a sequence of encoded entries, each prefixed with a
+//! 4-byte big-endian length. A length of 0 starts the log of another cluster. `rules_N/expected` is
+//! the output of the release whose highest level was N: the hash of the state and of all output so
+//! far, at selected entries.
+//!
+//! Never regenerate either file. A failure means that a change lacks its feature-level gate
+//! (`Command::since`, `Centre::version`) or has an unintended effect.
 
 use acd::Centre;
 use acd::codec;
@@ -17,7 +19,7 @@ use bytes::Bytes;
 use prost::Message;
 use xxhash_rust::xxh3::{Xxh3, xxh3_128};
 
-/// The encoded entries of each cluster.
+/// Splits a log file into the encoded entries of each cluster.
 fn logs(file: Vec<u8>) -> Vec<Vec<Bytes>> {
     let mut rest = Bytes::from(file);
     let mut logs = vec![Vec::new()];
@@ -31,22 +33,23 @@ fn logs(file: Vec<u8>) -> Vec<Vec<Bytes>> {
     logs
 }
 
-/// Sensible and hostile commands of many cities, with commands of later versions among them, which nobody may
-/// notice.
+/// Valid and hostile commands from many sites, including commands of later levels, which must have
+/// no effect.
 #[test]
-fn a_log_of_version_1_means_what_it_meant() {
+fn level_1_logs_replay_as_released() {
     check(1);
 }
 
-/// What people, front ends, nodes and operators come up with in three cities.
+/// Random commands from users, ingresses, nodes and operators at three sites.
 #[test]
-fn a_log_of_version_2_means_what_it_meant() {
+fn level_2_logs_replay_as_released() {
     check(2);
 }
 
-/// The commands, events and refusals that there were when version 3 was released, in the logs of several clusters.
+/// Logs of several clusters, covering the commands, events and rejections that existed when level 3
+/// was released.
 #[test]
-fn a_log_of_version_3_means_what_it_meant() {
+fn level_3_logs_replay_as_released() {
     check(3);
 }
 
@@ -63,16 +66,18 @@ fn check(version: u32) {
     assert_eq!(found.as_bytes(), read("expected"), "{found}");
 }
 
-/// The whole log of a cluster that ran the released program. It has what the log above lacks: people who are limited to teams and
-/// queues, a provider, and pages of a CRM. It is that of node 1 in `quorumcall/tests/released/5d74c742.tar.xz`, where `said/check-1` has
-/// the state that the released program came to.
+/// The complete log of a cluster that ran the released binary. It covers what the log above lacks:
+/// scoped principals, an OpenID provider and screen pops.
+///
+/// The log is that of node 1 in `quorumcall/tests/released/5d74c742.tar.xz`, where `said/check-1`
+/// holds the state that the released binary reached.
 #[test]
-fn a_cluster_of_version_3_comes_to_the_state_that_it_came_to() {
+fn level_3_cluster_reaches_released_state() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/rules_3/cluster");
     let parts = logs(std::fs::read(path).expect("it is there"));
     assert_eq!(parts.len(), 2);
     let mut centre = Centre::new();
-    // Entries that are for Raft alone stand before each part.
+    // Each part is preceded by Raft-internal entries.
     for (first, part) in [2, 1225].into_iter().zip(parts) {
         for (index, entry) in (first..).zip(part) {
             apply(&mut centre, index, entry);
@@ -82,7 +87,7 @@ fn a_cluster_of_version_3_comes_to_the_state_that_it_came_to() {
     assert_eq!(centre.version(), 3);
 }
 
-/// Applies an entry. Returns the answers and the events.
+/// Applies an entry and returns its replies and events.
 fn apply(
     centre: &mut Centre,
     index: u64,
@@ -98,7 +103,8 @@ fn apply(
     (answers, events)
 }
 
-/// What this program makes of the log of a cluster that ends with a version of the rules.
+/// Replays the log of a cluster that ends at feature level `version`, and returns the resulting
+/// hashes.
 fn play(log: &[Bytes], version: u32) -> String {
     let mut centre = Centre::new();
     let mut said = Xxh3::new();
@@ -106,8 +112,8 @@ fn play(log: &[Bytes], version: u32) -> String {
     for (index, entry) in (1..).zip(log.iter().cloned()) {
         let (answers, events) = apply(&mut centre, index, entry);
         for answer in answers {
-            // Before version 3, a refusal is compared by the traces it leaves: a program of version 1 could not
-            // read commands that came later, and refused them with other words.
+            // Below level 3, compare rejections only by their effects. A level 1 binary could not
+            // decode later commands and rejected them with different messages.
             match answer {
                 _ if version < 3 => {}
                 Ok(reply) => said.update(&codec::reply_to_stored(&reply).encode_to_vec()),

@@ -1,4 +1,4 @@
-//! Agents who call customers, pass them on to numbers outside, and people who listen to recordings.
+//! Tests of outbound calls, external transfers and playback of recordings.
 
 use acd::agent::Presence;
 use acd::channel::Channel;
@@ -17,7 +17,7 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{ask_for_callback, fail};
 use crate::scene::*;
 
-/// Anna and Petro in Kyiv with phones and a connector there.
+/// Creates Anna and Petro in Kyiv, with phones and a connector.
 pub(crate) fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -53,7 +53,8 @@ fn outside(text: &str) -> TransferTarget {
     TransferTarget::Number(number(text))
 }
 
-/// Whether Anna, who has a contact, sees earlier ones of support and of the clinic.
+/// Returns whether Anna, handling contact `id`, sees earlier contacts from the support and clinic
+/// queues.
 fn seen(s: &Scene, id: &str) -> [bool; 2] {
     let (centre, board) = (&s.centre, s.centre.board());
     let (anna, id) = (centre.agent_slot(&agent("anna")), centre.contact_slot(&contact(id)));
@@ -62,7 +63,7 @@ fn seen(s: &Scene, id: &str) -> [bool; 2] {
 }
 
 #[test]
-fn agents_do_not_see_the_past_of_a_queue_for_which_they_have_promised_a_call() {
+fn promised_callback_does_not_reveal_queue_history() {
     let mut s = scene();
     s.put_queue(queue_config("clinic"));
     let mut call = calling("anna", "out");
@@ -87,7 +88,7 @@ fn agents_do_not_see_the_past_of_a_queue_for_which_they_have_promised_a_call() {
 }
 
 #[test]
-fn agents_see_the_past_of_queues_that_they_serve_unless_a_queue_says_otherwise() {
+fn agents_see_history_of_own_queues_by_default() {
     let mut before = Scene::of_rules(3);
     for id in ["support", "clinic"] {
         before.put_queue(queue_config(id));
@@ -115,7 +116,7 @@ fn agents_see_the_past_of_queues_that_they_serve_unless_a_queue_says_otherwise()
 }
 
 #[test]
-fn an_agent_calls_a_customer_and_has_the_call_at_once() {
+fn outbound_call_is_assigned_to_agent_immediately() {
     let mut s = scene();
     let reply = s.must("anna", calling("anna", "out"));
     assert_eq!((s.state("out"), s.with("out").as_deref()), ("accepted", Some("anna")));
@@ -148,7 +149,7 @@ fn an_agent_calls_a_customer_and_has_the_call_at_once() {
 }
 
 #[test]
-fn calls_of_agents_have_counters_of_their_own() {
+fn outbound_calls_have_separate_counters() {
     let mut s = scene();
     for id in ["busy", "talked"] {
         s.must("anna", calling("anna", id));
@@ -173,7 +174,7 @@ fn calls_of_agents_have_counters_of_their_own() {
 }
 
 #[test]
-fn a_call_that_comes_to_nothing_is_over_and_says_why() {
+fn failed_outbound_call_closes_with_its_reason() {
     use BridgeFailure as F;
     let cases = [
         (F::CustomerNoAnswer, Outcome::NoAnswer, Presence::Ready),
@@ -191,7 +192,7 @@ fn a_call_that_comes_to_nothing_is_over_and_says_why() {
         let record = s.record("out");
         assert_eq!((record.outcome, record.agent.as_ref()), (outcome, Some(&agent("anna"))));
         assert_eq!(*s.presence("anna"), presence);
-        // She can say what it was about all the same.
+        // She can still set a disposition.
         let (contact, disposition) = (contact("out"), label("again tomorrow"));
         let note = WorkCommand::SetDisposition { contact, token, disposition, resolved: false };
         s.must("anna", note);
@@ -199,7 +200,7 @@ fn a_call_that_comes_to_nothing_is_over_and_says_why() {
 }
 
 #[test]
-fn a_call_ends_when_the_agent_gives_up_or_is_gone_or_nobody_says_a_word() {
+fn outbound_call_ends_on_cancel_agent_loss_or_timeout() {
     let ends: [fn(&mut Scene); 4] = [
         |s| s.end("out"),
         |s| s.hang_up("out", "kyiv"),
@@ -217,7 +218,7 @@ fn a_call_ends_when_the_agent_gives_up_or_is_gone_or_nobody_says_a_word() {
 }
 
 #[test]
-fn a_call_outlives_its_connector_while_it_rings() {
+fn ringing_outbound_call_survives_connector_reconnect() {
     let mut s = scene();
     s.must("anna", calling("anna", "out"));
     s.detach("edge-kyiv", "kyiv");
@@ -228,7 +229,7 @@ fn a_call_outlives_its_connector_while_it_rings() {
 }
 
 #[test]
-fn a_customer_who_was_called_waits_like_a_caller_when_passed_on() {
+fn transferred_outbound_call_waits_like_inbound() {
     let mut s = scene();
     s.put_queue(queue_config("cards"));
     s.must("anna", calling("anna", "out"));
@@ -243,7 +244,7 @@ fn a_customer_who_was_called_waits_like_a_caller_when_passed_on() {
 }
 
 #[test]
-fn a_customer_who_was_called_and_is_called_back_later_is_known_by_the_number() {
+fn outbound_call_turned_callback_keeps_customer_number() {
     let mut s = scene();
     s.put_queue(queue_config("cards"));
     s.must("anna", calling("anna", "out"));
@@ -257,7 +258,7 @@ fn a_customer_who_was_called_and_is_called_back_later_is_known_by_the_number() {
 }
 
 #[test]
-fn whoever_cannot_take_a_call_cannot_make_one() {
+fn agent_who_cannot_take_call_cannot_make_one() {
     let mut s = scene();
     s.must("anna", calling("anna", "first"));
     assert_eq!(s.refused("anna", calling("anna", "second")).code(), "agent-busy");
@@ -271,7 +272,7 @@ fn whoever_cannot_take_a_call_cannot_make_one() {
         attributes: Attributes::default(),
     };
     assert_eq!(s.refused("anna", other).code(), "contact-id-reused");
-    // Whoever is not ready may call.
+    // An agent who is not ready may still call out.
     s.not_ready("petro", "paperwork");
     s.end("first");
     s.must("petro", calling("petro", "third"));
@@ -283,7 +284,7 @@ fn whoever_cannot_take_a_call_cannot_make_one() {
 }
 
 #[test]
-fn the_connector_where_the_phone_is_makes_the_call() {
+fn connector_at_phones_site_places_call() {
     let mut s = scene();
     let epoch = s.epoch("anna");
     let phone = Some(phone("7", "lviv"));
@@ -297,15 +298,15 @@ fn the_connector_where_the_phone_is_makes_the_call() {
     s.must("anna", calling("anna", "out"));
     assert_eq!(s.contact("out").ingress.as_str(), "pbx-1");
     s.end("out");
-    // The agent dials at the phone: whoever saw that has the call.
+    // If the agent dials at the phone, the connector that reports it owns the call.
     s.must("pbx-2", calling("anna", "dialled"));
     assert_eq!(s.contact("dialled").ingress.as_str(), "pbx-2");
 }
 
-// -- To a number outside --------------------------------------------------------------------------
+// -- External transfers ---------------------------------------------------------------------------
 
 #[test]
-fn a_caller_who_is_passed_on_to_a_number_outside_is_gone_and_the_agent_wraps_up() {
+fn external_transfer_releases_caller_and_starts_wrap_up() {
     let mut s = scene();
     s.call("in", "support", "kyiv");
     s.connect("in");
@@ -332,7 +333,7 @@ fn a_caller_who_is_passed_on_to_a_number_outside_is_gone_and_the_agent_wraps_up(
 }
 
 #[test]
-fn only_customers_who_call_are_passed_on_to_a_number() {
+fn only_calls_can_be_transferred_externally() {
     let mut s = scene();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("support") });
     s.enqueue(other(Channel::Chat, "chat", "support"), "kyiv");
@@ -349,7 +350,7 @@ fn only_customers_who_call_are_passed_on_to_a_number() {
 // -- Recordings -----------------------------------------------------------------------------------
 
 #[test]
-fn whoever_has_the_role_hears_a_recording_and_says_why() {
+fn playback_requires_listener_role_and_reason() {
     let mut s = scene();
     s.grant("ivan", &[Role::Listener], None);
     let play = |recording: &str, reason: Option<&str>| {

@@ -1,4 +1,4 @@
-//! People outside who are asked about a customer.
+//! Tests of consultations with external parties.
 
 use acd::channel::Channel;
 use acd::command::{BridgeFailure, ContactCommand, TransferTarget, WorkCommand};
@@ -14,7 +14,7 @@ fn bank() -> TransferTarget {
     TransferTarget::Number(PhoneNumber::new(BANK).unwrap())
 }
 
-/// Anna talks to a customer and calls the bank about them.
+/// Anna is talking to a customer and dials the bank for a consultation.
 fn calls() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -37,7 +37,7 @@ fn confer(s: &mut Scene) {
 }
 
 #[test]
-fn an_agent_asks_somebody_outside_and_has_the_customer_meanwhile() {
+fn agent_keeps_customer_during_external_consultation() {
     let mut s = calls();
     assert_eq!((s.state("ask"), s.with("ask").as_deref()), ("accepted", Some("anna")));
     assert_eq!((s.state("cust"), s.contact("ask").channel), ("connected", Channel::Outgoing));
@@ -53,7 +53,7 @@ fn an_agent_asks_somebody_outside_and_has_the_customer_meanwhile() {
 }
 
 #[test]
-fn whoever_cannot_be_reached_outside_leaves_the_customer_where_they_are() {
+fn failed_external_consultation_keeps_customer_connected() {
     let mut s = calls();
     let (id, token, why) = (contact("ask"), s.token("ask"), BridgeFailure::CustomerBusy);
     s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact: id, token, why });
@@ -64,7 +64,7 @@ fn whoever_cannot_be_reached_outside_leaves_the_customer_where_they_are() {
 }
 
 #[test]
-fn a_customer_is_left_to_whoever_was_asked_outside() {
+fn transfer_completes_to_consulted_external_party() {
     let mut s = talks();
     s.transfer("cust", bank());
     assert_eq!((s.state("cust"), s.state("ask")), ("wrap-up", "closed"));
@@ -73,7 +73,7 @@ fn a_customer_is_left_to_whoever_was_asked_outside() {
 }
 
 #[test]
-fn an_agent_who_leaves_a_conference_leaves_the_customer_to_whoever_is_outside() {
+fn leaving_conference_hands_customer_to_external_party() {
     let mut s = talks();
     confer(&mut s);
     s.end("cust");
@@ -86,7 +86,7 @@ fn an_agent_who_leaves_a_conference_leaves_the_customer_to_whoever_is_outside() 
     confer(&mut s);
     s.complete("cust");
     assert_eq!(s.record("cust").outcome, Outcome::PassedOut);
-    // Whoever has hung up before has nobody.
+    // If the external party has already hung up, there is no transfer.
     let mut s = talks();
     confer(&mut s);
     s.end("ask");
@@ -95,7 +95,7 @@ fn an_agent_who_leaves_a_conference_leaves_the_customer_to_whoever_is_outside() 
 }
 
 #[test]
-fn a_question_to_somebody_outside_ends_with_the_agents_part() {
+fn external_consultation_ends_with_agents_part() {
     let mut s = talks();
     s.hang_up("cust", "kyiv");
     assert_eq!((s.state("cust"), s.state("ask")), ("wrap-up", "closed"));
@@ -105,7 +105,7 @@ fn a_question_to_somebody_outside_ends_with_the_agents_part() {
 }
 
 #[test]
-fn nobody_outside_is_passed_on_or_asked_about_a_question() {
+fn external_consultation_cannot_be_transferred_or_consulted_on() {
     let mut s = talks();
     let (id, token) = (contact("ask"), s.token("ask"));
     let transfer = WorkCommand::Transfer { contact: id.clone(), token, to: to_queue("support") };

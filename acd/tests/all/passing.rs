@@ -1,4 +1,4 @@
-//! Questions to colleagues, and customers who are passed on to them.
+//! Tests of consultations and transfers between agents.
 
 use acd::Position;
 use acd::agent::Presence;
@@ -12,7 +12,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Anna talks to a customer and has asked Petro; Olha knows nothing.
+/// Anna is talking to a customer and has consulted Petro. Olha is not involved.
 fn consulted() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -29,19 +29,19 @@ fn consulted() -> Scene {
 }
 
 #[test]
-fn the_colleague_who_was_consulted_takes_the_customer_over_at_once() {
+fn consulted_colleague_takes_over_immediately() {
     let mut s = consulted();
     s.transfer("cust", to_agent("petro"));
     assert_eq!((s.with("cust").as_deref(), s.state("cust")), (Some("petro"), "accepted"));
     assert_eq!(s.state("ask"), "closed", "the question is answered");
-    // Back in their place if the two cannot be connected.
+    // If the bridge fails, the customer returns to their queue position.
     let place = s.contact("cust").effective;
     s.bridge_fails("cust");
     assert_eq!((s.with("cust").as_deref(), s.contact("cust").effective), (Some("olha"), place));
 }
 
 #[test]
-fn a_question_that_is_answered_needs_no_wrap_up() {
+fn answered_consultation_needs_no_wrap_up() {
     let mut s = consulted();
     s.hang_up("ask", "kyiv");
     assert_eq!(s.state("ask"), "closed");
@@ -50,7 +50,7 @@ fn a_question_that_is_answered_needs_no_wrap_up() {
 }
 
 #[test]
-fn whoever_passed_a_customer_on_wraps_up_and_can_note_what_it_was_about() {
+fn transferring_agent_wraps_up_and_can_set_disposition() {
     let mut s = consulted();
     let token = s.token("cust");
     s.transfer("cust", to_agent("petro"));
@@ -69,7 +69,7 @@ fn whoever_passed_a_customer_on_wraps_up_and_can_note_what_it_was_about() {
     s.bridge("cust");
     s.complete("cust");
     assert_eq!(s.record("cust").disposition, Some(label("card")));
-    // The customer is gone by now: it goes to the records by itself.
+    // The contact is closed by now, so the disposition is recorded as an amendment.
     let before = s.events.len();
     s.must("anna", note("lost card"));
     let records = record::of_entry(&s.centre, &s.events[before..]);
@@ -85,7 +85,7 @@ fn whoever_passed_a_customer_on_wraps_up_and_can_note_what_it_was_about() {
 }
 
 #[test]
-fn whoever_passed_a_customer_on_can_say_that_they_were_helped_and_nothing_else() {
+fn transferring_agent_can_set_resolved_without_disposition() {
     for is_closed in [false, true] {
         let mut s = consulted();
         let token = s.token("cust");
@@ -118,7 +118,7 @@ fn whoever_passed_a_customer_on_can_say_that_they_were_helped_and_nothing_else()
 }
 
 #[test]
-fn what_an_agent_does_not_say_when_done_stays_as_it_was_noted() {
+fn completion_keeps_fields_that_it_omits() {
     let mut s = consulted();
     let token = s.token("cust");
     s.transfer("cust", to_agent("petro"));
@@ -136,7 +136,7 @@ fn what_an_agent_does_not_say_when_done_stays_as_it_was_noted() {
 }
 
 #[test]
-fn an_agent_who_wraps_up_is_not_ready_afterwards_if_they_said_so() {
+fn pending_break_starts_after_transfer_wrap_up() {
     let mut s = consulted();
     s.not_ready("anna", "lunch");
     s.transfer("cust", to_agent("petro"));
@@ -146,7 +146,7 @@ fn an_agent_who_wraps_up_is_not_ready_afterwards_if_they_said_so() {
 }
 
 #[test]
-fn questions_to_colleagues_are_no_customers() {
+fn consultations_are_not_counted_as_customers() {
     let mut s = consulted();
     s.hang_up("ask", "kyiv");
     s.consult("cust", "again", to_queue("support"));
@@ -159,7 +159,7 @@ fn questions_to_colleagues_are_no_customers() {
 }
 
 #[test]
-fn a_question_that_nobody_has_answered_yet_is_no_customer_who_waits() {
+fn unanswered_consultation_is_not_counted_as_waiting() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 1, ..queue_config("support") });
     s.staff("anna", "kyiv", &[("support", 1)]);
@@ -182,12 +182,12 @@ fn a_question_that_nobody_has_answered_yet_is_no_customer_who_waits() {
         assert_eq!(expected.head_of_line, None);
     };
     is_empty(&s);
-    // Nor does it take the place of one.
+    // Nor does it use up the queue's length limit.
     s.call("next", "support", "kyiv");
     assert_eq!(s.state("next"), "queued");
     assert_eq!(s.centre.position(&contact("next")), Some(Position { ahead: 0, waiting: 1 }));
     s.hang_up("next", "kyiv");
-    // Whoever lets it ring, or declines it, has let no customer ring.
+    // Missing or declining a consultation does not count as RONA or a decline.
     s.staff("petro", "kyiv", &[("support", 1)]);
     assert_eq!(s.with("ask").as_deref(), Some("petro"));
     is_empty(&s);
@@ -203,7 +203,7 @@ fn a_question_that_nobody_has_answered_yet_is_no_customer_who_waits() {
 }
 
 #[test]
-fn nobody_with_work_is_chosen_before_an_equal_without() {
+fn idle_agent_is_preferred_over_equal_busy_one() {
     for strategy in [
         Strategy::LongestIdle,
         Strategy::LeastOccupied,
@@ -232,7 +232,7 @@ fn nobody_with_work_is_chosen_before_an_equal_without() {
 }
 
 #[test]
-fn a_question_that_still_rings_is_taken_back_when_the_customer_is_passed_on() {
+fn transfer_withdraws_ringing_consultation() {
     for to in [to_agent("petro"), to_queue("support")] {
         let mut s = Scene::new();
         s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..queue_config("support") });
@@ -249,7 +249,7 @@ fn a_question_that_still_rings_is_taken_back_when_the_customer_is_passed_on() {
 }
 
 #[test]
-fn wrap_up_after_a_transfer_goes_on_while_the_agent_is_gone_for_a_moment() {
+fn transfer_wrap_up_survives_brief_session_loss() {
     let mut s = consulted();
     s.transfer("cust", to_agent("petro"));
     s.bridge("cust");
@@ -265,14 +265,14 @@ fn wrap_up_after_a_transfer_goes_on_while_the_agent_is_gone_for_a_moment() {
     assert_eq!(s.with("next").as_deref(), Some("anna"));
 }
 
-/// What an agent says of a contact who has passed it on.
+/// Returns the command with which an agent completes a transferred contact.
 fn says(words: &str, token: OfferToken, resolved: bool) -> WorkCommand {
     let (contact, disposition) = (contact("cust"), Some(label(words)));
     WorkCommand::Complete { contact, token, disposition, resolved: Some(resolved) }
 }
 
 #[test]
-fn what_an_agent_says_after_the_wrap_up_of_a_transfer_counts_too() {
+fn disposition_after_transfer_wrap_up_is_kept() {
     for wrap_up in [0, 45] {
         let mut s = Scene::new();
         s.put_queue(QueueConfig { wrap_up: seconds(wrap_up), ..queue_config("support") });
@@ -294,7 +294,7 @@ fn what_an_agent_says_after_the_wrap_up_of_a_transfer_counts_too() {
 }
 
 #[test]
-fn what_the_last_agent_says_after_the_wrap_up_goes_to_the_records() {
+fn late_disposition_of_last_agent_is_recorded() {
     let mut s = consulted();
     let token = s.token("cust");
     s.hang_up("cust", "kyiv");
@@ -315,7 +315,7 @@ fn what_the_last_agent_says_after_the_wrap_up_goes_to_the_records() {
 }
 
 #[test]
-fn nobody_is_called_back_for_a_question_to_a_colleague() {
+fn consultation_never_becomes_callback() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig {
         wait_max: seconds(60),
@@ -334,7 +334,7 @@ fn nobody_is_called_back_for_a_question_to_a_colleague() {
 }
 
 #[test]
-fn the_last_agent_has_the_last_word_and_what_the_first_one_said_is_kept_beside_it() {
+fn last_disposition_wins_and_first_is_also_kept() {
     let mut s = consulted();
     let first = s.token("cust");
     s.transfer("cust", to_agent("petro"));
@@ -364,13 +364,13 @@ fn the_last_agent_has_the_last_word_and_what_the_first_one_said_is_kept_beside_i
     assert_eq!(record.wrap_up, seconds(25 + 10), "of both agents");
 }
 
-/// An agent writes notes on the customer.
+/// Sets an agent's notes on the contact.
 fn write(s: &mut Scene, who: &str, token: OfferToken, text: &str) {
     s.must(who, WorkCommand::SetNotes { contact: contact("cust"), token, notes: notes(text) });
 }
 
 #[test]
-fn notes_go_with_the_customer_to_the_next_agent_and_into_the_record() {
+fn notes_follow_contact_to_next_agent_and_record() {
     let mut s = consulted();
     let first = s.token("cust");
     write(&mut s, "anna", first, "lost card\nwants a new one");
@@ -384,14 +384,14 @@ fn notes_go_with_the_customer_to_the_next_agent_and_into_the_record() {
 }
 
 #[test]
-fn neither_of_two_agents_who_write_notes_at_the_same_time_loses_what_the_other_wrote() {
+fn concurrent_notes_of_two_agents_are_merged() {
     let mut s = consulted();
     let first = s.token("cust");
     write(&mut s, "anna", first, "lost card\nwants");
     s.transfer("cust", to_agent("petro"));
     s.bridge("cust");
     let second = s.token("cust");
-    // Anna wraps up and goes on writing, while Petro begins. Neither sees the other's text.
+    // Anna keeps writing during wrap-up while Petro starts. Neither sees the other's text.
     for (who, token, text, all) in [
         ("anna", first, "lost card\nwants a n", "lost card\nwants a n"),
         ("petro", second, "lost card\nwants\nordered", "lost card\nwants a n\nordered"),
@@ -402,7 +402,7 @@ fn neither_of_two_agents_who_write_notes_at_the_same_time_loses_what_the_other_w
         write(&mut s, who, token, text);
         assert_eq!(s.contact("cust").notes(), notes(all), "{who}: {text}");
     }
-    // There is no more room than for the notes of one.
+    // The merged notes have the same length limit as one agent's.
     let text = notes(&"x".repeat(1_990));
     let command = WorkCommand::SetNotes { contact: contact("cust"), token: second, notes: text };
     assert_eq!(s.refused("petro", command).code(), "out-of-range");
@@ -412,7 +412,7 @@ fn neither_of_two_agents_who_write_notes_at_the_same_time_loses_what_the_other_w
 }
 
 #[test]
-fn notes_that_are_written_after_the_end_go_to_the_records() {
+fn notes_written_after_close_are_recorded() {
     let mut s = consulted();
     let first = s.token("cust");
     s.transfer("cust", to_agent("petro"));

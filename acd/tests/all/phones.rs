@@ -1,4 +1,4 @@
-//! Phones of agents: which one is rung when, what follows if nobody picks it up, and who listens in.
+//! Tests of agents' phones: which phone rings when, unanswered rings, and monitoring.
 
 use acd::agent::Presence;
 use acd::channel::Channel;
@@ -27,7 +27,7 @@ fn in_use(id: &str, in_use: bool) -> AgentCommand {
     AgentCommand::PhoneInUse { agent: agent(id), in_use }
 }
 
-/// Anna, with a phone in Kyiv, and one queue.
+/// Creates one queue and Anna, with a phone in Kyiv.
 fn scene() -> Scene {
     let mut s = Scene::new();
     let (cool_down, wrap_up) = (seconds(0), seconds(0));
@@ -37,7 +37,7 @@ fn scene() -> Scene {
     s
 }
 
-/// The same, and she works with the phone alone.
+/// Like `scene`, but Anna works by phone alone.
 fn by_phone_alone() -> Scene {
     let mut s = scene();
     let alone = use_phone(&s, "anna", None, true);
@@ -45,7 +45,7 @@ fn by_phone_alone() -> Scene {
     s
 }
 
-/// Whose phones were rung for a contact, each with the event before it or after it.
+/// Returns the phones rung for a contact, each with the event that triggered the ring.
 fn rung(s: &Scene, id: &str) -> Vec<String> {
     let history = s.history(id);
     let mut rung = Vec::new();
@@ -64,7 +64,7 @@ fn rung(s: &Scene, id: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_phone_rings_when_its_agent_has_accepted() {
+fn phone_rings_after_agent_accepts() {
     let mut s = scene();
     s.call("c1", "billing", "lviv");
     assert!(rung(&s, "c1").is_empty());
@@ -79,7 +79,7 @@ fn a_phone_rings_when_its_agent_has_accepted() {
 }
 
 #[test]
-fn whoever_works_with_a_phone_alone_accepts_by_picking_it_up() {
+fn phone_only_agent_accepts_by_answering() {
     let mut s = by_phone_alone();
     s.call("c1", "billing", "lviv");
     assert_eq!(rung(&s, "c1"), ["201@kyiv offered"]);
@@ -88,7 +88,7 @@ fn whoever_works_with_a_phone_alone_accepts_by_picking_it_up() {
 }
 
 #[test]
-fn only_calls_ring() {
+fn only_calls_ring_phone() {
     let mut s = by_phone_alone();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
     s.enqueue(other(Channel::Chat, "chat", "billing"), "kyiv");
@@ -100,7 +100,7 @@ fn only_calls_ring() {
 }
 
 #[test]
-fn another_phone_is_good_until_the_agent_is_offline() {
+fn session_phone_applies_until_agent_is_offline() {
     let mut s = scene();
     let at_home = use_phone(&s, "anna", Some(phone("+380501112233", "lviv")), true);
     s.must("anna", at_home);
@@ -119,7 +119,7 @@ fn another_phone_is_good_until_the_agent_is_offline() {
 }
 
 #[test]
-fn an_offer_is_answered_as_it_was_made() {
+fn answer_mode_cannot_change_during_offer() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let alone = use_phone(&s, "anna", None, true);
@@ -131,7 +131,7 @@ fn an_offer_is_answered_as_it_was_made() {
     assert_eq!(rung(&s, "c1"), ["7@lviv accepted"]);
 }
 
-/// Anna works in Lviv, has accepted a call, and her phone rings.
+/// Anna works in Lviv and has accepted a call, so her phone is ringing.
 fn accepted() -> Scene {
     let mut s = scene();
     s.log_in("anna", "lviv");
@@ -141,8 +141,9 @@ fn accepted() -> Scene {
 }
 
 #[test]
-fn a_call_that_an_agent_has_accepted_stays_with_the_phone_when_the_session_is_lost() {
-    // The connector that serves her page may die together with the page, and they may talk already.
+fn accepted_call_stays_with_phone_after_session_loss() {
+    // The gateway that serves her workspace may fail and end her session when the call is already
+    // connected.
     let mut s = accepted();
     s.lose_session("anna");
     s.bridge("c1");
@@ -151,7 +152,7 @@ fn a_call_that_an_agent_has_accepted_stays_with_the_phone_when_the_session_is_lo
     s.lose_session("anna");
     s.bridge_fails("c1");
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::BridgeFailed]));
-    // Nobody says what came of it.
+    // The result is never reported.
     let mut s = accepted();
     s.lose_session("anna");
     s.pass(seconds(30));
@@ -159,17 +160,17 @@ fn a_call_that_an_agent_has_accepted_stays_with_the_phone_when_the_session_is_lo
 }
 
 #[test]
-fn a_call_that_an_agent_has_accepted_goes_back_when_the_city_is_lost_or_the_agent_leaves() {
+fn accepted_call_is_requeued_on_site_loss_or_logout() {
     let leaves: [fn(&mut Scene); 4] = [
         |s| s.lose("lviv"),
         |s| {
-            // One node after the other.
+            // The site's nodes fail one after the other.
             s.lose_session("anna");
             s.lose("lviv");
         },
         |s| s.log_out("anna"),
         |s| {
-            // Somebody else logs her out.
+            // A supervisor logs her out.
             s.lose_session("anna");
             s.must("olena", AgentCommand::ForceLogOut { agent: agent("anna") });
         },
@@ -182,7 +183,7 @@ fn a_call_that_an_agent_has_accepted_goes_back_when_the_city_is_lost_or_the_agen
 }
 
 #[test]
-fn a_phone_is_somewhere_and_somebodys() {
+fn phone_requires_existing_site_and_agent() {
     let mut s = scene();
     let odesa = || Some(phone("201", "odesa"));
     assert_eq!(s.refused("olena", put_phone("anna", odesa())).code(), "unknown");
@@ -208,10 +209,10 @@ fn a_phone_is_somewhere_and_somebodys() {
     assert_eq!(s.refused("olena", delete).code(), "in-use");
 }
 
-// -- Nobody picks it up ---------------------------------------------------------------------------
+// -- Unanswered phones ----------------------------------------------------------------------------
 
 #[test]
-fn a_phone_that_rings_in_vain_is_as_an_offer_that_does() {
+fn unanswered_phone_counts_as_rona() {
     let mut s = by_phone_alone();
     s.call("c1", "billing", "kyiv");
     let place = s.contact("c1").place();
@@ -227,7 +228,7 @@ fn a_phone_that_rings_in_vain_is_as_an_offer_that_does() {
 }
 
 #[test]
-fn a_phone_rings_for_the_next_caller_again_if_the_queue_says_so() {
+fn phone_rings_for_next_caller_with_ring_again() {
     let mut s = by_phone_alone();
     let (cool_down, wrap_up) = (seconds(60), seconds(0));
     let config = QueueConfig { cool_down, wrap_up, ..queue_config("billing") };
@@ -249,7 +250,7 @@ fn a_phone_rings_for_the_next_caller_again_if_the_queue_says_so() {
 }
 
 #[test]
-fn a_phone_that_is_off_or_out_of_reach_gets_no_more_callers() {
+fn off_or_unreachable_phone_gets_no_more_callers() {
     let mut s = by_phone_alone();
     s.call("c1", "billing", "kyiv");
     fail(&mut s, "c1", BridgeFailure::AgentPhoneOff);
@@ -266,10 +267,10 @@ fn a_phone_that_is_off_or_out_of_reach_gets_no_more_callers() {
 }
 
 #[test]
-fn a_phone_in_another_city_than_its_agent_is_blamed_alone() {
+fn unreachable_remote_phone_does_not_block_agents_site() {
     let mut s = by_phone_alone();
     s.staff("borys", "kyiv", &[("billing", 2)]);
-    // Anna's city is gone: her desktop goes on through Kyiv, and her phone does not.
+    // Anna's home site is down: her desktop continues through Kyiv, but her phone does not.
     s.must("olena", put_phone("anna", Some(phone("201", "lviv"))));
     s.call("c1", "billing", "dnipro");
     let (id, why) = (contact("c1"), BridgeFailure::AgentSiteUnreachable);
@@ -280,7 +281,7 @@ fn a_phone_in_another_city_than_its_agent_is_blamed_alone() {
 }
 
 #[test]
-fn a_customer_whom_nobody_called_has_no_attempt_less() {
+fn undialled_callback_uses_no_attempt() {
     let mut s = by_phone_alone();
     s.not_ready("anna", "lunch");
     s.call("c1", "billing", "kyiv");
@@ -292,7 +293,7 @@ fn a_customer_whom_nobody_called_has_no_attempt_less() {
 }
 
 #[test]
-fn an_offer_on_a_desktop_cannot_fail_before_it_is_accepted() {
+fn desktop_offer_cannot_fail_before_acceptance() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let (contact, token) = (contact("c1"), s.token("c1"));
@@ -303,7 +304,7 @@ fn an_offer_on_a_desktop_cannot_fail_before_it_is_accepted() {
 // -- Other calls ----------------------------------------------------------------------------------
 
 #[test]
-fn whoever_is_on_another_call_gets_no_offers_until_it_is_over() {
+fn agent_on_other_call_gets_no_offers() {
     let mut s = scene();
     s.must("desk", in_use("anna", true));
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
@@ -315,7 +316,7 @@ fn whoever_is_on_another_call_gets_no_offers_until_it_is_over() {
 }
 
 #[test]
-fn whose_phone_was_in_another_call_is_not_to_blame_for_an_offer() {
+fn offer_failing_on_busy_phone_does_not_penalise_agent() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
@@ -324,7 +325,7 @@ fn whose_phone_was_in_another_call_is_not_to_blame_for_an_offer() {
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
     s.must("desk", in_use("anna", false));
     assert_eq!(s.state("c1"), "offered");
-    // With the phone alone, a phone that is busy declines.
+    // For a phone-only agent, a busy phone declines the offer.
     let mut s = by_phone_alone();
     s.call("c1", "billing", "kyiv");
     s.must("desk", in_use("anna", true));
@@ -334,7 +335,7 @@ fn whose_phone_was_in_another_call_is_not_to_blame_for_an_offer() {
 }
 
 #[test]
-fn a_busy_agent_is_not_ready_for_another_call_when_free() {
+fn other_call_state_is_deferred_while_agent_is_busy() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -351,7 +352,7 @@ fn a_busy_agent_is_not_ready_for_another_call_when_free() {
 }
 
 #[test]
-fn the_end_of_another_call_takes_no_other_reason_back() {
+fn end_of_other_call_keeps_other_not_ready_reasons() {
     let mut s = scene();
     s.not_ready("anna", "lunch");
     for is_in_use in [true, false] {
@@ -366,7 +367,7 @@ fn the_end_of_another_call_takes_no_other_reason_back() {
 }
 
 #[test]
-fn another_call_may_end_while_the_session_is_lost() {
+fn other_call_can_end_while_session_is_lost() {
     let mut s = scene();
     s.must("desk", in_use("anna", true));
     s.lose_session("anna");
@@ -380,7 +381,7 @@ fn another_call_may_end_while_the_session_is_lost() {
 }
 
 #[test]
-fn a_customer_waits_for_a_colleague_who_is_still_being_asked_by_phone() {
+fn transfer_waits_for_colleague_on_other_call() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -392,7 +393,7 @@ fn a_customer_waits_for_a_colleague_who_is_still_being_asked_by_phone() {
     assert_eq!(s.with("c1").as_deref(), Some("borys"));
 }
 
-/// Anna's phone is in another call, and the connector beside it will say when that is over.
+/// Anna's phone is in another call, whose end the local connector will report.
 fn on_another_call() -> Scene {
     let mut s = scene();
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));
@@ -402,7 +403,7 @@ fn on_another_call() -> Scene {
 }
 
 #[test]
-fn nobody_becomes_ready_in_the_middle_of_another_call() {
+fn agent_cannot_become_ready_during_other_call() {
     let other_call = Presence::NotReady(NotReadyReason::OtherCall);
     let mut s = on_another_call();
     s.call("c1", "billing", "kyiv");
@@ -410,7 +411,7 @@ fn nobody_becomes_ready_in_the_middle_of_another_call() {
     s.not_ready("anna", "lunch");
     s.ready("anna");
     assert_eq!((s.presence("anna"), s.state("c1")), (&other_call, "queued"));
-    // It goes on while she logs out and in again.
+    // The call continues across a logout and login.
     s.log_out("anna");
     s.log_in("anna", "kyiv");
     s.ready("anna");
@@ -420,7 +421,7 @@ fn nobody_becomes_ready_in_the_middle_of_another_call() {
 }
 
 #[test]
-fn a_call_that_began_before_the_agent_logged_in_counts() {
+fn other_call_started_before_login_counts() {
     let mut s = on_another_call();
     s.must("desk", in_use("anna", false));
     s.log_out("anna");
@@ -431,7 +432,7 @@ fn a_call_that_began_before_the_agent_logged_in_counts() {
 }
 
 #[test]
-fn a_busy_agent_who_says_ready_is_on_the_other_call_when_free() {
+fn busy_agent_requesting_ready_enters_other_call_when_free() {
     let mut s = on_another_call();
     s.must("desk", in_use("anna", false));
     s.call("c1", "billing", "kyiv");
@@ -444,7 +445,7 @@ fn a_busy_agent_who_says_ready_is_on_the_other_call_when_free() {
 }
 
 #[test]
-fn an_agent_at_another_phone_or_without_a_connector_is_ready_when_they_say_so() {
+fn agent_at_other_phone_or_without_connector_can_become_ready() {
     let mut s = on_another_call();
     let elsewhere = use_phone(&s, "anna", Some(phone("7", "kyiv")), false);
     s.must("anna", elsewhere);

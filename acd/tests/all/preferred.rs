@@ -1,4 +1,4 @@
-//! Customers who want one agent: the last one they talked to, or one they name.
+//! Tests of preferred agents: the customer's last agent, or one requested by name.
 
 use acd::command::Enqueue;
 use acd::config::QueueConfig;
@@ -7,7 +7,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Anna has been idle for longer than boris.
+/// Anna has been idle for longer than Boris.
 fn anna_and_boris() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..queue_config("billing") });
@@ -16,7 +16,7 @@ fn anna_and_boris() -> Scene {
     s
 }
 
-/// Boris is talking, anna is free.
+/// Boris is talking and Anna is available.
 fn boris_talks() -> Scene {
     let mut s = anna_and_boris();
     s.enqueue(wants("boris", "his", None), "kyiv");
@@ -29,7 +29,7 @@ fn wants(who: &str, id: &str, wait: Option<Millis>) -> Enqueue {
 }
 
 #[test]
-fn a_preferred_agent_who_is_free_comes_before_the_longest_idle() {
+fn available_preferred_agent_beats_longest_idle() {
     let mut s = anna_and_boris();
     s.enqueue(wants("boris", "c1", None), "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
@@ -37,14 +37,14 @@ fn a_preferred_agent_who_is_free_comes_before_the_longest_idle() {
 }
 
 #[test]
-fn a_preferred_agent_who_is_free_is_taken_also_by_who_would_not_wait() {
+fn available_preferred_agent_is_chosen_with_zero_wait() {
     let mut s = anna_and_boris();
     s.enqueue(wants("boris", "c1", Some(Millis::ZERO)), "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
 }
 
 #[test]
-fn a_preferred_agent_who_is_busy_is_waited_for_and_then_anybody_will_do() {
+fn busy_preferred_agent_is_awaited_until_timeout() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", Some(seconds(10))), "kyiv");
     s.pass(Millis(9_999));
@@ -56,7 +56,7 @@ fn a_preferred_agent_who_is_busy_is_waited_for_and_then_anybody_will_do() {
 }
 
 #[test]
-fn the_queue_says_how_long_to_wait_if_the_contact_does_not() {
+fn preferred_wait_defaults_to_queue_setting() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", None), "kyiv");
     s.pass(Millis(29_999));
@@ -66,14 +66,14 @@ fn the_queue_says_how_long_to_wait_if_the_contact_does_not() {
 }
 
 #[test]
-fn who_would_not_wait_does_not_wait_for_a_busy_agent() {
+fn zero_wait_skips_busy_preferred_agent() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", Some(Millis::ZERO)), "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
 #[test]
-fn a_preferred_agent_who_gets_free_in_time_is_offered_the_contact() {
+fn preferred_agent_freed_in_time_gets_offer() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", None), "kyiv");
     s.pass(seconds(10));
@@ -82,7 +82,7 @@ fn a_preferred_agent_who_gets_free_in_time_is_offered_the_contact() {
 }
 
 #[test]
-fn those_who_wait_for_an_agent_stand_in_their_place_among_the_others() {
+fn contact_with_preferred_agent_keeps_queue_order() {
     let mut s = boris_talks();
     s.not_ready("anna", "lunch");
     s.call("first", "billing", "kyiv");
@@ -93,7 +93,7 @@ fn those_who_wait_for_an_agent_stand_in_their_place_among_the_others() {
 }
 
 #[test]
-fn nobody_waits_for_an_agent_who_is_not_ready() {
+fn not_ready_preferred_agent_is_not_awaited() {
     let mut s = anna_and_boris();
     s.not_ready("boris", "lunch");
     s.enqueue(wants("boris", "c1", None), "kyiv");
@@ -101,7 +101,7 @@ fn nobody_waits_for_an_agent_who_is_not_ready() {
 }
 
 #[test]
-fn waiting_ends_when_the_agent_will_not_be_ready_once_free() {
+fn wait_ends_when_preferred_agent_requests_break() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", None), "kyiv");
     s.not_ready("boris", "lunch");
@@ -109,7 +109,7 @@ fn waiting_ends_when_the_agent_will_not_be_ready_once_free() {
 }
 
 #[test]
-fn waiting_ends_when_the_agent_is_lost() {
+fn wait_ends_when_preferred_agent_is_lost() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", None), "kyiv");
     s.lose_session("boris");
@@ -117,7 +117,7 @@ fn waiting_ends_when_the_agent_is_lost() {
 }
 
 #[test]
-fn a_preferred_agent_who_declines_is_not_asked_again() {
+fn declining_preferred_agent_is_not_offered_again() {
     let mut s = anna_and_boris();
     s.enqueue(wants("boris", "c1", None), "kyiv");
     s.decline("c1");
@@ -125,7 +125,7 @@ fn a_preferred_agent_who_declines_is_not_asked_again() {
 }
 
 #[test]
-fn a_named_agent_need_not_serve_the_queue() {
+fn preferred_agent_need_not_serve_queue() {
     let mut s = anna_and_boris();
     s.put_queue(queue_config("loans"));
     s.staff("clara", "kyiv", &[("loans", 1)]);
@@ -134,7 +134,7 @@ fn a_named_agent_need_not_serve_the_queue() {
 }
 
 #[test]
-fn a_direct_transfer_is_not_made_above_capacity() {
+fn direct_transfer_respects_capacity() {
     let mut s = boris_talks();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");

@@ -1,4 +1,4 @@
-//! A preview tells what would happen, by the rules by which it happens, and changes nothing.
+//! Tests that a preview predicts the real effect of commands without changing the state.
 
 use acd::board::AgentTally;
 use acd::channel::{Channel, Channels};
@@ -30,7 +30,7 @@ fn fate(id: &str, is_callback: bool, state: FateState) -> Fate {
 }
 
 #[test]
-fn a_command_does_what_its_preview_told() {
+fn command_matches_its_preview() {
     for seed in 0..12 {
         let mut chance = Chance::new(seed);
         let mut s = chance.scene();
@@ -40,7 +40,7 @@ fn a_command_does_what_its_preview_told() {
             let before = s.centre.state_hash();
             let told = s.centre.clone().preview(LogTime(s.now), [submission.clone()]);
             assert_eq!(s.centre.state_hash(), before, "a preview changes nothing");
-            // What is due happens anyway.
+            // Deadlines that are due fire regardless of the command.
             let index = s.index;
             while s.centre.now() < LogTime(s.now)
                 || s.centre.next_deadline().is_some_and(|next| next <= s.centre.now())
@@ -58,7 +58,7 @@ fn a_command_does_what_its_preview_told() {
 }
 
 #[test]
-fn a_preview_tells_what_becomes_of_all_who_are_in_a_queue_that_closes() {
+fn closure_preview_covers_all_contacts_in_queue() {
     let mut s = Scene::new();
     let channels = Channels::of(&[Channel::Voice, Channel::Callback]);
     s.put_queue(QueueConfig { channels, ..queue_config("billing") });
@@ -88,7 +88,7 @@ fn a_preview_tells_what_becomes_of_all_who_are_in_a_queue_that_closes() {
 }
 
 #[test]
-fn a_preview_tells_what_becomes_of_those_who_come_next() {
+fn preview_predicts_fate_of_next_arrivals() {
     use Channel::{Callback, Chat, Email, Voice};
     let mut s = Scene::new();
     let config = |id, channels: &[Channel], closed| QueueConfig {
@@ -133,7 +133,7 @@ fn a_preview_tells_what_becomes_of_those_who_come_next() {
 }
 
 #[test]
-fn commands_are_previewed_one_after_the_other() {
+fn commands_are_previewed_in_sequence() {
     let mut s = Scene::new();
     s.put_queue(queue_config("sales"));
     s.put_queue(QueueConfig { closed: Overflow::Queue(queue("sales")), ..queue_config("billing") });
@@ -151,7 +151,7 @@ fn commands_are_previewed_one_after_the_other() {
 }
 
 #[test]
-fn a_preview_counts_the_agents_of_queues_that_gain_or_lose_some() {
+fn preview_counts_agents_of_affected_queues() {
     let mut s = Scene::new();
     for id in ["billing", "loans", "sales"] {
         s.put_queue(queue_config(id));
@@ -175,9 +175,10 @@ fn a_preview_counts_the_agents_of_queues_that_gain_or_lose_some() {
     );
 }
 
-/// The deadline of a drain is due a moment later, and the agent does not answer within a minute.
+/// The drain's deadline is due shortly after the command, and the agent does not answer within a
+/// minute.
 #[test]
-fn time_passes_after_the_commands_if_somebody_asks_what_it_brings() {
+fn preview_can_advance_time_after_commands() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "lviv", &[("billing", 1)]);
@@ -200,9 +201,9 @@ fn time_passes_after_the_commands_if_somebody_asks_what_it_brings() {
     assert_eq!(state(told), queued);
 }
 
-/// Whoever talks with an agent elsewhere goes on, and keeps no place in a queue.
+/// A customer talking to an agent at another site stays connected and holds no queue position.
 #[test]
-fn the_loss_of_a_city_strands_those_who_wait_and_not_those_who_talk() {
+fn site_loss_strands_waiting_but_not_connected_contacts() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.attach("edge-kyiv", "kyiv");
@@ -218,7 +219,7 @@ fn the_loss_of_a_city_strands_those_who_wait_and_not_those_who_talk() {
 }
 
 #[test]
-fn a_preview_tells_what_becomes_of_agents_and_of_those_whom_they_talk_with() {
+fn preview_predicts_fate_of_agents_and_their_contacts() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "lviv", &[("billing", 1)]);

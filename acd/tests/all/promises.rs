@@ -1,4 +1,4 @@
-//! Calls that agents promise to customers.
+//! Tests of callbacks that agents promise to customers.
 
 use acd::channel::{Channel, Channels};
 use acd::command::{AgentCommand, ContactCommand, Enqueue, WorkCommand};
@@ -11,7 +11,7 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{in_office, office};
 use crate::scene::*;
 
-/// Anna talks with a customer. Petro has been free for longer than she will be.
+/// Anna is talking to a customer. Petro will have been idle for longer than she.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -23,7 +23,7 @@ fn scene() -> Scene {
     s
 }
 
-/// A call to this contact's customer in an hour.
+/// Returns a command that promises this contact's customer a callback in an hour.
 fn promise(s: &Scene, id: &str, number: Option<&str>) -> WorkCommand {
     WorkCommand::CallBackAt {
         contact: contact(id),
@@ -35,7 +35,7 @@ fn promise(s: &Scene, id: &str, number: Option<&str>) -> WorkCommand {
 }
 
 #[test]
-fn a_promised_call_waits_for_its_time_and_then_for_whoever_has_promised_it() {
+fn promised_callback_waits_until_due_then_for_promising_agent() {
     let mut s = scene();
     let promised = promise(&s, "cust", None);
     let reply = s.must("anna", promised.clone());
@@ -53,7 +53,7 @@ fn a_promised_call_waits_for_its_time_and_then_for_whoever_has_promised_it() {
 }
 
 #[test]
-fn a_promised_call_is_made_when_its_customer_has_hung_up_if_they_still_talk_at_its_time() {
+fn due_promised_callback_waits_for_hang_up() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -71,7 +71,7 @@ fn a_promised_call_is_made_when_its_customer_has_hung_up_if_they_still_talk_at_i
 }
 
 #[test]
-fn somebody_else_makes_the_promised_call_if_that_agent_is_away() {
+fn colleague_makes_promised_callback_if_agent_is_away() {
     let mut s = scene();
     let promised = promise(&s, "cust", None);
     s.must("anna", promised);
@@ -82,7 +82,7 @@ fn somebody_else_makes_the_promised_call_if_that_agent_is_away() {
 }
 
 #[test]
-fn a_promised_call_is_taken_back_like_any_callback() {
+fn promised_callback_can_be_withdrawn() {
     let mut s = scene();
     let promised = promise(&s, "cust", None);
     s.must("anna", promised);
@@ -92,7 +92,7 @@ fn a_promised_call_is_taken_back_like_any_callback() {
 }
 
 #[test]
-fn a_promised_call_goes_to_the_number_that_was_agreed_or_to_that_of_before() {
+fn promised_callback_uses_agreed_or_previous_number() {
     let called = |s: &Scene| s.contact("back").attributes.value("callback");
     let mut s = scene();
     let promised = promise(&s, "cust", Some("0671234567"));
@@ -118,7 +118,7 @@ fn a_promised_call_goes_to_the_number_that_was_agreed_or_to_that_of_before() {
 }
 
 #[test]
-fn nobody_promises_what_the_queue_does_not_do_or_what_is_no_customers_call() {
+fn invalid_callback_promises_are_rejected() {
     let mut s = scene();
     let promised = promise(&s, "cust", None);
     s.must("anna", promised);
@@ -143,7 +143,7 @@ fn nobody_promises_what_the_queue_does_not_do_or_what_is_no_customers_call() {
 }
 
 #[test]
-fn nobody_promises_a_call_for_a_time_at_which_the_queue_is_closed() {
+fn callback_cannot_be_promised_for_closed_hours() {
     for rules in [3, 4] {
         let mut s = Scene::of_rules(rules);
         office(&mut s);

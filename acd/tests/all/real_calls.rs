@@ -1,7 +1,8 @@
-//! The real calls of a bank, as they were: each waits as long and is served as long as in the file. Reports must have the
-//! figures that plain sums over the file's columns have.
+//! Replays a bank's real calls with their recorded wait and service times, and checks that reports
+//! match plain sums over the file's columns.
 //!
-//! The file is the *Anonymous Bank* data, described in `docs/replay.md`. The variable `QUORUMCALL_CALLS` names it.
+//! `QUORUMCALL_CALLS` names the file, which is the *Anonymous Bank* data set described in
+//! `docs/replay.md`.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -17,15 +18,15 @@ use crate::scene::*;
 
 const TARGET_S: u64 = 20;
 const HALF_HOUR_S: u64 = 1_800;
-/// A skill that nobody has: that of callers who really hung up.
+/// A skill that no agent has, required by calls that were abandoned in the data.
 const NOBODY: &str = "nobody";
 
-/// A call that reached a queue. All times are seconds of its day.
+/// A call that reached a queue. All times are in seconds, relative to the start of its day.
 struct Call {
     queue: String,
     arrived: u64,
     waited: u64,
-    /// Who served it, and for how long. None: the caller hung up.
+    /// The agent and the service time, or `None` if the call was abandoned.
     served: Option<(String, u64)>,
 }
 
@@ -39,7 +40,7 @@ impl Call {
     }
 }
 
-/// The calls of each day.
+/// Parses the file into calls by day.
 fn read(file: &str) -> BTreeMap<String, Vec<Call>> {
     let mut lines = file.lines().map(|line| line.split('\t').collect::<Vec<_>>());
     let header = lines.next().expect("a header");
@@ -57,7 +58,7 @@ fn read(file: &str) -> BTreeMap<String, Vec<Call>> {
         let waited: u64 = fields[q_time].parse().expect("seconds");
         let is_answered = fields[outcome] == "AGENT";
         if !is_answered && (fields[outcome] != "HANG" || waited == 0) {
-            continue; // It never reached a queue.
+            continue; // The call never reached a queue.
         }
         let arrived = clock(fields[if waited > 0 { q_start } else { ser_start }]);
         let served = is_answered.then(|| {
@@ -75,8 +76,11 @@ fn read(file: &str) -> BTreeMap<String, Vec<Call>> {
     days
 }
 
-/// Each server as so many agents that none is wanted by two calls at one time: the file has servers who answer a call before
-/// the one before it ends, and the centre would give them another one first. By call, in their order.
+/// Returns the agent for each call, in order.
+///
+/// Each real agent is split into enough virtual agents that no two calls need one at the same time.
+/// In the data, some agents answer a call before their previous one ends, and the centre would
+/// route differently.
 fn agents(calls: &[Call]) -> Vec<Option<String>> {
     let mut order: Vec<usize> = (0..calls.len()).collect();
     order.sort_by_key(|at| calls[*at].arrived);
@@ -96,7 +100,7 @@ fn agents(calls: &[Call]) -> Vec<Option<String>> {
     agents
 }
 
-/// Lets a day happen. Returns what was added up, and when the day began.
+/// Replays one day and returns its interval statistics and start time.
 fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
     enum Step {
         Arrives,
@@ -119,7 +123,7 @@ fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
     hired.sort();
     hired.dedup();
     for id in hired {
-        // A skill of their own: nobody else gets the call.
+        // Give each agent a unique skill, so that no other agent gets their calls.
         s.put_skill(id);
         let skills = vec![(skill(id), SkillLevel::new(1).unwrap())];
         s.hire(AgentConfig { skills, ..roster_entry(id, "kyiv", &queues) });
@@ -176,15 +180,16 @@ fn report(
     rows.map(|((at, id), row)| (at.since(from).0 / 1_000, id, row)).collect()
 }
 
-/// Offered, answered, answered in target, abandoned, seconds of waiting of the answered, longest wait, seconds of talk.
+/// Offered, answered, answered in target, abandoned, total wait of answered calls, longest wait,
+/// and talk time. Times are in seconds.
 type Figures = [u64; 7];
 
 #[test]
-fn reports_of_real_days_have_the_figures_of_the_file() {
+fn reports_match_real_call_data() {
     let file = env::var_os("QUORUMCALL_CALLS").map(fs::read_to_string);
     let file = file.map(|file| file.expect("the file that QUORUMCALL_CALLS names"));
     let Some(file) = file.filter(|file| file.starts_with("vru+line\t")) else {
-        // The harness hides what tests that pass print with `eprintln`.
+        // Write directly, because the harness captures `eprintln!` in passing tests.
         let why = "QUORUMCALL_CALLS names no table of the Anonymous Bank's calls";
         let _ = writeln!(io::stderr(), "skipped: {why}");
         return;

@@ -1,4 +1,4 @@
-//! A new beginning with one node: after a loss of the quorum, or from a backup.
+//! Tests of single-node recovery after quorum loss or from a backup.
 
 use acd::command::{ClusterCommand, ContactCommand, DrillCommand, IdentityCommand, SiteCommand};
 use acd::drill::DrillPlan;
@@ -40,7 +40,7 @@ fn redeem(hash: u128) -> SiteCommand {
     SiteCommand::RedeemToken { hash, key: 5, incarnation: 77, address }
 }
 
-/// Three cities; one agent each in two of them, of which one talks; somebody waits.
+/// Creates one queue, with Anna available in Lviv and Kyiv's ingress attached.
 fn busy() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -50,7 +50,7 @@ fn busy() -> Scene {
 }
 
 #[test]
-fn one_node_is_left_and_numbers_are_left_out() {
+fn recovery_keeps_one_node_and_skips_node_ids() {
     let mut s = Scene::new();
     s.must("olena", token(1, "lviv"));
     let before = s.centre.members_revision();
@@ -65,7 +65,7 @@ fn one_node_is_left_and_numbers_are_left_out() {
     );
     assert_eq!(s.centre.last_node(), 1_003);
     assert!(s.centre.members_revision() > before);
-    // The token that was open is not good any more, and a new one gives a number nobody had.
+    // The open token is revoked, and a new token yields a node id that was never used.
     assert!(matches!(s.centre.tokens().next().unwrap().end, Some(TokenEnd::Revoked { .. })));
     assert_eq!(s.refused("node-1", redeem(1)), Rejection::TokenRevoked);
     s.must("olena", token(2, "lviv"));
@@ -74,7 +74,7 @@ fn one_node_is_left_and_numbers_are_left_out() {
 }
 
 #[test]
-fn who_was_connected_is_gone_and_nobody_loses_a_place() {
+fn recovery_disconnects_clients_and_keeps_queue_positions() {
     let mut s = busy();
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "offered");
@@ -90,7 +90,7 @@ fn who_was_connected_is_gone_and_nobody_loses_a_place() {
 }
 
 #[test]
-fn a_restored_cluster_begins_with_a_node_that_never_was() {
+fn restored_cluster_starts_with_new_node() {
     let mut s = Scene::new();
     let node = s.centre.node_to_begin_with();
     assert_eq!(node, NodeId(1_004));
@@ -102,7 +102,7 @@ fn a_restored_cluster_begins_with_a_node_that_never_was() {
 }
 
 #[test]
-fn nobody_else_begins_anew() {
+fn only_recovering_node_can_submit_recovery() {
     let mut s = Scene::new();
     let hash = s.state_hash();
     for (who, node) in [("node-1004", 1), ("node-1005", 1_005), ("olena", 1_004), ("node-9", 9)] {
@@ -118,7 +118,7 @@ fn nobody_else_begins_anew() {
 }
 
 #[test]
-fn it_is_audited_and_another_life_with_another_hash() {
+fn recovery_is_audited_and_changes_epoch_and_hash() {
     let (mut s, mut other) = (Scene::new(), Scene::new());
     s.must("node-1", recovered(7, 1, "kyiv"));
     other.must("node-1", recovered(8, 1, "kyiv"));
@@ -127,14 +127,14 @@ fn it_is_audited_and_another_life_with_another_hash() {
     let audit = s.audit();
     let act = audit.last().unwrap();
     assert_eq!((act.principal.as_str(), &act.refused, &act.inverse), ("node-1", &None, &None));
-    // What is repeated changes nothing.
+    // Repeating the command changes nothing.
     let hash = s.state_hash();
     s.must("node-1", recovered(7, 1, "kyiv"));
     assert_eq!(s.state_hash(), hash);
 }
 
 #[test]
-fn a_snapshot_keeps_which_life_it_is() {
+fn snapshot_preserves_epoch() {
     let mut s = Scene::new();
     s.centre.leave_out_numbers();
     s.must("node-1", recovered(7, 1, "kyiv"));
@@ -146,26 +146,26 @@ fn a_snapshot_keeps_which_life_it_is() {
 }
 
 #[test]
-fn the_time_nobody_could_be_heard_is_a_gap() {
+fn downtime_after_recovery_counts_as_gap() {
     let mut s = busy();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.must("node-1", recovered(7, 1, "kyiv"));
     s.events.clear();
-    // Two days later the node is started: its leader begins a term, and counts the time as a gap.
+    // The node starts two days later. As leader it begins a term and records the downtime as a gap.
     s.now += Millis::days(2).0;
     s.must("node-1", ClusterCommand::TermStarted { leader: NodeId(1), gap: Millis::days(2) });
     assert!(matches!(s.presence("anna"), acd::agent::Presence::Unreachable { .. }));
     assert_eq!(s.state("c1"), "connected", "nobody ended it for want of an answer");
     let lost = |event: &Event| matches!(event, Event::NodeLost { .. });
     assert!(!s.events.iter().any(lost));
-    // Who comes back goes on.
+    // Clients that reconnect can continue.
     s.log_in("anna", "kyiv");
     s.must("node-1", ContactCommand::Attach { ingress: principal("edge-kyiv"), node: NodeId(1) });
 }
 
 #[test]
-fn a_new_authority_makes_what_was_listed_of_the_former_one_count_no_more() {
+fn new_ca_invalidates_previously_listed_certificates() {
     for new_authority in [false, true] {
         let mut s = Scene::new();
         let (serial, expires) = (5, LogTime(s.centre.now().0 + 86_400_000));
@@ -185,8 +185,9 @@ fn a_new_authority_makes_what_was_listed_of_the_former_one_count_no_more() {
 }
 
 #[test]
-fn a_drill_that_goes_on_is_over_when_the_cluster_begins_anew() {
-    // While it fails, in the city that is left and in another one; and while its account is open.
+fn recovery_ends_running_drill() {
+    // Recover during the simulated failure of the surviving site and of another site, and after the
+    // failure while the drill is still open.
     for (city, passed, is_aborted) in [("kyiv", 1, true), ("lviv", 1, true), ("kyiv", 30, false)] {
         let mut s = busy();
         s.staff("boris", "kyiv", &[("billing", 1)]);
@@ -204,14 +205,14 @@ fn a_drill_that_goes_on_is_over_when_the_cluster_begins_anew() {
         assert_eq!(s.events.iter().any(told), is_aborted);
         assert!(s.events.iter().any(|event| matches!(event, Event::DrillEnded { .. })));
         s.centre.check_invariants().unwrap();
-        // Nodes join and go again.
+        // Nodes can join and leave again.
         s.must("olena", token(2, "lviv"));
         s.must("node-1", redeem(2));
     }
 }
 
 #[test]
-fn who_is_left_out_of_a_new_beginning_is_gone_wherever_they_were_and_the_others_stay() {
+fn recovery_removes_omitted_contacts_in_any_stage() {
     let stages: [fn(&mut Scene); 5] = [
         |_| {},
         |s| s.accept("c1"),
@@ -240,7 +241,7 @@ fn who_is_left_out_of_a_new_beginning_is_gone_wherever_they_were_and_the_others_
 }
 
 #[test]
-fn no_offer_after_a_new_beginning_has_a_number_that_may_have_been_given_before() {
+fn offer_tokens_are_not_reused_after_recovery() {
     let mut s = busy();
     s.call("c1", "billing", "kyiv");
     let known = s.token("c1").0;

@@ -1,6 +1,7 @@
-//! What is refused, why, and that a refused command leaves no trace ([`Scene::refused`] compares
-//! state hashes). Roles are in `roles.rs`, requests in `requests.rs`, revisions in
-//! `configuration.rs`.
+//! Tests of rejections and their reasons, and that a rejected command changes nothing
+//! ([`Scene::refused`] compares state hashes).
+//!
+//! Roles are tested in `roles.rs`, requests in `requests.rs` and revisions in `configuration.rs`.
 
 use acd::channel::Channel;
 use acd::codec;
@@ -17,7 +18,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// A queue `billing` (calls) and a queue `mail` (mail); anna in Kyiv serves both.
+/// Creates the queues `billing` for calls and `mail` for e-mail, both served by Anna in Kyiv.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -43,10 +44,10 @@ fn accept(id: &str, token: OfferToken) -> WorkCommand {
     WorkCommand::Accept { contact: contact(id), token }
 }
 
-// -- At the edge ----------------------------------------------------------------------------------
+// -- Parsing --------------------------------------------------------------------------------------
 
 #[test]
-fn what_is_not_well_formed_does_not_come_in() {
+fn malformed_input_is_rejected_when_parsed() {
     assert_eq!(QueueId::new("Billing").unwrap_err().code(), "invalid-id");
     assert_eq!(ContactId::new("").unwrap_err().code(), "invalid-id");
     assert_eq!(Label::new("two\nlines").unwrap_err().code(), "invalid-label");
@@ -59,7 +60,7 @@ fn what_is_not_well_formed_does_not_come_in() {
 // -- Arrivals -------------------------------------------------------------------------------------
 
 #[test]
-fn an_arrival_names_things_that_exist_and_fit() {
+fn arrival_must_refer_to_existing_compatible_objects() {
     let mut s = scene();
     s.grant("homeless", &[acd::roles::Role::Ingress], None);
     let requirements = requires(&[("french", 5)]);
@@ -96,7 +97,7 @@ fn an_arrival_names_things_that_exist_and_fit() {
 }
 
 #[test]
-fn a_contact_id_is_one_contact() {
+fn contact_id_cannot_be_reused() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let reused = Rejection::ContactIdReused { contact: contact("c1") };
@@ -110,7 +111,7 @@ fn a_contact_id_is_one_contact() {
 // -- Offers ---------------------------------------------------------------------------------------
 
 #[test]
-fn a_stale_token_is_told_what_is_true_now() {
+fn stale_token_rejection_reports_current_state() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let token = s.token("c1");
@@ -126,7 +127,7 @@ fn a_stale_token_is_told_what_is_true_now() {
 }
 
 #[test]
-fn each_stage_takes_its_own_commands_only() {
+fn each_stage_accepts_only_its_own_commands() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let (id, token) = (contact("c1"), s.token("c1"));
@@ -175,7 +176,7 @@ fn each_stage_takes_its_own_commands_only() {
 }
 
 #[test]
-fn a_transfer_goes_to_what_exists_and_takes_the_channel() {
+fn transfer_target_must_exist_and_accept_channel() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -204,9 +205,9 @@ fn a_transfer_goes_to_what_exists_and_takes_the_channel() {
 // -- Limits ---------------------------------------------------------------------------------------
 
 #[test]
-fn a_contact_is_not_passed_on_for_ever() {
+fn transfers_per_contact_are_limited() {
     let mut s = scene();
-    // Without cool-down and wrap-up it comes straight back.
+    // Without cool-down or wrap-up, the contact is offered back immediately.
     let (cool_down, wrap_up) = (Millis::ZERO, Millis::ZERO);
     s.put_queue(QueueConfig { cool_down, wrap_up, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
@@ -221,7 +222,7 @@ fn a_contact_is_not_passed_on_for_ever() {
 }
 
 #[test]
-fn not_everybody_is_consulted_at_once() {
+fn consultations_per_contact_are_limited() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -253,10 +254,10 @@ fn lists_are_bounded() {
     assert_eq!(s.refused("olena", put).code(), "limit-reached");
 }
 
-// -- Somebody else's ------------------------------------------------------------------------------
+// -- Ownership ------------------------------------------------------------------------------------
 
 #[test]
-fn nobody_acts_for_somebody_else() {
+fn principal_cannot_act_for_another() {
     let mut s = scene();
     s.staff("boris", "lviv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -293,7 +294,7 @@ fn nobody_acts_for_somebody_else() {
 }
 
 #[test]
-fn a_gateway_speaks_for_many() {
+fn gateway_acts_for_any_agent_or_ingress() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let token = s.token("c1");
@@ -306,7 +307,7 @@ fn a_gateway_speaks_for_many() {
 // -- Sessions -------------------------------------------------------------------------------------
 
 #[test]
-fn a_session_that_is_over_says_nothing_any_more() {
+fn commands_from_stale_session_are_rejected() {
     let mut s = scene();
     let old = s.epoch("anna");
     s.log_in("anna", "lviv");
@@ -336,14 +337,14 @@ fn a_session_that_is_over_says_nothing_any_more() {
 }
 
 #[test]
-fn an_opinion_is_a_percentage() {
+fn csat_score_is_at_most_100() {
     let mut s = scene();
     let command = ContactCommand::RecordCsat { contact: contact("c1"), score: 101 };
     assert_eq!(s.refused("edge-kyiv", command).code(), "out-of-range");
 }
 
 #[test]
-fn a_log_in_is_to_a_node_there_is() {
+fn login_and_attach_require_existing_node() {
     let mut s = scene();
     let log_in = AgentCommand::LogIn { agent: agent("anna"), node: NodeId(9) };
     assert_eq!(s.refused("anna", log_in).code(), "unknown");
@@ -352,7 +353,7 @@ fn a_log_in_is_to_a_node_there_is() {
 }
 
 #[test]
-fn whoever_has_live_contacts_stays() {
+fn agent_with_live_contacts_cannot_leave() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
@@ -365,7 +366,7 @@ fn whoever_has_live_contacts_stays() {
 // -- Configuration --------------------------------------------------------------------------------
 
 #[test]
-fn configuration_that_contradicts_itself_is_refused() {
+fn inconsistent_configuration_is_rejected() {
     let mut s = scene();
     let own = acd::config::Overflow::Queue(queue("billing"));
     let base = || queue_config("billing");
@@ -394,7 +395,7 @@ fn configuration_that_contradicts_itself_is_refused() {
 // -- The cluster ----------------------------------------------------------------------------------
 
 #[test]
-fn nothing_is_done_before_the_first_command_and_that_is_given_once() {
+fn init_must_come_first_and_only_once() {
     let mut s = Scene::blank();
     let tick = || Submission::new(principal("node-1"), ClusterCommand::Tick.into());
     assert_eq!(s.submit(tick()), Err(Rejection::NotInitialised));
@@ -411,7 +412,7 @@ fn nothing_is_done_before_the_first_command_and_that_is_given_once() {
 }
 
 #[test]
-fn a_first_operator_is_not_called_like_a_node() {
+fn first_admin_cannot_have_node_name() {
     let mut s = Scene::blank();
     let admin = principal("node-1");
     let (cluster, site) = (label("test"), site("kyiv"));

@@ -1,4 +1,5 @@
-//! Customers are called back by the connector of another city when their own is gone, or has no line.
+//! Tests of callbacks made by another site's connector when the original connector is down or has
+//! no free trunk channel.
 
 use acd::channel::Channel;
 use acd::command::{BridgeFailure, ContactCommand, HeldContact, SiteCommand};
@@ -12,7 +13,8 @@ use acd::time::Millis;
 use crate::callbacks::ask_for_callback;
 use crate::scene::*;
 
-/// Callers of Kyiv who are to be called back: one now, and one in an hour. These cities have connectors.
+/// Creates two callbacks for Kyiv callers, one due now and one in an hour. The sites in `cities`
+/// have connectors.
 fn left_by_kyiv(cities: &[&str]) -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -35,7 +37,7 @@ fn caller_of(s: &Scene, id: &str) -> String {
 }
 
 #[test]
-fn another_connector_calls_the_customers_of_one_that_stays_away() {
+fn another_connector_takes_over_callbacks_of_lost_connector() {
     let mut s = left_by_kyiv(&["kyiv", "lviv"]);
     s.staff("anna", "lviv", &[("billing", 1)]);
     s.decline("now");
@@ -45,13 +47,13 @@ fn another_connector_calls_the_customers_of_one_that_stays_away() {
     s.pass(seconds(1));
     assert_eq!((s.state("now"), caller_of(&s, "now")), ("queued", "edge-lviv".into()));
     assert_eq!(s.centre.tables().site(s.contact("now").site).id().as_str(), "lviv");
-    // Kyiv's has nothing to do with it any more.
+    // Kyiv's connector no longer owns the contact.
     s.attach("edge-kyiv", "kyiv");
     assert_eq!(s.reattach("edge-kyiv", &["now"]), [Verdict::NotYours]);
     s.pass(seconds(30));
     s.connect("now");
     s.complete("now");
-    // Nor does whoever is called later wait for a city that is gone.
+    // A later callback does not wait for the lost site either.
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::minutes(59));
     s.pass(seconds(30));
@@ -59,11 +61,11 @@ fn another_connector_calls_the_customers_of_one_that_stays_away() {
 }
 
 #[test]
-fn callbacks_that_nobody_could_make_are_made_by_the_first_connector_that_comes() {
+fn first_connector_to_attach_takes_stranded_callbacks() {
     let mut s = left_by_kyiv(&["kyiv"]);
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::days(2));
-    // It speaks for no agents: it could ring none.
+    // This ingress cannot act for agents, so it could not ring one.
     s.attach("edge-dnipro", "dnipro");
     assert_eq!((s.state("now"), s.state("later")), ("stranded", "stranded"));
     s.grant("edge-lviv", &[Role::Ingress, Role::Gateway], Some("lviv"));
@@ -74,7 +76,7 @@ fn callbacks_that_nobody_could_make_are_made_by_the_first_connector_that_comes()
 }
 
 #[test]
-fn callbacks_of_a_connector_that_has_lost_its_roles_are_made_by_another() {
+fn callbacks_move_when_connector_loses_its_roles() {
     for is_gone_before in [false, true] {
         let mut s = left_by_kyiv(&["kyiv", "lviv"]);
         if is_gone_before {
@@ -87,7 +89,7 @@ fn callbacks_of_a_connector_that_has_lost_its_roles_are_made_by_another() {
         s.pass(seconds(1));
         assert_eq!((s.state("now"), caller_of(&s, "now")), ("queued", "edge-lviv".into()));
     }
-    // There is no other until later.
+    // No other connector exists until later.
     let mut s = left_by_kyiv(&["kyiv"]);
     s.grant("edge-kyiv", &[], None);
     s.detach("edge-kyiv", "kyiv");
@@ -98,7 +100,7 @@ fn callbacks_of_a_connector_that_has_lost_its_roles_are_made_by_another() {
 }
 
 #[test]
-fn two_connectors_never_call_the_same_customer_at_a_time() {
+fn two_connectors_never_call_same_customer_concurrently() {
     let mut s = left_by_kyiv(&["kyiv", "lviv"]);
     s.staff("anna", "lviv", &[("billing", 1)]);
     s.accept("now");
@@ -106,10 +108,10 @@ fn two_connectors_never_call_the_same_customer_at_a_time() {
     s.detach("edge-kyiv", "kyiv");
     s.pass(seconds(60));
     assert_eq!((s.state("now"), caller_of(&s, "now")), ("scheduled", "edge-kyiv".into()));
-    // They may talk there.
+    // A conversation may be in progress in Kyiv.
     s.pass(Millis(accepted + limits::CALLED_BACK_FOR.0 - s.now));
     assert_eq!((s.state("now"), caller_of(&s, "now")), ("stranded", "edge-kyiv".into()));
-    // Nor does one that comes now.
+    // A newly attached connector does not take over either.
     s.grant("edge-dnipro", &[Role::Ingress, Role::Gateway], Some("dnipro"));
     s.attach("edge-dnipro", "dnipro");
     assert_eq!((s.state("now"), caller_of(&s, "now")), ("stranded", "edge-kyiv".into()));
@@ -118,7 +120,7 @@ fn two_connectors_never_call_the_same_customer_at_a_time() {
 }
 
 #[test]
-fn a_customer_whose_connector_has_said_that_nobody_answered_is_called_by_the_next() {
+fn callback_reported_unanswered_moves_to_next_connector() {
     for is_late in [false, true] {
         let mut s = left_by_kyiv(&["kyiv", "lviv"]);
         s.staff("anna", "lviv", &[("billing", 1)]);
@@ -134,7 +136,7 @@ fn a_customer_whose_connector_has_said_that_nobody_answered_is_called_by_the_nex
 }
 
 #[test]
-fn a_customer_whose_connector_was_lost_during_the_call_is_called_soon_after_it_is_back() {
+fn interrupted_callback_is_retried_soon_after_connector_returns() {
     for nobody_answered in [false, true] {
         let mut s = left_by_kyiv(&["kyiv", "lviv"]);
         s.staff("anna", "lviv", &[("billing", 1)]);
@@ -144,7 +146,7 @@ fn a_customer_whose_connector_was_lost_during_the_call_is_called_soon_after_it_i
         s.pass(seconds(90));
         s.attach("edge-kyiv", "kyiv");
         if nobody_answered {
-            // It was cut off, and says now what came of the call.
+            // The connector was partitioned and now reports the call's result.
             let (contact, why) = (contact("now"), BridgeFailure::CustomerNoAnswer);
             s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
         }
@@ -153,7 +155,7 @@ fn a_customer_whose_connector_was_lost_during_the_call_is_called_soon_after_it_i
         s.pass(seconds(1));
         let state = if nobody_answered { "scheduled" } else { "offered" };
         assert_eq!((s.state("now"), caller_of(&s, "now")), (state, "edge-kyiv".into()));
-        // The pause began when the time to connect them was over.
+        // The retry pause started at the connect timeout.
         s.pass(seconds(if nobody_answered { 30 * 60 - 120 } else { 0 }));
         assert_eq!(s.state("now"), "offered");
         assert_eq!(s.contact("now").callback().attempts, u8::from(nobody_answered));
@@ -161,8 +163,8 @@ fn a_customer_whose_connector_was_lost_during_the_call_is_called_soon_after_it_i
 }
 
 #[test]
-fn a_customer_whom_an_agent_has_reached_is_not_called_again_although_nobody_could_say_so() {
-    // Their connector is back soon, or only when another city calls its customers.
+fn reached_customer_is_not_called_again_despite_late_report() {
+    // The connector returns either soon, or only after another site has taken over its callbacks.
     for (away, waits, state, connector) in [
         (90, 0, "scheduled", "edge-kyiv"),
         (90, 60, "offered", "edge-kyiv"),
@@ -187,7 +189,7 @@ fn a_customer_whom_an_agent_has_reached_is_not_called_again_although_nobody_coul
 }
 
 #[test]
-fn a_customer_to_whom_there_was_no_line_is_called_soon_although_it_is_said_late() {
+fn late_no_line_report_triggers_prompt_retry() {
     let mut s = left_by_kyiv(&["kyiv", "lviv"]);
     s.staff("anna", "lviv", &[("billing", 1)]);
     s.accept("now");
@@ -199,19 +201,20 @@ fn a_customer_to_whom_there_was_no_line_is_called_soon_although_it_is_said_late(
     assert_eq!(s.state("now"), "offered");
 }
 
-/// How long ago an agent has accepted to call a customer, whose connector is lost: the time to connect them goes on, the
-/// pause after it, or nothing but the conversation that they may have.
+/// Seconds since an agent accepted a callback whose connector is then lost, with the resulting
+/// state: within the connect timeout, within the retry pause, and after both, when only a possible
+/// conversation remains.
 const LOST_SINCE: [(u64, &str); 3] = [(10, "accepted"), (60, "scheduled"), (31 * 60, "stranded")];
 
 #[test]
-fn a_customer_of_a_lost_connector_is_called_by_another_when_the_line_to_the_agent_has_ended() {
+fn lost_connector_callback_moves_once_agent_leg_ends() {
     for (since, state) in LOST_SINCE {
         let mut s = left_by_kyiv(&["kyiv", "lviv"]);
         s.staff("anna", "lviv", &[("billing", 1)]);
         s.accept("now");
         let (contact, token, why) = (contact("now"), s.token("now"), BridgeFailure::NoLine);
         let has_ended = ContactCommand::BridgeFailedBecause { contact, token, why };
-        // Kyiv's connector is there, and may be calling the customer.
+        // Kyiv's connector is still attached and may be calling the customer.
         assert_eq!(s.refused("edge-lviv", has_ended.clone()).code(), "wrong-state");
         s.detach("edge-kyiv", "kyiv");
         s.pass(seconds(since));
@@ -226,7 +229,7 @@ fn a_customer_of_a_lost_connector_is_called_by_another_when_the_line_to_the_agen
 }
 
 #[test]
-fn a_connector_that_is_back_says_itself_what_came_of_its_call() {
+fn returning_connector_reports_its_own_call_result() {
     let mut s = left_by_kyiv(&["kyiv", "lviv"]);
     s.staff("anna", "lviv", &[("billing", 1)]);
     s.accept("now");
@@ -241,7 +244,7 @@ fn a_connector_that_is_back_says_itself_what_came_of_its_call() {
 }
 
 #[test]
-fn an_operator_who_declares_a_city_lost_has_its_customers_called_from_another() {
+fn declaring_site_lost_moves_its_callbacks() {
     for (since, state) in LOST_SINCE {
         let mut s = left_by_kyiv(&["kyiv", "lviv"]);
         s.staff("anna", "lviv", &[("billing", 1)]);
@@ -254,7 +257,7 @@ fn an_operator_who_declares_a_city_lost_has_its_customers_called_from_another() 
         assert_eq!((s.state("now"), caller_of(&s, "now")), ("scheduled", "edge-lviv".into()));
         s.pass(limits::NO_LINE_FOR);
         assert_eq!(s.state("now"), "offered");
-        // It was only cut off after all, and has the customer on the line.
+        // The connector was only partitioned and has the customer on the line.
         let claim = ContactCommand::Reattach { contacts: vec![held] };
         assert_eq!(s.must("edge-kyiv", claim), Reply::Verdicts(vec![Verdict::Closed]));
         assert_eq!(s.offer_ends("now").last(), Some(&OfferEnd::Withdrawn));
@@ -262,8 +265,9 @@ fn an_operator_who_declares_a_city_lost_has_its_customers_called_from_another() 
 }
 
 #[test]
-fn a_city_may_be_declared_lost_before_its_connector_is_known_to_be_gone() {
-    // Its connector was attached there, or to a node that goes on. A drained city does not stay lost if its nodes answer.
+fn site_can_be_declared_lost_before_connector_detaches() {
+    // The connector was attached at that site or at a surviving node. A drained site does not stay
+    // lost if its nodes respond.
     for (node_of, is_drained) in [("kyiv", false), ("dnipro", false), ("dnipro", true)] {
         let mut s = left_by_kyiv(&["kyiv", "lviv"]);
         s.attach("edge-kyiv", node_of);
@@ -289,7 +293,7 @@ fn a_city_may_be_declared_lost_before_its_connector_is_known_to_be_gone() {
 }
 
 #[test]
-fn a_connector_that_another_city_hears_keeps_its_callbacks_when_its_own_is_declared_lost() {
+fn connector_attached_elsewhere_keeps_callbacks_when_site_is_lost() {
     let mut s = left_by_kyiv(&["kyiv", "lviv"]);
     s.attach("edge-kyiv", "lviv");
     s.staff("anna", "lviv", &[("billing", 1)]);
@@ -301,7 +305,7 @@ fn a_connector_that_another_city_hears_keeps_its_callbacks_when_its_own_is_decla
 }
 
 #[test]
-fn a_connector_that_lost_a_callback_does_not_change_its_recording() {
+fn previous_connector_cannot_change_callback_recording() {
     let mut s = left_by_kyiv(&["kyiv", "lviv"]);
     s.detach("edge-kyiv", "kyiv");
     s.pass(seconds(30));
@@ -317,7 +321,7 @@ fn a_connector_that_lost_a_callback_does_not_change_its_recording() {
 }
 
 #[test]
-fn a_customer_to_whom_there_is_no_line_is_called_from_the_next_city() {
+fn callback_without_free_channel_moves_to_next_site() {
     let mut s = left_by_kyiv(&["kyiv", "lviv", "dnipro"]);
     for id in ["anna", "petro", "olha"] {
         s.staff(id, "lviv", &[("billing", 1)]);

@@ -1,5 +1,5 @@
-//! Commands by chance: whatever people, front ends, nodes and operators may come up with, in any
-//! order, most of it fitting the state the centre is in.
+//! Generates random commands from users, ingresses, nodes and operators, in any order. Most are
+//! valid in the centre's current state.
 
 use acd::Centre;
 use acd::channel::{Channel, Channels, Medium};
@@ -21,12 +21,12 @@ pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 pub const QUEUES: [&str; 4] = ["q0", "q1", "q2", "q3"];
 const AGENTS: u64 = 8;
 
-/// Numbers by chance, the same for the same seed (splitmix64).
+/// A deterministic command generator, driven by splitmix64.
 pub struct Chance {
     state: u64,
     contacts: u64,
     requests: u64,
-    /// The last submission with a request, to be repeated.
+    /// The last submission with a request id, kept for retries.
     asked: Option<Submission>,
 }
 
@@ -63,14 +63,14 @@ impl Chance {
         format!("a{}", self.below(AGENTS))
     }
 
-    /// A contact that exists, most of the time.
+    /// Returns the id of a recent contact, which usually exists.
     fn contact_name(&mut self) -> String {
         let recent = self.contacts.min(25);
         let back = self.below(recent.max(1));
         format!("c{}", self.contacts.saturating_sub(back))
     }
 
-    /// How much time passes before the next entry.
+    /// Returns the delay before the next entry.
     pub fn pause(&mut self) -> u64 {
         match self.below(60) {
             0 => self.below(20) * 60_000,
@@ -80,7 +80,7 @@ impl Chance {
         }
     }
 
-    /// A centre with three cities and everything configured.
+    /// Creates a fully configured centre with three sites.
     pub fn scene(&mut self) -> Scene {
         let mut s = Scene::new();
         s.put_skill("english");
@@ -153,7 +153,7 @@ impl Chance {
         config
     }
 
-    /// Something that somebody asks for.
+    /// Returns a random submission.
     pub fn submission(&mut self, centre: &Centre) -> Submission {
         let (who, command) = match self.below(100) {
             0..25 => return self.enqueue(),
@@ -201,7 +201,7 @@ impl Chance {
         Submission::new(principal(&edge), ContactCommand::Enqueue(enqueue).into())
     }
 
-    /// A contact that is with an agent, and the offer it is there by.
+    /// Returns a random contact that is with an agent, and its offer token.
     fn engaged(&mut self, centre: &Centre) -> Option<(Contact, OfferToken)> {
         let with = |c: &&Contact| c.stage.engagement().is_some();
         let mut engaged: Vec<&Contact> = centre.tables().contacts().filter(with).collect();

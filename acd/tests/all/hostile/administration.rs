@@ -1,4 +1,4 @@
-//! Operators and supervisors: cities, nodes, configuration.
+//! Generates operator and supervisor commands for sites, nodes and configuration.
 
 use acd::command::{Command, ConfigCommand, DrillCommand, Put, SiteCommand, Submission};
 use acd::config::{
@@ -24,7 +24,7 @@ use super::driver::Driver;
 use super::world::{OPERATOR, by, edge, grant, principal};
 use crate::scene::provider;
 
-/// None mostly; the right one, or another one.
+/// Returns an expected revision: usually `None`, otherwise the current or a random one.
 fn expected(dice: &mut Dice, is: Option<u64>) -> Option<Revision> {
     match dice.below(10) {
         0 => Some(Revision(dice.below(5))),
@@ -44,7 +44,7 @@ pub fn site(world: &Driver, dice: &mut Dice) -> Submission {
     let expected = expected(dice, found.map(|s| s.revision));
     let leader = a_leader(world);
     let state = found.map(|s| s.state);
-    // Mostly what brings the site back into service.
+    // Usually pick a command that returns the site to service.
     match state {
         Some(SiteState::Suspect) if dice.percent(60) => {
             return by(&leader, SiteCommand::Heard { site });
@@ -100,7 +100,7 @@ pub fn site(world: &Driver, dice: &mut Dice) -> Submission {
     by(OPERATOR, command)
 }
 
-/// Rehearsed failures.
+/// Generates a drill command.
 pub fn drill(world: &Driver, dice: &mut Dice) -> Submission {
     let last = world.model.drills.last();
     let id = |dice: &mut Dice| match last {
@@ -152,7 +152,7 @@ pub fn drill(world: &Driver, dice: &mut Dice) -> Submission {
     }
 }
 
-/// Tokens, and what nodes are meant to be.
+/// Generates a command for join tokens or node roles.
 fn members(world: &Driver, dice: &mut Dice, site: SiteId) -> Submission {
     let expected = expected(dice, Some(world.model.members_revision));
     let role = NodeRole::ALL[dice.below(3) as usize];
@@ -172,7 +172,7 @@ fn members(world: &Driver, dice: &mut Dice, site: SiteId) -> Submission {
         }
         3..6 => {
             let known: Vec<u128> = world.model.tokens.iter().map(|token| token.hash).collect();
-            // Rather the last one: it may be open.
+            // Prefer the latest token, which may still be open.
             let last = known.last().copied().filter(|_| dice.percent(60));
             let hash = last.or_else(|| dice.maybe(&known).copied()).unwrap_or(1);
             let (key, incarnation) = (few(dice), few(dice));
@@ -215,7 +215,8 @@ pub fn config(world: &Driver, dice: &mut Dice) -> Submission {
     if dice.percent(25) { as_a_whole(dice, submission) } else { submission }
 }
 
-/// The same object with all other fields, if it is one.
+/// Converts a command that puts an object into one that puts the whole object with all its fields.
+/// Other commands are unchanged.
 fn as_a_whole(dice: &mut Dice, submission: Submission) -> Submission {
     let put = |object: Object, expected| Put { expected, ..Put::new(object) }.into();
     let command = match submission.command {
@@ -274,7 +275,7 @@ fn queues(world: &Driver, dice: &mut Dice) -> Submission {
     let missing = QUEUES.iter().find(|q| !world.model.queues.contains_key(&configs::queue(q)));
     let exists = |q: &str| world.model.queues.contains_key(&configs::queue(q));
     let command = match dice.below(10) {
-        // A queue that was deleted comes back soon.
+        // Recreate a deleted queue soon.
         0..5 if missing.is_some() => {
             let name = missing.copied().unwrap_or(name);
             let mut config = configs::queue_config(dice, name, exists);
@@ -285,7 +286,7 @@ fn queues(world: &Driver, dice: &mut Dice) -> Submission {
             ConfigCommand::PutQueue { config, expected }
         }
         0..5 => {
-            // All of it anew, or a small change of what is there.
+            // Use either a fresh configuration or a small change to the current one.
             let fresh = configs::queue_config(dice, name, exists);
             let mut config = found.map_or(fresh.clone(), |q| q.config.clone());
             let calendar = configs::calendar_id();
@@ -408,7 +409,7 @@ fn rest(world: &Driver, dice: &mut Dice) -> Submission {
             if dice.percent(5) {
                 config.open.reverse();
             }
-            // The same hours for longer, as who applies a file again puts them.
+            // Extend the same hours, as reapplying the file would.
             if let Some(old) = model.calendars.get(&config.id)
                 && dice.percent(40)
             {
@@ -427,11 +428,11 @@ fn rest(world: &Driver, dice: &mut Dice) -> Submission {
             let [contacts, audit, counters] =
                 [days(dice), days(dice), days(dice)].map(|days| days.map(Millis::days));
             let expected = expected(dice, Some(model.settings_revision));
-            // Nothing is kept for no time.
+            // A retention of zero is invalid, so use this draw for a different command.
             if contacts == Some(Millis::ZERO) {
                 let provider = audit.is_none().then(|| {
                     let mut provider = provider();
-                    // The queue may be gone.
+                    // The queue may have been deleted.
                     let scope = Scope { queues: vec![configs::queue("vip")], ..Scope::default() };
                     provider.roles[0].scope = counters.map(|_| scope);
                     provider
@@ -454,7 +455,7 @@ fn rest(world: &Driver, dice: &mut Dice) -> Submission {
             let expected = expected(dice, Some(model.settings_revision));
             ConfigCommand::PutSettings { settings, expected }
         }
-        // Roles come and go; front ends get theirs back.
+        // Roles are granted and revoked at random; restore those of ingresses.
         7..10 => {
             let site = dice.name(&SITES);
             return grant(&edge(site), &[Role::Ingress], Some(site));

@@ -1,4 +1,4 @@
-//! Front ends and customers: arrivals, hang-ups, bridges, streams.
+//! Generates ingress and customer commands: arrivals, hang-ups, bridges and streams.
 
 use acd::channel::Channel;
 use acd::command::{
@@ -51,7 +51,7 @@ pub fn enqueue(world: &mut Driver, dice: &mut Dice) -> Submission {
     let site_wanted = if who == GATEWAY { 90 } else { 20 };
     let attributes = match channel {
         Channel::Email => Attributes::default().behind(ACCOUNT, "4711").expect("an attribute"),
-        // Some have called, or are called, already.
+        // Some customers already have a call in progress.
         Channel::Voice | Channel::Callback if dice.percent(40) => {
             let number = configs::number(dice);
             Attributes::default().behind("from", number.as_str()).expect("an attribute")
@@ -74,8 +74,8 @@ pub fn enqueue(world: &mut Driver, dice: &mut Dice) -> Submission {
     by(&who, ContactCommand::Enqueue(command))
 }
 
-/// More callbacks for one moment than deadlines fire in an entry, and something that ends later
-/// of every queue, agent and city.
+/// Generates more simultaneous callbacks than one entry can fire, plus a later deadline on every
+/// queue, agent and site.
 pub fn crowd(world: &mut Driver, not_before: LogTime) -> Vec<Submission> {
     let mut queues = world.model.queues.values().map(|q| &q.config);
     let queue = queues.find(|q| q.channels.contains(Channel::Callback)).map(|q| q.id.clone());
@@ -126,7 +126,7 @@ pub fn customer(world: &Driver, dice: &mut Dice) -> Submission {
     let is_called = found.is_some_and(|c| {
         c.stage == Stage::Accepted && (c.waits_as() == Channel::Callback || c.is_outgoing())
     });
-    // Customers who are called are often not there.
+    // Outbound calls often go unanswered.
     let kind = if is_called && dice.percent(30) { 39 } else { kind };
     let token = found.and_then(|c| c.with.as_ref()).map(|with| with.token);
     let past = found.and_then(|c| c.past_offers.last()).map(|o| o.token);
@@ -197,14 +197,14 @@ pub fn streams(world: &Driver, dice: &mut Dice) -> Submission {
             let mut contacts = Vec::new();
             for _ in 0..dice.below(6) {
                 let own = a_contact(world, dice, |c| c.ingress == ingress);
-                // Of another's it says that an agent has reached the customer.
+                // For another ingress's contact, claim that an agent reached the customer.
                 let live = world.model.contacts.get(&own).filter(|c| c.ingress != ingress);
                 let token = live.and_then(|c| c.past_offers.last()).map(|past| past.token);
                 contacts.push(HeldContact { contact: own, token });
             }
             for stranded in world.model.contacts.values() {
                 if stranded.ingress == ingress && dice.percent(60) {
-                    // Of some it says that they talk by an offer that is over.
+                    // Claim some contacts as connected under an offer that has ended.
                     let past = stranded.past_offers.last().filter(|_| stranded.seq % 2 == 0);
                     let token = past.map(|past| past.token);
                     contacts.push(HeldContact { contact: stranded.id.clone(), token });
@@ -215,7 +215,7 @@ pub fn streams(world: &Driver, dice: &mut Dice) -> Submission {
     }
 }
 
-/// Not longer than anybody may wait, or too long.
+/// Returns a duration that is usually valid and occasionally too long.
 pub fn a_duration(dice: &mut Dice) -> Millis {
     if dice.percent(97) { dice.seconds(&[1, 10, 40]) } else { Millis(401 * 86_400_000) }
 }

@@ -1,4 +1,5 @@
-//! The next entry, by chance, from what is true now: mostly sensible, often not.
+//! Generates the next random entry from the current state. Most commands are valid, but many are
+//! not.
 
 use acd::command::{
     AgentCommand, ClusterCommand, ContactCommand, LeaderChoice, Overhearing, Request, Submission,
@@ -16,7 +17,7 @@ use super::world::{GATEWAY, LISTENER, OPERATOR, by, edge, principal};
 use super::{administration, arrivals, duty, identities};
 use crate::model::things::{Contact, Presence, Stage};
 
-/// Moves the clock and submits what a number stands for.
+/// Advances the clock and submits the entry seeded by `number`.
 pub fn next(world: &mut Driver, number: u64) -> Result<(), String> {
     let dice = &mut Dice::new(number);
     let later = pass(world, dice);
@@ -37,7 +38,8 @@ pub fn next(world: &mut Driver, number: u64) -> Result<(), String> {
     world.entry(entry).map(|_| ())
 }
 
-/// One entry much later, with many commands: what is due before it may be too much for an entry.
+/// Submits a large entry after a long gap, in which more deadlines may have become due than one
+/// entry can fire.
 pub fn after_a_gap(world: &mut Driver, dice: &mut Dice, later: u64) -> Result<(), String> {
     let to = LogTime(world.model.now.0 + later);
     world.stamp = to;
@@ -49,7 +51,7 @@ pub fn after_a_gap(world: &mut Driver, dice: &mut Dice, later: u64) -> Result<()
     world.entry(entry).map(|_| ())
 }
 
-/// How much later the entry is, in ms.
+/// Picks the next entry's timestamp and returns the delay in ms.
 fn pass(world: &mut Driver, dice: &mut Dice) -> u64 {
     let now = world.model.now.0;
     let due = world.model.next_deadline().map_or(0, |due| due.0.saturating_sub(now));
@@ -92,7 +94,7 @@ fn command(world: &mut Driver, dice: &mut Dice) -> Submission {
     }
 }
 
-/// Wrong people, requests that are repeated, reasons.
+/// Randomly perturbs a submission with a wrong principal, a repeated request or a reason.
 fn disturb(submission: &mut Submission, world: &Driver, dice: &mut Dice) {
     if dice.percent(3) {
         submission.principal = somebody(dice);
@@ -131,13 +133,13 @@ pub fn a_node(world: &Driver, dice: &mut Dice) -> NodeId {
     }
 }
 
-/// Somebody who speaks for the node that leads.
+/// Returns the principal of the node that acts as leader.
 pub fn a_leader(world: &Driver) -> String {
     let first = world.model.nodes.keys().next();
     format!("node-{}", first.map_or(1, |node| node.0))
 }
 
-/// A contact that a test picks, or any other one: live, closed, or never heard of.
+/// Returns a contact that satisfies `which`, or occasionally any live, closed or unknown contact.
 pub fn a_contact(world: &Driver, dice: &mut Dice, which: impl Fn(&Contact) -> bool) -> ContactId {
     let fits: Vec<&Contact> = world.model.contacts.values().filter(|c| which(c)).collect();
     if dice.percent(93)
@@ -158,7 +160,7 @@ fn old_contact(world: &Driver, dice: &mut Dice) -> ContactId {
     ContactId::new(&format!("c{}", newest.saturating_sub(back))).expect("an id")
 }
 
-/// Who a contact belongs to, or a gateway.
+/// Returns a contact's ingress, or a gateway.
 pub fn owner(world: &Driver, dice: &mut Dice, contact: &ContactId) -> String {
     let live = world.model.contacts.get(contact).map(|c| c.ingress.to_string());
     let closed = world.model.closed.iter().find(|c| c.id == *contact);
@@ -172,7 +174,7 @@ pub fn owner(world: &Driver, dice: &mut Dice, contact: &ContactId) -> String {
 // -- Agents ----------------------------------------------------------------------------------------
 
 fn work(world: &mut Driver, dice: &mut Dice) -> Submission {
-    // Whoever has passed a customer on says only whether they were helped.
+    // After a transfer, the agent only sets whether the contact was resolved.
     let wrap_up = world.model.agents.values().find_map(|a| Some((a, a.passed_on.first()?)));
     if let Some((agent, passed_on)) = wrap_up
         && dice.percent(4)
@@ -198,10 +200,10 @@ fn work(world: &mut Driver, dice: &mut Dice) -> Submission {
     }
     let who =
         agent.clone().filter(|_| dice.percent(85)).map_or(GATEWAY.to_owned(), |a| a.to_string());
-    // Mostly what one does at this stage.
+    // Usually pick a command that fits the stage.
     let kind = match stage {
         Some(Stage::Offered) if dice.percent(90) => *dice.of(&[0, 0, 0, 0, 1]),
-        // Whoever asks a colleague may let them in.
+        // An agent with a consultation may start a conference.
         Some(Stage::Connected | Stage::Held { .. })
             if dice.percent(50) && !live.is_none_or(|c| c.consults.is_empty()) =>
         {
@@ -268,7 +270,7 @@ fn work(world: &mut Driver, dice: &mut Dice) -> Submission {
     };
     let mut submission = by(&who, command);
     if dice.percent(25) {
-        // From the present session, mostly.
+        // Usually use the current session.
         let session = agent.and_then(|a| world.model.agents.get(&a)?.session.clone());
         let old = SessionEpoch(dice.below(100));
         let present = session.map_or(old, |s| SessionEpoch(s.epoch));
@@ -309,7 +311,7 @@ fn presence(world: &mut Driver, dice: &mut Dice) -> Submission {
     let epoch =
         SessionEpoch(if dice.percent(95) { epoch } else { epoch.saturating_sub(dice.below(9)) });
     let who = if dice.percent(80) { name } else { GATEWAY };
-    // Mostly what brings the agent back to work.
+    // Usually pick a command that returns the agent to work.
     let helps = dice.percent(65);
     let command = match found.map(|a| &a.presence) {
         Some(Presence::Offline | Presence::Unreachable { .. }) if helps => {
@@ -364,7 +366,7 @@ fn call_customer(
     by(who, command)
 }
 
-/// Supervisors and customers' contacts.
+/// Generates a supervisor command on a contact.
 fn supervision(world: &Driver, dice: &mut Dice) -> Submission {
     if dice.percent(15) {
         let contact = a_contact(world, dice, Contact::is_talking);
@@ -389,7 +391,7 @@ fn supervision(world: &Driver, dice: &mut Dice) -> Submission {
     by(OPERATOR, ContactCommand::Remove { contact })
 }
 
-/// A new life with one node: most often with one that is there, sometimes with a new one.
+/// Generates a single-node recovery, usually from an existing node and sometimes from a new one.
 fn new_beginning(world: &Driver, dice: &mut Dice) -> Submission {
     let next = NodeId(world.model.last_node + 1_001);
     let node = match dice.below(20) {
@@ -452,13 +454,13 @@ fn leader(world: &Driver, dice: &mut Dice) -> Submission {
             };
             let mut votes: Vec<_> = (0..count).map(|_| vote(dice)).collect();
             if dice.percent(20) {
-                // All say the same, and something else than this replica.
+                // All votes agree with each other but not with this replica.
                 votes.iter_mut().for_each(|vote| vote.hash = own.wrapping_add(1));
             }
             ClusterCommand::Checkpoint { about, votes }
         }
         9 if dice.percent(50) => {
-            // Never to one that nobody here knows.
+            // Never raise successfully to a level that this binary does not support.
             let now = world.model.version;
             let finishes = now < acd::limits::CLUSTER_VERSION_MAX && dice.percent(30);
             let to = if finishes { now + 1 } else { now + 2 + dice.below(9) as u32 };
@@ -486,7 +488,7 @@ fn leader(world: &Driver, dice: &mut Dice) -> Submission {
             let customers = (0..dice.below(3)).map(|_| u128::from(dice.below(20) as u32)).collect();
             let recordings = vec![label(&format!("kyiv:2026-12-21/c{}-*", dice.below(3)))];
             let key = if dice.percent(90) { 7 } else { 8 };
-            // The latest one, which may be live still.
+            // The latest contact, which may still be live.
             let latest = format!("c{}", world.given);
             let contacts = vec![ContactId::new(&latest).expect("an id")];
             let command = ClusterCommand::Erase { key, customers, recordings, contacts };

@@ -1,4 +1,4 @@
-//! Everything that can be seen of the centre, held against the model.
+//! Compares all observable state of the centre with the reference model.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
@@ -22,7 +22,8 @@ fn same<T: PartialEq + Debug>(what: &str, is: T, should: T) -> Finding {
     Err(format!("{what}:\n  centre {is:?}\n  model  {should:?}"))
 }
 
-/// Outcomes: replies are equal, rejections have the same code. The model has no hash.
+/// Checks that replies are equal and that rejections have the same code. Hashes are ignored,
+/// because the model has none.
 pub fn outcomes(is: &Outcome, should: &Outcome) -> Finding {
     match (is, should) {
         (Ok(Reply::Checkpoint { .. }), Ok(Reply::Checkpoint { .. })) => Ok(()),
@@ -32,7 +33,8 @@ pub fn outcomes(is: &Outcome, should: &Outcome) -> Finding {
     }
 }
 
-/// An event as the model can know it: without hashes, inverses, places in the trail, and words of rejections.
+/// Formats an event without the parts that the model cannot know: hashes, undo commands, audit
+/// links and rejection messages.
 fn known(event: &Event) -> String {
     match event {
         Event::Checkpoint { index, .. } => format!("Checkpoint {index}"),
@@ -61,7 +63,7 @@ pub fn events(is: &[Event], should: &[Event]) -> Finding {
     }
 }
 
-/// The whole state.
+/// Compares the whole state.
 pub fn states(centre: &Centre, model: &Model) -> Finding {
     same("initialised", centre.cluster(), model.cluster.as_ref())?;
     same("now", centre.clocks().now, model.now)?;
@@ -146,7 +148,7 @@ pub fn states(centre: &Centre, model: &Model) -> Finding {
         same("certificates", found, Some(should))?;
     }
     same("holders of certificates", centre.holders().count(), model.holders.len())?;
-    // A new beginning leaves a thousand numbers out.
+    // A recovery skips a thousand node ids.
     for node in (1..=model.last_node.min(30)).chain([model.last_node]) {
         let id = acd::ids::PrincipalId::new(&format!("node-{node}")).expect("a slug");
         let is_member = centre.roles_of(&id).contains(Role::Node);

@@ -1,4 +1,4 @@
-//! Configurations by chance: small numbers, short times, every option.
+//! Generates random configurations with small numbers, short durations and every option.
 
 use acd::channel::{Channel, Channels, Media, Medium};
 use acd::config::{
@@ -18,7 +18,7 @@ pub const QUEUES: [&str; 4] = ["billing", "cards", "loans", "vip"];
 pub const SKILLS: [&str; 3] = ["english", "fraud", "mortgage"];
 pub const AGENTS: [&str; 8] = ["anna", "boris", "clara", "denys", "emma", "fedir", "hanna", "ihor"];
 pub const CALENDAR: &str = "office";
-/// The attribute by which some front ends name customers.
+/// The attribute by which some ingresses identify customers.
 pub const ACCOUNT: &str = "account";
 
 pub fn queue(id: &str) -> QueueId {
@@ -43,7 +43,7 @@ fn level(dice: &mut Dice) -> SkillLevel {
     SkillLevel::new(1 + dice.below(10) as u32).expect("a level")
 }
 
-/// Words that agents say, too.
+/// Generates a break reason or disposition with an id that agents' commands also use.
 pub fn choice(dice: &mut Dice) -> Choice {
     let is_break = dice.percent(50);
     let id = if is_break { dice.name(&["lunch", "training"]) } else { "sold" };
@@ -60,7 +60,7 @@ pub fn choice(dice: &mut Dice) -> Choice {
     }
 }
 
-/// Some of a list, each at most once, in any order.
+/// Returns a random subset of `list`, in varying order.
 fn some<'a>(dice: &mut Dice, list: &[&'a str], percent: u64) -> Vec<&'a str> {
     let mut chosen: Vec<&str> = list.iter().copied().filter(|_| dice.percent(percent)).collect();
     if dice.percent(50) {
@@ -93,7 +93,7 @@ pub fn agent_config(dice: &mut Dice, id: &str, alike: u64) -> AgentConfig {
             Capacity { max: [up_to(2), up_to(2), up_to(2), up_to(2)], interruptible_by }
         }
     };
-    // So many in a hundred are like each other: only site and strategy tell them apart.
+    // `alike` percent of agents are identical, so that only site and strategy distinguish them.
     let common = dice.percent(alike);
     let first = Grade::new(1).expect("a grade");
     let all = QUEUES.map(|q| Assignment { queue: queue(q), grade: first });
@@ -143,7 +143,7 @@ fn site_policy(dice: &mut Dice) -> SitePolicy {
     }
 }
 
-/// A configuration that may name queues, of which those not yet created are left out.
+/// Generates a queue configuration that refers only to existing queues.
 pub fn queue_config(dice: &mut Dice, id: &str, exists: impl Fn(&str) -> bool) -> QueueConfig {
     let mut config = QueueConfig::new(queue(id), label(id));
     config.channels = match dice.below(4) {

@@ -1,4 +1,4 @@
-//! What occurred: commands, events, endings, refusals.
+//! Tracks which commands, events, outcomes and rejections have occurred.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Write};
@@ -9,13 +9,14 @@ use acd::reply::Reply;
 
 use crate::model::Outcome;
 
-/// How often what occurred, by kind and name.
+/// Occurrence counts by kind and name.
 #[derive(Clone, Default)]
 pub struct Coverage {
     pub seen: BTreeMap<(&'static str, String), u64>,
 }
 
-/// Takes the first word of a text, and refuses the rest: all of a command or an event would take long to write.
+/// A writer that keeps the first word and then fails, because formatting a whole command or event
+/// is slow.
 #[derive(Default)]
 struct FirstWord(String);
 
@@ -27,10 +28,10 @@ impl Write for FirstWord {
     }
 }
 
-/// The name of a variant.
+/// Returns the name of an enum variant.
 fn name(of: &impl Debug) -> String {
     let mut name = FirstWord::default();
-    // An error only says that the name is complete.
+    // An error only means that the name is complete.
     let _ = write!(name, "{of:?}");
     name.0
 }
@@ -104,7 +105,7 @@ impl Coverage {
         }
     }
 
-    /// What of this was never seen.
+    /// Returns the items in `expected` that never occurred.
     pub fn missing(&self, expected: &[(&'static str, &str)]) -> Vec<String> {
         let mut missing = Vec::new();
         for (kind, names) in expected {

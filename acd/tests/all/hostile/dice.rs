@@ -1,4 +1,4 @@
-//! Chance that a number decides: the same number, the same choices.
+//! A seeded, deterministic random number generator.
 
 use acd::time::Millis;
 
@@ -18,12 +18,12 @@ impl Dice {
         z ^ (z >> 31)
     }
 
-    /// From 0 up to, not including, `n`.
+    /// Returns a number in `0..n`.
     pub fn below(&mut self, n: u64) -> u64 {
         self.roll() % n
     }
 
-    /// So many times in a hundred.
+    /// Returns `true` with a probability of `n` percent.
     pub fn percent(&mut self, n: u64) -> bool {
         self.below(100) < n
     }
@@ -40,7 +40,7 @@ impl Dice {
         if list.is_empty() { None } else { Some(self.of(list)) }
     }
 
-    /// Seconds from a list, now and then a few milliseconds more.
+    /// Picks a number of seconds from `list`, occasionally adding some milliseconds.
     pub fn seconds(&mut self, list: &[u64]) -> Millis {
         let odd = if self.percent(20) { self.below(1_000) } else { 0 };
         Millis(*self.of(list) * 1_000 + odd)

@@ -1,5 +1,5 @@
-//! Feeds the same entries to a centre, to a second one and to the model, and compares all they
-//! say and are.
+//! Feeds the same entries to a centre, its twin and the reference model, and compares their output
+//! and state.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -17,24 +17,24 @@ use crate::model::{Model, Outcome};
 /// Entries between two restores.
 const RESTORE_EVERY: u64 = 7;
 
-/// Entries shown of a sequence that failed.
+/// Number of entries printed when a sequence fails.
 const SHOWN: usize = 40;
 
 pub struct Driver {
     pub centre: Centre,
-    /// Fed the same entries: what it is must not depend on when or where it runs.
+    /// A second centre fed the same entries, to detect non-determinism.
     twin: Centre,
     pub model: Model,
     pub index: u64,
-    /// The stamp of the next entry.
+    /// The timestamp of the next entry.
     pub stamp: LogTime,
-    /// How much time passes between entries, about, in ms.
+    /// Approximate time between entries, in ms.
     pub pace: u64,
-    /// Everything that was ever submitted, for repeats.
+    /// All past submissions, kept for retries.
     pub past: Vec<Submission>,
-    /// Tokens of all offers there ever were.
+    /// Tokens of all past offers.
     pub tokens: Vec<(ContactId, OfferToken)>,
-    /// Contact ids given out.
+    /// Number of contact ids allocated.
     pub given: u64,
     pub coverage: Coverage,
     /// The entries so far.
@@ -58,7 +58,8 @@ impl Driver {
         }
     }
 
-    /// Applies one entry everywhere. An error says what differs, and what led there.
+    /// Applies one entry to all three. An error describes the difference and the entries that led
+    /// to it.
     pub fn entry(&mut self, submissions: Vec<Submission>) -> Result<Vec<Outcome>, String> {
         self.trace.push((self.stamp, submissions.clone()));
         let result = catch_unwind(AssertUnwindSafe(|| self.apply(&submissions)));
@@ -71,7 +72,7 @@ impl Driver {
         result.map_err(|what| format!("{what}\nafter:\n{}", self.story()))
     }
 
-    /// What led here: the last entries.
+    /// Formats the most recent entries.
     fn story(&self) -> String {
         let mut story = String::new();
         let from = self.trace.len().saturating_sub(SHOWN);
@@ -114,8 +115,9 @@ impl Driver {
         Ok(outcomes)
     }
 
-    /// Now and then the centre is compared with its twin, and replaced by its restored copy: everything
-    /// after that must go on as if nothing had happened. The twin is never replaced. Both are checked whole.
+    /// Periodically compares the centre with its twin and replaces it with a copy restored from a
+    /// snapshot, which must behave identically from then on. The twin is never replaced. Both are
+    /// checked in full.
     fn restore(&mut self) -> Result<(), String> {
         if !self.index.is_multiple_of(RESTORE_EVERY) {
             return Ok(());

@@ -1,4 +1,4 @@
-//! People on duty, and what the leader tells them.
+//! Generates commands for elevations, sign-ins and alarms.
 
 use acd::command::{DutyCommand, NewSession, Submission};
 use acd::ids::{AlarmId, ContactId, Seq};
@@ -12,7 +12,7 @@ use super::dice::Dice;
 use super::driver::Driver;
 use super::world::{OPERATOR, by, principal};
 
-/// An elevation that is good, that was, or that never was.
+/// Returns the number of a valid, expired or unknown elevation.
 pub fn an_elevation(world: &Driver, dice: &mut Dice) -> Seq {
     let good: Vec<Seq> = world.model.good_elevations().iter().map(|known| known.number).collect();
     let all: Vec<Seq> = world.model.elevations.iter().map(|known| known.number).collect();
@@ -20,7 +20,8 @@ pub fn an_elevation(world: &Driver, dice: &mut Dice) -> Seq {
     some.copied().unwrap_or(Seq(dice.below(2) * dice.below(400)))
 }
 
-/// For the audit trail only, or with a session. The duration, which is drawn already, decides.
+/// Generates a sign-in with or without a session. The already drawn `duration` serves as the source
+/// of randomness.
 fn sign_in(world: &Driver, duration: Millis) -> DutyCommand {
     let chance = duration.0;
     let session = NewSession {
@@ -45,7 +46,7 @@ pub fn duty(world: &Driver, dice: &mut Dice) -> Submission {
         1 => Millis(dice.below(14) * 86_400_000),
         _ => Millis(60_000 + dice.below(600_000)),
     };
-    // Who has come in leaves soon.
+    // Sign out soon after signing in.
     let session = world.model.sign_ins.keys().next().filter(|_| duration.0.is_multiple_of(2));
     if let Some(session) = session.cloned() {
         return by(OPERATOR, DutyCommand::SignOut { session });

@@ -1,4 +1,4 @@
-//! Admins: certificates of people and machines.
+//! Generates admin commands for the credentials of people and machines.
 
 use acd::command::{IdentityCommand, Submission};
 use acd::ids::{PrincipalId, Revision};
@@ -13,7 +13,8 @@ use super::dice::Dice;
 use super::driver::Driver;
 use super::world::{GATEWAY, OPERATOR, by, edge, principal};
 
-/// Lets people choose passwords, and takes them away again. What is drawn already decides.
+/// Generates an invitation or a password deletion. The already drawn arguments serve as the source
+/// of randomness.
 fn password(world: &Driver, who: PrincipalId, serial: u128, expires: u64) -> IdentityCommand {
     let known = world.model.passwords.keys().next().filter(|_| serial.is_multiple_of(2));
     if let Some(principal) = known.cloned() {
@@ -27,7 +28,7 @@ fn password(world: &Driver, who: PrincipalId, serial: u128, expires: u64) -> Ide
     IdentityCommand::Invite { principal, invitation, expires: LogTime(expires) }
 }
 
-/// Lists and revokes; mostly so that people can go on.
+/// Generates commands that issue and revoke credentials, mostly leaving principals able to work.
 pub fn certificates(world: &Driver, dice: &mut Dice) -> Submission {
     let name = match dice.below(12) {
         0 => "node-1".to_owned(),
@@ -51,7 +52,7 @@ pub fn certificates(world: &Driver, dice: &mut Dice) -> Submission {
         1 => now + dice.below(60_000),
         _ => now + 86_400_000 + dice.below(86_400_000),
     };
-    // A password that was chosen is soon taken away, as few are.
+    // Passwords are rarely set, so delete one soon after it is.
     let is_chosen = !world.model.passwords.is_empty() && expires.is_multiple_of(2);
     if expires.is_multiple_of(5) || is_chosen {
         return by(OPERATOR, password(world, who, serial, expires));
@@ -79,7 +80,7 @@ pub fn certificates(world: &Driver, dice: &mut Dice) -> Submission {
             false => Revision(dice.below(5)),
         }),
     };
-    // One that lets somebody in is soon taken back.
+    // Delete a key soon after it is added.
     let keys: Vec<_> = world.model.ssh_keys.keys().cloned().collect();
     if dice.percent(if keys.is_empty() { 25 } else { 60 }) {
         let digit = dice.below(2) as u8;
@@ -102,7 +103,7 @@ pub fn certificates(world: &Driver, dice: &mut Dice) -> Submission {
         let name = label("laptop");
         return by(OPERATOR, IdentityCommand::PutSshKey { principal, key, name, expires });
     }
-    // Whoever was revoked is wanted back.
+    // Reissue a certificate to a revoked principal.
     let command = if world.model.is_revoked(&who) && dice.percent(80) || dice.percent(60) {
         issue
     } else {

@@ -1,4 +1,4 @@
-//! Sequences of commands as the worst of clients would send them.
+//! Generates adversarial command sequences.
 
 mod administration;
 pub mod arrivals;

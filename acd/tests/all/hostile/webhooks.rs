@@ -1,4 +1,4 @@
-//! Webhooks, and gateways that send their events.
+//! Generates commands for webhooks and the gateways that deliver them.
 
 use acd::command::{ConfigCommand, Submission};
 use acd::config::WebUrl;
@@ -9,7 +9,8 @@ use super::configs::{self, QUEUES, label};
 use super::driver::Driver;
 use super::world::{GATEWAY, OPERATOR, by};
 
-/// What a number stands for: the other commands of a sequence are drawn as if there were none of these.
+/// Generates a webhook command from `chance` alone, so that it does not affect the sequence's other
+/// random draws.
 pub fn webhook(world: &Driver, mut chance: u64) -> Submission {
     let mut below = |limit| {
         let drawn = chance % limit;

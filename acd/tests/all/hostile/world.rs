@@ -1,5 +1,5 @@
-//! Where the sequences begin: three cities with four nodes, four queues, eight agents, most of
-//! them ready.
+//! The initial state of each sequence: three sites with four nodes, four queues and eight agents,
+//! most of them ready.
 
 use acd::command::{
     AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, SiteCommand, Submission,
@@ -21,7 +21,7 @@ pub fn by(who: &str, command: impl Into<Command>) -> Submission {
     Submission::new(principal(who), command.into())
 }
 
-/// The front end of a city.
+/// Returns the name of a site's ingress.
 pub fn edge(site: &str) -> String {
     format!("edge-{site}")
 }
@@ -54,13 +54,13 @@ pub fn found(dice: &mut Dice) -> Result<Driver, String> {
         world.entry(vec![by("node-1", ClusterCommand::AdvanceTo { to })])?;
     }
     let mut all = vec![grant(GATEWAY, &[Role::Gateway], None)];
-    // Not before version 3 of the rules.
+    // Rejected before feature level 3.
     all.push(grant(LISTENER, &[Role::Listener], None));
     for site in SITES {
         let config = configs::site_config(dice, site);
         all.push(by(OPERATOR, SiteCommand::Put { config, expected: None }));
         all.push(by(OPERATOR, SiteCommand::AddNode { site: configs::site(site) }));
-        // Some ring phones.
+        // Some ingresses are connectors, which ring phones.
         let roles =
             if dice.percent(60) { vec![Role::Ingress, Role::Gateway] } else { vec![Role::Ingress] };
         all.push(grant(&edge(site), &roles, Some(site)));

@@ -1,5 +1,7 @@
-//! Both sides of a cut act by chance. When they are one again, each call is there once, nobody was parted, and nothing else is
-//! other than before. Bugs that are put in on purpose are found.
+//! Randomised tests in which both sides of a partition act independently.
+//!
+//! After the merge, each call must exist exactly once, no conversation may be disconnected, and
+//! nothing else may have changed. Deliberately injected bugs must be detected.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,10 +15,10 @@ use super::{centre, closed, come, counted, cut, mend, parts};
 use crate::chance::Chance;
 use crate::scene::*;
 
-/// How often it is played.
+/// Number of random runs.
 const TIMES: u64 = 30;
 
-/// One side: its city, who works there, and how its calls are called.
+/// One side of the partition: its site, agents, queue and call counter.
 struct Side {
     city: &'static str,
     agents: &'static [&'static str],
@@ -29,7 +31,7 @@ impl Side {
         Self { city: "kyiv", agents: &["anna", "borys"], queue: "billing", calls: 0 };
     const LVIV: Self = Self { city: "lviv", agents: &["lesia"], queue: "sales", calls: 0 };
 
-    /// Calls of this city in these stages, by id.
+    /// Returns the ids of this site's calls that are in one of `stages`.
     fn calls_in(&self, s: &Scene, stages: &[&str]) -> Vec<String> {
         let ingress = format!("edge-{}", self.city);
         let calls = s.centre.tables().contacts();
@@ -71,7 +73,7 @@ impl Side {
     }
 }
 
-/// All that a snapshot has of others than this city's calls and agents.
+/// Returns all snapshot items except this site's calls and agents.
 fn others(s: &Scene) -> Vec<Item> {
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
@@ -92,7 +94,7 @@ fn others(s: &Scene) -> Vec<Item> {
     items
 }
 
-/// The numbers of offers and sessions that a side has drawn.
+/// Returns the offer tokens and session epochs that a side has allocated.
 fn drawn(events: &[Event]) -> BTreeSet<u64> {
     let numbers = events.iter().filter_map(|event| match event {
         Event::Contact { what: ContactEvent::Offered { token, .. }, .. } => Some(token.0),
@@ -102,7 +104,7 @@ fn drawn(events: &[Event]) -> BTreeSet<u64> {
     numbers.collect()
 }
 
-/// How often each contact is there, live or closed.
+/// Returns how often each contact occurs, live or closed.
 fn places(s: &Scene) -> BTreeMap<String, u32> {
     let live = s.centre.tables().contacts().map(|contact| contact.id.to_string());
     let mut places = BTreeMap::new();
@@ -110,7 +112,7 @@ fn places(s: &Scene) -> BTreeMap<String, u32> {
     places
 }
 
-/// The time that reports have of the agents, which is no longer than there was.
+/// Checks that the agent time in the statistics does not exceed the elapsed time.
 pub(super) fn check_time(s: &Scene) -> Result<(), String> {
     let recorded = s.records.iter().filter_map(|record| match record {
         Record::Tally(tally) => Some(&**tally),
@@ -128,7 +130,8 @@ pub(super) fn check_time(s: &Scene) -> Result<(), String> {
     }
 }
 
-/// Plays it, after a change of the state machine. An error: what is not as it should be.
+/// Runs one scenario after applying `change` to the state machine. An error describes the violated
+/// invariant.
 fn play(seed: u64, change: impl FnOnce(&mut acd::Centre)) -> Result<(), String> {
     let (mut chance, mut kyiv, mut lviv) = (Chance::new(seed), Side::KYIV, Side::LVIV);
     let mut s = centre();
@@ -166,7 +169,7 @@ fn play(seed: u64, change: impl FnOnce(&mut acd::Centre)) -> Result<(), String> 
     mend(&mut s, &mut island);
     let (unchanged, parts) = (others(&s), parts(&island));
     for (number, part) in parts.iter().enumerate() {
-        // Out of order, and more than once.
+        // Also send parts out of order and repeatedly.
         let other = chance.below(parts.len() as u64) as usize;
         if other != number {
             let _ = s.try_as("node-1", parts[other].clone());
@@ -202,7 +205,7 @@ fn play(seed: u64, change: impl FnOnce(&mut acd::Centre)) -> Result<(), String> 
 }
 
 #[test]
-fn each_call_is_there_once_and_nothing_else_has_changed() {
+fn merge_keeps_each_call_once_and_changes_nothing_else() {
     for seed in 0..TIMES {
         play(seed, |_| {}).unwrap_or_else(|why| panic!("seed {seed}: {why}"));
     }
@@ -210,10 +213,10 @@ fn each_call_is_there_once_and_nothing_else_has_changed() {
 
 #[cfg(debug_assertions)]
 #[test]
-fn bugs_of_either_side_are_found() {
+fn injected_bugs_on_either_side_are_detected() {
     use acd::Mutation as Bug;
     for bug in [Bug::IslandNumbers, Bug::IslandTally, Bug::OtherCalls, Bug::AdoptRepeats] {
-        // The scene checks the invariants of the state itself, and panics.
+        // The scene also checks the state's invariants, and panics on a violation.
         let play =
             |seed| std::panic::catch_unwind(|| play(seed, |centre| centre.mutate(Some(bug))));
         let is_found = |seed| !matches!(play(seed), Ok(Ok(())));

@@ -1,4 +1,4 @@
-//! What the other cities have done meanwhile stays done.
+//! Tests that a merge preserves what the cluster did during the partition.
 
 use acd::agent::Presence;
 use acd::channel::Channel;
@@ -21,7 +21,7 @@ use crate::scene::*;
 const CALLER: &str = "+380441234567";
 
 #[test]
-fn what_was_given_up_meanwhile_only_learns_what_was_said() {
+fn contact_closed_meanwhile_only_receives_amendments() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -55,7 +55,7 @@ fn what_was_given_up_meanwhile_only_learns_what_was_said() {
     check_time(&s).expect("only the island counts the time of its agents");
 }
 
-/// A cluster begins anew with this node alone, which leads from then on.
+/// Recovers the cluster with `node` as its only member and leader.
 fn begin_anew(s: &mut Scene, node: NodeId, then: u64) {
     s.centre.leave_out_numbers();
     let recovered = ClusterCommand::Recovered {
@@ -73,14 +73,14 @@ fn begin_anew(s: &mut Scene, node: NodeId, then: u64) {
 }
 
 #[test]
-fn a_cluster_that_begins_anew_with_the_node_of_an_island_gets_all_that_it_did() {
+fn cluster_recovered_from_island_node_merges_all_its_work() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
     let (first, place) = (s.token("c1"), s.contact("c2").place());
-    // The others are gone for good.
+    // The other sites are permanently lost.
     let mut island = apart(&s);
     island.now += 10_000;
     island.must("node-1", isolated(7));
@@ -104,12 +104,12 @@ fn a_cluster_that_begins_anew_with_the_node_of_an_island_gets_all_that_it_did() 
 }
 
 #[test]
-fn a_restored_cluster_gets_what_a_city_did_alone_and_nobody_who_was_erased() {
+fn restored_cluster_merges_island_except_erased_customers() {
     let mut s = centre();
     s.put_queue(queue_config("sales"));
     s.staff("anna", "kyiv", &[("billing", 1)]);
     let mut restored = apart(&s);
-    // Much happens after the backup.
+    // The log advances well beyond the backup.
     for _ in 0..20 {
         s.must("node-1", ClusterCommand::Tick);
     }
@@ -142,7 +142,7 @@ fn a_restored_cluster_gets_what_a_city_did_alone_and_nobody_who_was_erased() {
 }
 
 #[test]
-fn whoever_calls_again_after_an_erasure_is_not_erased_by_a_later_island_of_a_restored_cluster() {
+fn call_after_erasure_survives_merge_into_restored_cluster() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     let customers = vec![proto::erased::hashed(7, CALLER)];
@@ -163,7 +163,7 @@ fn whoever_calls_again_after_an_erasure_is_not_erased_by_a_later_island_of_a_res
 }
 
 #[test]
-fn only_a_city_that_may_serve_its_callers_keeps_their_places() {
+fn only_possible_island_keeps_queue_positions() {
     let mut s = centre();
     s.call("c1", "billing", "lviv");
     s.drain("lviv");
@@ -178,13 +178,13 @@ fn only_a_city_that_may_serve_its_callers_keeps_their_places() {
     s.pass(Millis::minutes(20));
     assert_eq!(closed(&s), ["c1"]);
     s.call("c2", "billing", "kyiv");
-    // The connector fails, long after the city is back.
+    // The connector fails long after the site has returned.
     s.detach("edge-kyiv", "kyiv");
     assert_eq!((s.state("c2"), waiting(&s)), ("stranded", 1));
     s.pass(Millis::minutes(6));
     assert_eq!(closed(&s), ["c1", "c2"]);
 
-    // It is lost once more, and drained as soon as it is back.
+    // The site is lost again, and drained as soon as it returns.
     s.lose("kyiv");
     s.caught_up("kyiv");
     let (deadline, expiry, expected) = (Millis::minutes(1), Millis::hours(1), None);
@@ -198,7 +198,7 @@ fn only_a_city_that_may_serve_its_callers_keeps_their_places() {
 }
 
 #[test]
-fn a_city_that_was_cut_off_before_it_could_hear_of_its_drain_serves_its_callers_all_the_same() {
+fn site_partitioned_before_seeing_its_drain_still_serves() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
@@ -232,7 +232,7 @@ fn a_city_that_was_cut_off_before_it_could_hear_of_its_drain_serves_its_callers_
 }
 
 #[test]
-fn whoever_was_erased_or_revoked_meanwhile_stays_so() {
+fn erasures_and_revocations_survive_merge() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.grant("petro", &[Role::Viewer], None);
@@ -271,7 +271,7 @@ fn whoever_was_erased_or_revoked_meanwhile_stays_so() {
 }
 
 #[test]
-fn whoever_signs_out_there_is_out_here() {
+fn sign_out_on_island_is_merged() {
     let mut s = centre();
     let key = |secret: u8| PublicKey::of_session([secret; 32]);
     let expires = LogTime(s.now).plus(Millis::hours(8));
@@ -289,8 +289,8 @@ fn whoever_signs_out_there_is_out_here() {
 }
 
 #[test]
-fn whoever_has_hung_up_on_an_island_is_called_back_as_soon_as_the_others_hear_of_it() {
-    // The agent is on the island, or not.
+fn hang_up_on_island_releases_callback_after_merge() {
+    // Test with the agent both on and off the island.
     for city in ["kyiv", "lviv"] {
         let mut s = centre();
         s.staff("anna", city, &[("billing", 1)]);
@@ -312,7 +312,7 @@ fn whoever_has_hung_up_on_an_island_is_called_back_as_soon_as_the_others_hear_of
 }
 
 #[test]
-fn a_colleague_in_a_conference_stays_in_it_if_the_city_is_the_same() {
+fn conference_survives_if_colleague_is_at_same_site() {
     for city in ["kyiv", "lviv"] {
         let mut s = centre();
         s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -345,16 +345,16 @@ fn a_colleague_in_a_conference_stays_in_it_if_the_city_is_the_same() {
 }
 
 #[test]
-fn a_connector_that_never_left_goes_on_with_its_calls() {
+fn connector_that_stayed_with_cluster_keeps_its_calls() {
     let mut s = centre();
     s.staff("lesia", "lviv", &[("billing", 1)]);
-    // The line to this city is well, but for that of its nodes.
+    // Only the site's nodes are partitioned; its connector still reaches Lviv.
     s.attach("edge-kyiv", "lviv");
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
     let mut island = cut(&mut s);
-    // Nobody comes to the island, which gives up the calls that it knows.
+    // No ingress attaches to the island, so it gives up the calls that it knows.
     island.pass(Millis::minutes(11));
     assert_eq!((island.state("c1"), island.state("c2")), ("closed", "closed"));
 
@@ -365,7 +365,7 @@ fn a_connector_that_never_left_goes_on_with_its_calls() {
 }
 
 #[test]
-fn an_island_that_comes_late_changes_no_call_that_went_on_without_it() {
+fn late_merge_does_not_change_calls_continued_elsewhere() {
     for has_next in [false, true] {
         let mut s = centre();
         s.staff("anna", "kyiv", &[("billing", 1)]);
@@ -375,7 +375,7 @@ fn an_island_that_comes_late_changes_no_call_that_went_on_without_it() {
         let mut second = apart(&s);
         let mut first = cut(&mut s);
         come(&mut first, &["anna"], &held);
-        // Its node falls silent.
+        // The island's node becomes unreachable.
         second.now = first.now + 60_000;
         first.detach("edge-kyiv", "kyiv");
         first.lose_session("anna");
@@ -383,7 +383,7 @@ fn an_island_that_comes_late_changes_no_call_that_went_on_without_it() {
         assert_eq!(first.state("c1"), "closed");
 
         if has_next {
-            // The others of the city begin the next one.
+            // The site's other nodes start the next island.
             second.must("node-1", ClusterCommand::Isolated { epoch: 8, node: NodeId(1) });
             come(&mut second, &["anna"], &held);
             give_back(&mut s, &mut second);
@@ -401,7 +401,7 @@ fn an_island_that_comes_late_changes_no_call_that_went_on_without_it() {
 }
 
 #[test]
-fn two_islands_of_a_city_hand_back_their_own_calls_only() {
+fn two_islands_of_one_site_merge_only_their_own_calls() {
     for is_first in [false, true] {
         let mut s = centre();
         s.must("olena", SiteCommand::AddNode { site: site("kyiv") });
@@ -414,7 +414,7 @@ fn two_islands_of_a_city_hand_back_their_own_calls_only() {
         }
         let (first, second) = (s.token("c1"), s.token("c2"));
 
-        // The two nodes do not hear each other, either.
+        // The two nodes are also partitioned from each other.
         let mut other = apart(&s);
         other.now += 10_000;
         let node = NodeId(4);
@@ -451,7 +451,7 @@ fn two_islands_of_a_city_hand_back_their_own_calls_only() {
 }
 
 #[test]
-fn a_queue_stays_while_a_city_may_have_callers_in_it() {
+fn queue_cannot_be_deleted_while_island_may_use_it() {
     let mut s = centre();
     s.put_queue(queue_config("sales"));
     let delete = |successor| {
@@ -480,7 +480,7 @@ fn a_queue_stays_while_a_city_may_have_callers_in_it() {
 }
 
 #[test]
-fn a_node_that_was_off_for_months_hands_nothing_back_twice() {
+fn node_offline_for_months_merges_nothing_twice() {
     for (is_whole, days) in [(true, 300), (false, 500)] {
         let mut s = centre();
         s.staff("anna", "kyiv", &[("billing", 1)]);

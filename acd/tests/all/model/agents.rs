@@ -70,7 +70,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Refuses unless the agent has a connected session, and this one if it matters.
+    /// Checks that the agent has a connected session, with `epoch` if given.
     pub fn session(&self, agent: &AgentId, epoch: Option<SessionEpoch>) -> Result<(), Rejection> {
         let found = self.find_agent(agent)?;
         let session = found.session.as_ref().filter(|_| found.works_at().is_some());
@@ -180,7 +180,7 @@ impl Model {
         }
     }
 
-    /// At once if the agent has nothing, otherwise when free.
+    /// Sets the agent not ready: immediately if idle, otherwise once free.
     pub fn ask_not_ready(&mut self, id: &AgentId, reason: NotReadyReason) {
         if !self.is_busy(id) {
             return self.set_not_ready(id, reason);
@@ -203,7 +203,7 @@ impl Model {
         }
     }
 
-    /// Offers go back at once; conversations go on.
+    /// Handles a lost session: offers are requeued immediately, and conversations continue.
     pub fn lose_session(&mut self, id: &AgentId) {
         self.account(id);
         let deadline = self.attended_in(self.settings.unreachable_for);
@@ -218,7 +218,8 @@ impl Model {
         self.lose_work(id, self.has_phone_left(id));
     }
 
-    /// Whoever was connected to a lost city before has no phone there any more.
+    /// Releases the calls that stayed with the phones of already unreachable agents, once their
+    /// site is lost too.
     pub fn lose_phones(&mut self, site: &SiteId) {
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];
@@ -231,14 +232,14 @@ impl Model {
 
     fn lose_work(&mut self, id: &AgentId, has_phone: bool) {
         for contact in self.work_of(id) {
-            // One that was given up may have taken another one with it.
+            // Ending an earlier contact may also have ended this one.
             if self.contacts.get(&contact).is_none_or(|c| c.with.is_none()) {
                 continue;
             }
             if self.is_calling(&contact) {
                 self.end_call(&contact, None);
             } else if has_phone && self.c(&contact).stage == Stage::Accepted {
-                // The front end that rings the phone says what came of it.
+                // The ingress that rings the phone reports the result.
             } else if self.c(&contact).is_before_answer() {
                 self.end_offer(&contact, OfferEnd::AgentLost);
                 self.return_to_queue(&contact);

@@ -1,4 +1,4 @@
-//! What front ends say of their attempts to connect a customer with an agent.
+//! Ingress reports of attempts to bridge a customer and an agent.
 
 use acd::channel::Channel;
 use acd::command::BridgeFailure;
@@ -14,7 +14,7 @@ use super::things::{Stage, With};
 use super::{Model, Outcome};
 
 impl Model {
-    /// Customer and agent talk.
+    /// Connects the customer and the agent.
     pub fn connect(&mut self, id: &ContactId) {
         let now = self.now;
         let contact = self.c(id).clone();
@@ -59,7 +59,8 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// A phone elsewhere says nothing of the city where its agent works.
+    /// Adjusts a bridge failure: a phone at another site says nothing about the site where its
+    /// agent works.
     fn of_phone(
         &self,
         agent: &AgentId,
@@ -166,7 +167,7 @@ impl Model {
         match contact.past_offers[at].end {
             OfferEnd::BridgeFailed => {}
             OfferEnd::Rona if rang && self.version >= 3 => {}
-            // Now it is known what became of the call.
+            // The call's result is now known.
             OfferEnd::BridgeTimeout if self.version >= 3 => {
                 self.cm(id).past_offers[at].end = OfferEnd::BridgeFailed;
                 let is_latest = at + 1 == contact.past_offers.len();
@@ -211,7 +212,7 @@ impl Model {
                     let callback = self.cm(id).callback.get_or_insert_default();
                     callback.attempts += 1;
                     if callback.attempts < most {
-                        // It was to be soon, as its connector was back.
+                        // The retry had been brought forward because the connector returned.
                         if again.is_some_and(|again| again < until) {
                             self.schedule(id, until);
                         }

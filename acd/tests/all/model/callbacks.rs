@@ -1,4 +1,4 @@
-//! Calling customers back, opening hours, and the doors of queues that are closed.
+//! Callbacks, opening hours and admission to closed queues.
 
 use acd::channel::{Channel, Medium};
 use acd::config::{CallbackRules, Overflow, PhoneNumber};
@@ -21,7 +21,7 @@ use super::things::{Asked, Contact, Stage};
 use super::waiting::takes_callbacks;
 use super::{Model, Outcome, unknown};
 
-/// What a queue does with somebody who comes.
+/// A queue's admission decision for an arriving contact.
 #[derive(Clone)]
 pub enum Door {
     Open,
@@ -39,7 +39,7 @@ impl Model {
         })
     }
 
-    /// The first instant from this one on at which it is open, as far as is known.
+    /// Returns the first known instant at or after `from` at which the queue is open.
     fn opens(&self, queue: &QueueId, from: LogTime) -> LogTime {
         let closed_until = self.queues[queue].closed_until;
         let mut instants = vec![from];
@@ -57,7 +57,7 @@ impl Model {
         instants.into_iter().filter(is_open).min().expect("every queue opens")
     }
 
-    /// The end of the present opening hours, for one who is to be called back.
+    /// For a pending callback, returns the end of the current opening hours.
     pub fn last_call(&self, contact: &Contact) -> Option<LogTime> {
         let queue = &contact.queue;
         if self.version < 3
@@ -99,7 +99,7 @@ impl Model {
         }
     }
 
-    /// Wishes to be called back that are older than version 3 of the rules.
+    /// Migrates callbacks that predate feature level 3.
     pub fn keep_wishes(&mut self) {
         let wishes = self.contacts.values_mut().filter(|c| c.channel == Channel::Callback);
         wishes.for_each(|contact| {
@@ -149,7 +149,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// An agent promises a call to the customer at hand.
+    /// Schedules a callback that an agent promises to the current customer.
     pub fn promise(
         &mut self,
         id: &ContactId,
@@ -210,7 +210,7 @@ impl Model {
         Ok(reply)
     }
 
-    /// A front end is there that can make calls.
+    /// Resumes callbacks when an ingress that can make calls is attached.
     pub fn resume_callbacks(&mut self, ingress: &PrincipalId) {
         if self.version < 3 {
             return;
@@ -240,7 +240,7 @@ impl Model {
         }
     }
 
-    /// Whom the connector was calling when it was lost.
+    /// Brings forward the callbacks that the connector was dialling when it was lost.
     fn call_again_soon(&mut self, connector: &PrincipalId) {
         let soon = self.now.plus(limits::NO_LINE_FOR);
         let waits = |c: &Contact| {
@@ -253,21 +253,22 @@ impl Model {
         }
     }
 
-    /// Whether any connector may make its calls: it is one too, or may not come back.
+    /// Returns whether any connector may take over the callbacks of `ingress`, because it is itself
+    /// a connector or cannot return.
     pub fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
         let held = self.roles_of(ingress);
         let may_come_back = held.contains(Role::Ingress) || held.contains(Role::Gateway);
         self.connectors_city(ingress).is_some() || !may_come_back
     }
 
-    /// Whether a stranded callback may be made by somebody else from now on.
+    /// Returns whether another connector may now take over a stranded callback.
     pub fn leaves_its_connector(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
         let is_callback = self.version >= 3 && contact.waits_as() == Channel::Callback;
         is_callback && self.attended() < contact.wait_deadline
     }
 
-    /// An operator knows that these connectors have nobody on the line.
+    /// Applies an operator's assurance that these connectors have no calls in progress.
     pub fn give_up_calls(&mut self, connectors: &[PrincipalId]) {
         let may_talk = |c: &Contact| {
             let called_until = c.callback.unwrap_or_default().called_until;
@@ -294,7 +295,8 @@ impl Model {
         }
     }
 
-    /// In a circle by name, without those whose cities are out of service if there are others.
+    /// Assigns a callback to the next connector, round-robin by name. Skips connectors at
+    /// out-of-service sites if there are others.
     pub fn give_to_next_connector(&mut self, id: &ContactId) -> bool {
         let own = self.c(id).ingress.clone();
         if !self.is_replaceable(&own) {
@@ -317,7 +319,7 @@ impl Model {
         (contact.ingress, contact.site) = (to, site);
     }
 
-    /// Nobody answered there, or could not.
+    /// Counts a failed callback attempt.
     pub fn call_in_vain(&mut self, id: &ContactId) {
         self.end_offer(id, OfferEnd::BridgeFailed);
         let CallbackRules { attempts, pause } = self.queues[&self.c(id).queue].callbacks;
@@ -345,9 +347,9 @@ impl Model {
         self.revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
-    // -- Doors ------------------------------------------------------------------------------------
+    // -- Admission --------------------------------------------------------------------------------
 
-    /// Of a queue that somebody comes to who does not wait yet.
+    /// Returns a queue's admission decision for a contact that is not yet waiting.
     pub fn door(&self, queue: &QueueId, channel: Channel) -> Door {
         let Some(why) = self.obstacle(queue) else { return Door::Open };
         let config = &self.queues[queue].config;
@@ -368,7 +370,8 @@ impl Model {
         }
     }
 
-    /// Of a queue that somebody comes to who has waited elsewhere: it may be full.
+    /// Returns a queue's admission decision for a contact coming from another queue, which is
+    /// admitted even if the queue is full.
     pub fn door_from(&self, from: &QueueId, to: &QueueId, channel: Channel) -> Door {
         let is_closed = self.obstacle(to) == Some(TurnedAway::Closed);
         if self.version < 3 || !is_closed {
@@ -392,7 +395,7 @@ impl Model {
         }
     }
 
-    /// From wherever it is before it was answered.
+    /// Moves an unanswered contact, in any stage, to the queue `to`.
     pub fn bring(&mut self, id: &ContactId, to: &QueueId, cause: OverflowCause, door: Door) {
         let stage = self.c(id).stage;
         if self.c(id).is_before_answer() {
@@ -412,7 +415,7 @@ impl Model {
         }
     }
 
-    /// Whoever comes to a closed queue to see one agent does not stay for ever.
+    /// Limits the wait of a contact that entered a closed queue for one specific agent.
     pub fn limit_wait(&mut self, id: &ContactId) {
         let queue = self.c(id).queue.clone();
         let is_written = matches!(self.c(id).channel, Channel::Email | Channel::Message);

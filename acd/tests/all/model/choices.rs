@@ -1,4 +1,4 @@
-//! Lists that agents choose from.
+//! Code lists: break reasons and dispositions.
 
 use acd::config::{Choice, ChoiceList};
 use acd::event::{NotReadyReason, ObjectKind};
@@ -65,7 +65,7 @@ impl Model {
         Ok(())
     }
 
-    /// Whether a break that goes on is on the list as work.
+    /// Returns whether the agent is on a break that is listed as work.
     pub fn works_otherwise(&self, agent: &AgentId) -> bool {
         match &self.agents[agent].presence {
             Presence::NotReady(NotReadyReason::Said(why) | NotReadyReason::Supervisor(why)) => {

@@ -1,4 +1,4 @@
-//! The end of a contact.
+//! Closing of contacts.
 
 use acd::config::ServiceTarget;
 use acd::event::{ContactEvent, OfferEnd};
@@ -24,7 +24,7 @@ impl Model {
             self.count_handled(id, wrap_up);
             self.leave_desk(id);
         }
-        // Consultations end with it, unless a colleague is talking.
+        // End the contact's consultations, unless they are connected.
         self.take_questions_back(id);
         let contact = self.contacts.remove(id).expect("a live contact");
         if let Some(parent) = contact.consult_of.as_ref().and_then(|p| self.contacts.get_mut(p)) {
@@ -49,7 +49,7 @@ impl Model {
             token,
             agent: agent.clone(),
         });
-        // Whoever spoke last has the last word; the others are told after that.
+        // The last agent's disposition takes precedence over earlier ones.
         let mut notes: Vec<_> =
             contact.earlier.iter().map(|e| (e.disposition.clone(), e.resolved)).collect();
         notes.push((contact.disposition, contact.resolved));
@@ -98,7 +98,7 @@ impl Model {
             self.make_nameless(&mut record, who);
         }
         if self.version >= 3 {
-            // One that is gone had none that anybody could meet.
+            // A deleted queue gets a target that cannot be met.
             let (within, short_abandon) = (Millis::ZERO, Millis::ZERO);
             let gone = ServiceTarget { percent: 1, within, short_abandon };
             let target = |id: &QueueId| self.queues.get(id).map_or(gone, |q| q.config.target);
@@ -114,7 +114,7 @@ impl Model {
         self.call_held(&customer);
     }
 
-    /// Questions about a contact that no colleague has answered yet.
+    /// Cancels a contact's unanswered consultations.
     pub fn take_questions_back(&mut self, id: &ContactId) {
         for consult in self.c(id).consults.clone() {
             self.end_question(&consult);
@@ -146,7 +146,7 @@ impl Model {
         self.close(id, outcome);
     }
 
-    /// From wherever it waits, or is before an agent.
+    /// Closes a contact that is waiting or offered.
     pub fn close_before_answer(&mut self, id: &ContactId, outcome: Ending, end: OfferEnd) {
         if self.c(id).is_before_answer() {
             self.end_offer(id, end);
@@ -154,7 +154,7 @@ impl Model {
         self.close_unanswered(id, outcome);
     }
 
-    /// What the agent did with it.
+    /// Counts the agent's handling of a contact.
     pub fn count_handled(&mut self, id: &ContactId, wrap_up: Millis) {
         if self.c(id).is_outgoing() && !self.c(id).asks_outside() {
             let contact = self.c(id).clone();
@@ -187,7 +187,7 @@ impl Model {
         });
     }
 
-    /// Whether the contact is live, after checking whose it is or was.
+    /// Checks that `who` owns or owned the contact, and returns whether it is live.
     pub fn own_contact(&mut self, who: &PrincipalId, id: &ContactId) -> Result<bool, Rejection> {
         self.fire_left_over_of_contact(id);
         if let Some(contact) = self.contacts.get(id) {

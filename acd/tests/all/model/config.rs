@@ -20,7 +20,7 @@ use acd::time::Millis;
 use super::things::{Agent, CalendarEntry, Moved, Presence, Principal};
 use super::{Model, Outcome, unknown};
 
-/// Refuses a command about another revision. What does not exist has 0.
+/// Checks the expected revision. A missing object has revision 0.
 pub fn revision_is(id: &str, expected: Option<Revision>, is: Option<u64>) -> Result<(), Rejection> {
     let actual = Revision(is.unwrap_or(0));
     match expected {
@@ -35,7 +35,7 @@ pub fn in_use(id: &str, used: bool) -> Result<(), Rejection> {
     if used { Err(Rejection::InUse { id: id.into(), by: String::new() }) } else { Ok(()) }
 }
 
-/// A duration of at least so much, and not longer than anybody may configure.
+/// Checks that `duration` is between `min` and the configurable maximum.
 pub fn within(duration: Millis, min: u64) -> Result<(), Rejection> {
     let max = limits::DURATION_MAX.0;
     if (min..=max).contains(&duration.0) {
@@ -44,7 +44,8 @@ pub fn within(duration: Millis, min: u64) -> Result<(), Rejection> {
     Err(Rejection::OutOfRange { what: "duration", value: duration.0, min, max })
 }
 
-/// Assignments with one queue in place of another, at the better grade of the two.
+/// Returns the assignments with `from` replaced by `to`, keeping the better grade if both are
+/// present.
 pub fn merged(queues: &[Assignment], from: &QueueId, to: &QueueId) -> Vec<Assignment> {
     let mut merged: Vec<Assignment> = Vec::new();
     for assignment in queues {
@@ -292,7 +293,7 @@ impl Model {
         Ok(provider)
     }
 
-    /// As by the commands for its parts, but all at once.
+    /// Applies a whole-object put, equivalent to the commands for its parts but atomic.
     fn put_whole(&mut self, Put { rules: _, object, expected }: Put) -> Outcome {
         use ConfigCommand as C;
         match object {

@@ -1,4 +1,4 @@
-//! What front ends report of customers.
+//! Ingress commands about contacts.
 
 use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
@@ -71,7 +71,7 @@ impl Model {
                 Err(Rejection::OutOfRange { what: "CSAT score", value, min: 0, max: 100 })
             }
             ContactCommand::RecordCsat { contact, score } => {
-                // Whose it was is known for a while only.
+                // The owner of a closed contact is remembered only for a while.
                 self.own_contact(who, &contact)?;
                 let what = ContactEvent::CsatReceived { score };
                 self.events.push(Event::Contact { contact, what });
@@ -111,7 +111,7 @@ impl Model {
 
     fn enqueue(&mut self, who: &PrincipalId, command: Enqueue) -> Outcome {
         let what = match command.asked_for.filter(|_| self.version >= 3) {
-            // Nothing else counts.
+            // Only this field identifies the request.
             Some(asked_for) => {
                 let any = QueueId::new("any").expect("a slug");
                 let blank = Enqueue::new(command.contact.clone(), any, Channel::Voice);
@@ -165,7 +165,7 @@ impl Model {
                 return Err(too_long(at.since(self.now).0));
             }
         }
-        // Whoever is to be called back waits for the queue to open.
+        // A callback waits for a closed queue to open.
         let waits_for = |why: &TurnedAway| {
             self.version < 3 || channel != Channel::Callback || *why != TurnedAway::Closed
         };
@@ -190,7 +190,7 @@ impl Model {
                     self.become_callback(&id, Some(cause));
                     false
                 }
-                // One hop: where it could not wait either, it is not sent.
+                // Overflow is a single hop, and happens only if the target queue has room.
                 Overflow::Queue(other) if self.has_room(&other, channel) => {
                     self.overflow_to(&id, &other, cause);
                     false
@@ -237,7 +237,7 @@ impl Model {
         (self.length_of(id) >= queue.config.length_max).then_some(TurnedAway::Full)
     }
 
-    /// The answer a repeat gets; an error if the id is another contact's.
+    /// Returns the reply to a repeated enqueue, or an error if the id belongs to another contact.
     pub fn repeated(&self, id: &ContactId, asked: &Asked) -> Result<Option<Reply>, Rejection> {
         let reply = |seq, arrived| Reply::Enqueued { seq: acd::ids::Seq(seq), arrived };
         let (first, answer) = if let Some(live) = self.contacts.get(id) {
@@ -258,7 +258,7 @@ impl Model {
         Err(Rejection::ContactIdReused { contact: id.clone() })
     }
 
-    /// A contact without anything particular, not in yet.
+    /// Returns a contact with default fields that is not yet enqueued.
     pub fn blank(
         &self,
         id: ContactId,
@@ -344,7 +344,7 @@ impl Model {
         Reply::Enqueued { seq, arrived: self.now }
     }
 
-    /// Who the customer is, in the word that everybody knows, too.
+    /// Copies the configured customer attributes into the standard `customer` attribute.
     fn name_customer(&self, contact: &mut Contact) {
         for attribute in &self.customer_attributes {
             let Some(value) = contact.attributes.value(attribute.as_str()) else { continue };
@@ -365,14 +365,15 @@ impl Model {
         self.tell(id, ContactEvent::Scheduled { until });
     }
 
-    /// Whether a connector speaks of a customer whom another one calls back.
+    /// Returns whether `who` is a connector reporting on a callback that another connector owns.
     fn is_called_by_another(&self, who: &PrincipalId, id: &ContactId) -> bool {
         let is_connector = self.version >= 3 && self.connectors_city(who).is_some();
         let contact = self.c(id);
         is_connector && contact.channel == Channel::Callback && contact.ingress != *who
     }
 
-    /// The same, of the latest call, and that one is there to say what came of it.
+    /// Returns whether `who` reports on the latest attempt of another connector's callback while
+    /// that connector is attached to report it.
     pub fn is_known_better(&self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> bool {
         let contact = self.c(id);
         let latest = match contact.stage {
@@ -458,7 +459,7 @@ impl Model {
         self.become_callback(id, cause);
     }
 
-    /// Refuses unless the contact waits, in its place or before an agent.
+    /// Checks that the contact is waiting or offered.
     fn waiting_contact(&self, id: &ContactId) -> Result<(), Rejection> {
         match self.contacts.get(id) {
             None => Err(self.closed_or_unknown(id)),

@@ -1,4 +1,4 @@
-//! Drills, once more: who may begin one, and an account taken from what is told.
+//! Reference model of drills: preconditions, and measurements derived from events.
 
 use acd::command::DrillCommand;
 use acd::drill::{Aborted, Drill, DrillPlan, Facts, NewLeader};
@@ -56,7 +56,7 @@ impl Model {
         }
     }
 
-    /// Refuses what must not be done while a drill goes on.
+    /// Rejects the command if a drill is running.
     pub fn no_drill(&self) -> Result<(), Rejection> {
         match self.drills.iter().find(|d| d.ended.is_none()) {
             Some(drill) => Err(Rejection::DrillRunning { drill: drill.id }),
@@ -64,7 +64,7 @@ impl Model {
         }
     }
 
-    /// Refuses what must not be done while a city is lost on purpose.
+    /// Rejects the command during a drill's simulated failure.
     pub fn no_city_is_lost_on_purpose(&self) -> Result<(), Rejection> {
         let fails = |d: &&Drill| d.ended.is_none() && d.aborted.is_none() && self.now < d.until;
         match self.drills.iter().find(fails) {
@@ -73,7 +73,7 @@ impl Model {
         }
     }
 
-    /// A drill of a life of the cluster that is over.
+    /// Ends a drill from a previous cluster epoch.
     pub fn drill_is_void(&mut self, node: NodeId) {
         let now = self.now;
         let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none()) else { return };
@@ -143,7 +143,7 @@ impl Model {
         }
     }
 
-    /// Whether a queue that would notice had more work than hands elsewhere, or nobody at all.
+    /// Returns whether losing `site` would leave an affected queue overloaded or unstaffed.
     fn falls_short(&self, queue: &Queue, site: &SiteId) -> bool {
         let id = &queue.config.id;
         let has_session = |a: &&Agent| a.session.is_some() && a.presence != Presence::Offline;
@@ -166,7 +166,7 @@ impl Model {
         for medium in 0..4 {
             let is_work = |c: &&&super::things::Contact| {
                 let is_of_it = c.channel.medium() as usize == medium;
-                // A question to a colleague is no work before somebody has it.
+                // A consultation counts as work only once it is assigned.
                 let waits = c.stage == Stage::Queued && self.is_customer(&c.id);
                 is_of_it && (c.with.is_some() || waits)
             };
@@ -231,7 +231,7 @@ impl Model {
         Ok(Reply::DrillStarted { drill: id, until })
     }
 
-    /// Counts how waiting ended in the part of the drill it belongs to.
+    /// Counts the end of a wait in the current phase of the drill.
     pub fn count_drill(&mut self, add: impl Fn(&mut QueueCounters)) {
         let now = self.now;
         if let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none()) {
@@ -240,7 +240,7 @@ impl Model {
         }
     }
 
-    /// Time passed before an entry.
+    /// Records the time that passed before an entry.
     pub fn note_stillness(&mut self) {
         let (from, still) = (self.previous, Millis(self.now.0 - self.previous.0));
         if let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none())
@@ -251,7 +251,7 @@ impl Model {
         }
     }
 
-    /// Takes down what was told since.
+    /// Updates the running drill from the events starting at index `since`.
     pub fn note_drill(&mut self, since: usize) {
         let Some(at) = self.drills.iter().position(|d| d.ended.is_none()) else { return };
         let mut drill = self.drills[at].clone();

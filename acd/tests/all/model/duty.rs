@@ -15,12 +15,12 @@ use acd::time::{LogTime, Millis};
 use super::{Model, Outcome, unknown};
 
 impl Model {
-    /// Elevations that are not over, in the order in which they were made.
+    /// Returns the unexpired elevations, in creation order.
     pub fn good_elevations(&self) -> Vec<&Elevation> {
         self.elevations.iter().filter(|elevation| elevation.until > self.now).collect()
     }
 
-    /// Whether a request that names an elevation may be carried out.
+    /// Checks whether a request that specifies an elevation may be applied.
     pub fn may_change(
         &self,
         principal: &PrincipalId,
@@ -200,7 +200,8 @@ impl Model {
         self.sign_ins.retain(|key, _| !over.contains(key));
     }
 
-    /// Whether a session is not over: that of an agent goes on while they have a contact, but not for a whole day.
+    /// Returns whether a session is valid. An agent's session is extended by up to 12 hours while
+    /// the agent has a contact.
     fn is_signed_in(&self, session: &SignInSession, now: LogTime) -> bool {
         let agent = AgentId::new(session.principal.as_str()).ok();
         let agent = agent.filter(|agent| self.agents.contains_key(agent));
@@ -208,7 +209,7 @@ impl Model {
         session.expires > now || is_extended && agent.is_some_and(|agent| self.is_busy(&agent))
     }
 
-    /// Something critical comes: of what is not, the latest goes.
+    /// Makes room for a critical alarm by dropping the newest non-critical one.
     fn drop_least_alarm(&mut self, critical: bool) -> Result<(), Rejection> {
         let mut least: Vec<_> = self.alarms.iter().filter(|known| !known.critical).collect();
         least.sort_by_key(|known| (known.since, known.id.clone()));

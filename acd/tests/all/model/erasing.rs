@@ -1,4 +1,4 @@
-//! Customers whom nobody may know any more.
+//! Customer erasure.
 
 use acd::channel::Channel;
 use acd::event::OfferEnd;
@@ -38,7 +38,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Names recordings and contacts of somebody who is erased, the new ones first.
+    /// Lists recordings and contacts of an erased customer for deletion, newest first.
     fn name_to_delete(
         &mut self,
         who: u128,
@@ -54,7 +54,7 @@ impl Model {
         self.erased.1.insert(who, (index, all, ids));
     }
 
-    /// Leaves in the record of a contact only what says nothing of its customer.
+    /// Removes all customer data from a contact's record.
     pub fn make_nameless(&mut self, record: &mut ContactRecord, who: u128) {
         (record.attributes, record.about) = (Attributes::default(), Attributes::default());
         record.notes = None;
@@ -63,7 +63,7 @@ impl Model {
         self.name_to_delete(who, index, &recordings, std::slice::from_ref(&record.contact));
     }
 
-    /// Whether a contact is one of somebody who was erased.
+    /// Returns whether a contact belongs to an erased customer.
     pub fn is_of_erased(&self, id: &ContactId) -> bool {
         self.erased.1.values().any(|(_, _, contacts)| contacts.contains(id))
     }

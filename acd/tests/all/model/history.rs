@@ -1,4 +1,4 @@
-//! What records tell of the ways of contacts and the states of agents.
+//! Contact histories and agent state records.
 
 use acd::agent::Stretch;
 use acd::channel::Channel;
@@ -18,7 +18,8 @@ impl Model {
         self.remember_from(id, (self.c(id).queue.clone(), since), what);
     }
 
-    /// `first`: the queue it was in if nothing happened to it before, and since when.
+    /// Appends an event to a contact's history. If the history is empty, `first` gives the initial
+    /// queue and the time of entering it.
     fn remember_from(&mut self, id: &ContactId, first: (QueueId, Millis), what: Happened) {
         if self.version < 3 {
             return;
@@ -31,7 +32,7 @@ impl Model {
         }
         if contact.way.len() - contact.recorded == limits::MOMENTS_MAX {
             contact.recorded += limits::PASSAGE_MOMENTS;
-            // Whose wrap-up it is stands in the moment before.
+            // Keep a wrap-up with the preceding event, which identifies its agent.
             if contact.way[contact.recorded].what == Happened::Plain(Plain::WrapUp) {
                 contact.recorded += 1;
             }
@@ -63,7 +64,7 @@ impl Model {
         }
     }
 
-    /// After something was told of an agent.
+    /// Updates an agent's state record after an agent event.
     pub fn remember_state(&mut self, id: &AgentId, told: &AgentEvent) {
         if self.version < 3 {
             return;
@@ -125,7 +126,7 @@ impl Model {
 }
 
 impl Contact {
-    /// What matters of the part of its way that is in the records, read off that part.
+    /// Computes the summary of the recorded history chunks from scratch.
     pub fn passages(&self) -> Option<Passages> {
         let way = &self.way[..self.recorded];
         let carried = CarryOver {
@@ -150,14 +151,14 @@ impl Contact {
         })
     }
 
-    /// Whether an agent had called the customer at the end of this part of the way.
+    /// Returns whether the contact was still an outbound call at the end of `way`.
     fn was_called(&self, way: &[Moment]) -> bool {
         let came_as = self.origin.as_ref().map_or(self.channel, |origin| origin.channel);
         let is_transfer = |moment: &Moment| matches!(moment.what, Happened::Transferred(_));
         came_as == Channel::Outgoing && !way.iter().any(is_transfer)
     }
 
-    /// The wrap-ups that began in this part of the way, after a transfer, and went on.
+    /// Returns the wrap-ups after transfers that are still in progress at the end of `way`.
     fn wrap_ups(&self, way: &[Moment]) -> Vec<OpenWrapUp> {
         let mut open: Vec<OpenWrapUp> = Vec::new();
         for (at, moment) in way.iter().enumerate() {
@@ -184,7 +185,7 @@ fn is(way: &[Moment], at: usize, plain: Plain) -> bool {
     way.get(at).is_some_and(|moment| moment.what == Happened::Plain(plain))
 }
 
-/// Whether a contact begins to wait in a queue.
+/// Returns whether the event starts a wait in a queue.
 fn enters(moment: &Moment) -> bool {
     match moment.what {
         Happened::Enqueued(_) | Happened::Overflowed { .. } | Happened::Transferred(_) => true,
@@ -200,7 +201,7 @@ fn queues(way: &[Moment]) -> impl Iterator<Item = QueueId> {
     })
 }
 
-/// The last offer on a way: its place there, the agent, and the agent's site.
+/// Returns the index, agent and site of the last offer in a history.
 fn last_offer(way: &[Moment]) -> Option<(usize, AgentId, SiteId)> {
     way.iter().enumerate().rev().find_map(|(at, moment)| match &moment.what {
         Happened::Offered { agent, site } => Some((at, agent.clone(), site.clone())),
@@ -208,7 +209,7 @@ fn last_offer(way: &[Moment]) -> Option<(usize, AgentId, SiteId)> {
     })
 }
 
-/// Who has the contact after these moments.
+/// Returns the offer or conversation in progress at the end of `way`.
 fn with_agent(way: &[Moment]) -> Option<WithAgent> {
     let (at, agent, site) = last_offer(way)?;
     let since = &way[at..];
@@ -232,7 +233,7 @@ fn with_agent(way: &[Moment]) -> Option<WithAgent> {
     Some(WithAgent { agent, site, answered, held, hold, over })
 }
 
-/// Each once, and not more than are remembered.
+/// Returns the first distinct items, up to the limit.
 fn first_ones<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
     let mut first = Vec::new();
     for one in all {

@@ -1,4 +1,4 @@
-//! Which certificates are good.
+//! Validity of certificates and other credentials.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +24,7 @@ impl Model {
         known.is_some_and(|holder| is_revoked(holder, is_nobody))
     }
 
-    /// Whether an admin but this one has a certificate that is good and has not expired.
+    /// Returns whether an admin other than `but` has a valid, unexpired certificate.
     pub fn other_admin_can_act(&self, but: &PrincipalId) -> bool {
         let mut admins = self.principals.iter().filter(|(_, p)| p.roles.contains(Role::Admin));
         admins.any(|(id, _)| {
@@ -34,7 +34,7 @@ impl Model {
     }
 
     fn can_act(&self, holder: &Holder) -> bool {
-        // Of those that are not listed, none is good after a removal where clients own the time.
+        // In a replay cluster, no unlisted certificate is valid after a removal.
         holder.unlisted.is_some() && holder.since < LogTime(u64::MAX)
             || holder.certificates.iter().any(|c| self.replay || c.expires > self.now)
     }
@@ -137,7 +137,7 @@ impl Model {
         Ok(Reply::Revised { revision })
     }
 
-    /// Whoever was revoked, or is nobody, does not.
+    /// Checks that the principal exists and is not revoked.
     fn may_come_in(&self, principal: &PrincipalId) -> Result<(), Rejection> {
         if self.lasting_roles_of(principal) == Roles::NONE {
             return Err(unknown("principal", principal.as_str()));
@@ -195,7 +195,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Whether there was a password or an invitation.
+    /// Removes a principal's password and invitations, and returns whether there were any.
     fn drop_password(&mut self, who: &PrincipalId) -> bool {
         let known = self.passwords.len() + self.invitations.len();
         self.passwords.remove(who);
@@ -209,7 +209,7 @@ impl Model {
         were_any
     }
 
-    /// Whoever has no role any more is nobody.
+    /// Removes the credentials of a principal that has no roles left.
     pub fn forget_if_nobody(&mut self, who: &PrincipalId) {
         if self.lasting_roles_of(who) != Roles::NONE {
             return;
@@ -220,7 +220,7 @@ impl Model {
         }
     }
 
-    /// Nobody has the names of these, and no provider knows them.
+    /// Removes the credentials of all names that have neither roles nor an IdP assertion.
     pub fn forget_nobodies(&mut self) {
         let names = self.holders.iter().map(|holder| holder.id.clone());
         let is_nobody = |id: &PrincipalId| {
@@ -234,7 +234,7 @@ impl Model {
         }
     }
 
-    /// Whether one of them may have been good.
+    /// Invalidates a principal's certificates, and returns whether any may have been valid.
     fn end_certificates(&mut self, who: &PrincipalId) -> bool {
         let before = self.holder_or_new(who);
         let barred = is_revoked(&before, false);
@@ -252,7 +252,8 @@ impl Model {
         takes_away(&before, &after)
     }
 
-    /// Where clients own the time, nobody knows when a certificate was signed.
+    /// Returns the cut-off for certificates signed so far. In a replay cluster signing times are
+    /// not comparable, so it is unbounded.
     fn signed_until_now(&self) -> LogTime {
         match (self.replay, self.version) {
             (true, _) => LogTime(u64::MAX),
@@ -272,7 +273,8 @@ impl Model {
         })
     }
 
-    /// Whether there was any.
+    /// Removes a principal's remaining credentials and sessions, and returns whether there were
+    /// any.
     fn drop_ways_in(&mut self, who: &PrincipalId) -> bool {
         self.vouchers.remove(who);
         let known = self.ssh_keys.len() + self.sign_ins.len();
@@ -343,17 +345,18 @@ impl Model {
     }
 }
 
-/// Whether there is a certificate, listed or not, old or new, that was good and is so no more.
+/// Returns whether any certificate, listed or not, was valid in `before` and is invalid in `after`.
 fn takes_away(before: &Holder, after: &Holder) -> bool {
     let is_lost = |serial: u128| {
         let mut times = [LogTime(0), before.since, LogTime(u64::MAX)].into_iter();
         times.any(|at| before.admits_signed(serial, at) && !after.admits_signed(serial, at))
     };
-    // The last number stands for all that were never heard of.
+    // The last serial number represents all unknown ones.
     (0..50).chain([u128::MAX]).any(is_lost)
 }
 
-/// Whether nobody comes in by a name. `is_nobody`: no role was given by hand.
+/// Returns whether a name has no valid certificate. `is_nobody` means that it has no explicitly
+/// granted role.
 fn is_revoked(holder: &Holder, is_nobody: bool) -> bool {
     holder.certificates.is_empty()
         && holder.unlisted.as_ref().is_none_or(|unlisted| unlisted.barred && is_nobody)

@@ -1,4 +1,4 @@
-//! One line, one call: who is not called, and whose phone does not ring, because it is in use.
+//! Busy checks: customers who must not be called, and phones that must not be rung.
 
 use acd::channel::{Channel, Medium};
 use acd::config::{Phone, PhoneName, PhoneNumber};
@@ -11,7 +11,7 @@ use acd::time::Millis;
 use super::Model;
 use super::things::{Contact, Stage};
 
-/// What makes two phones the same: one outside is the same from every city.
+/// Returns the identity of a phone. An external number is the same phone from every site.
 pub fn line(phone: Phone) -> (PhoneName, Option<SiteId>) {
     match phone.name.as_str().starts_with('+') {
         true => (phone.name, None),
@@ -25,7 +25,7 @@ fn names(contact: &Contact) -> Vec<String> {
         return Vec::new();
     }
     let mut names = acd::record::customers(*channel, attributes);
-    // Who is called back at another number than the one from which they called.
+    // The callback number may differ from the originating number.
     if let Some(number) = attributes.value("callback").filter(|_| *channel == Channel::Callback) {
         let is_id = |name: &String| {
             attributes.items(|item| item == "customer").any(|(_, value)| value == name)
@@ -35,7 +35,7 @@ fn names(contact: &Contact) -> Vec<String> {
     names
 }
 
-/// The customer waits or talks on the line, or is being called.
+/// Returns whether the customer is waiting or talking on a call, or is being dialled.
 fn is_on_the_line(contact: &Contact) -> bool {
     let is_over = matches!(contact.stage, Stage::WrapUp { .. });
     contact.stage == Stage::Accepted || contact.waits_as() != Channel::Callback && !is_over
@@ -61,7 +61,7 @@ impl Model {
             })
     }
 
-    /// Instead of being offered.
+    /// Holds back a callback, instead of offering it, if its customer is on another call.
     pub fn waits_for_line(&mut self, id: &ContactId) -> bool {
         let is_called = self.version >= 4 && is_to_be_called(self.c(id));
         let waits = is_called && self.is_on_another_line(id);
@@ -81,7 +81,7 @@ impl Model {
         self.schedule(id, self.now.plus(after));
     }
 
-    /// Whenever somebody may have hung up.
+    /// Releases held callbacks whenever their customer may have hung up.
     pub fn call_held(&mut self, customer: &Contact) {
         if self.version < 4 {
             return;
@@ -108,7 +108,7 @@ impl Model {
         self.call_held(&customer);
     }
 
-    /// Somebody is on the line whom others are to call.
+    /// Holds back the callbacks of a customer who has just come on the line.
     pub fn comes_on_line(&mut self, id: &ContactId) {
         if self.version < 4 || !is_on_the_line(self.c(id)) {
             return;
@@ -143,7 +143,7 @@ impl Model {
         }
     }
 
-    /// Nobody will say when the customer hangs up.
+    /// Delays a customer's callbacks when the hang-up will not be reported.
     pub fn call_back_later(&mut self, id: &ContactId, after: Millis) {
         if self.version < 4 {
             return;
@@ -179,7 +179,7 @@ impl Model {
         }
     }
 
-    /// Whether somebody else has a call at the agent's phone.
+    /// Returns whether another agent has a call on this agent's phone.
     pub fn is_phone_taken(&self, id: &AgentId) -> bool {
         self.version >= 4
             && self.contacts.values().any(|contact| {
@@ -190,19 +190,19 @@ impl Model {
             })
     }
 
-    /// Whether one of them may have a call at the phone of the other.
+    /// Returns whether `one` may have a call on the phone of `other`.
     fn share_phone(&self, one: &AgentId, other: &AgentId) -> bool {
         let phone = self.own_phone(other).map(line);
         one != other && phone.is_some_and(|phone| self.lines_of(one).contains(&phone))
     }
 
-    /// The phones at which an agent may have a call.
+    /// Returns the phones on which an agent may have a call.
     fn lines_of(&self, id: &AgentId) -> Vec<(PhoneName, Option<SiteId>)> {
         let left = self.agents[id].left_phone.clone();
         self.own_phone(id).into_iter().chain(left).map(line).collect()
     }
 
-    /// Whoever has left a phone has no call there any more.
+    /// Releases the previous phones of agents who no longer have a call.
     pub fn free_phones_left(&mut self) {
         for id in self.agents_by_seq() {
             if !self.has_call(&id) {
@@ -211,7 +211,7 @@ impl Model {
         }
     }
 
-    /// Whether an agent has a call, or is offered one.
+    /// Returns whether an agent has a call or a call offer.
     fn has_call(&self, id: &AgentId) -> bool {
         self.work_of(id).iter().map(|contact| self.c(contact)).any(|contact| {
             contact.channel.medium() == Medium::Voice
@@ -219,7 +219,7 @@ impl Model {
         })
     }
 
-    /// Refuses to have somebody listen at a phone at which an agent has a call.
+    /// Rejects monitoring at a phone on which an agent has a call.
     pub fn check_free(&self, phone: &Phone) -> Result<(), Rejection> {
         let there = |id: &&AgentId| self.lines_of(id).contains(&line(phone.clone()));
         let busy = self.agents.keys().filter(there).filter(|id| self.has_call(id));
@@ -229,18 +229,19 @@ impl Model {
         }
     }
 
-    /// Whether the phone may have been rung for an offer: not if its connector says that it is in another call.
+    /// Returns whether the phone may have rung for an offer. It has not if its connector reports
+    /// another call.
     pub fn was_rung(&self, id: &AgentId) -> bool {
         let agent = &self.agents[id];
         self.version < 4 || !agent.phone_in_use || agent.pending.is_none()
     }
 
-    /// Whether a connector of this city was ever there.
+    /// Returns whether a connector of `site` has ever attached.
     fn had_connector(&self, site: &SiteId) -> bool {
         self.ingresses.keys().any(|name| self.connectors_city(name).as_ref() == Some(site))
     }
 
-    /// A conversation is given up, and perhaps goes on.
+    /// Handles a conversation that is given up but may still be in progress.
     pub fn may_talk_on(&mut self, id: &ContactId) {
         let contact = self.c(id).clone();
         let agent = contact.with.clone().expect("an agent").agent;

@@ -1,4 +1,4 @@
-//! Cities that cannot reach each other's phones.
+//! Sites that cannot reach each other's phones.
 
 use acd::ids::{AgentId, SiteId};
 use acd::site::CutOff;

@@ -1,8 +1,9 @@
-//! Matching as `acd::matching` documents it: every agent is compared with every contact.
+//! Brute-force matching as specified in `acd::matching`: every agent is compared with every
+//! contact.
 //!
-//! First the agents who became free for something since matching ended last, longest idle first,
-//! each taking contacts while there are any; then the contacts that began to wait or whose
-//! demand changed, in the order of their places.
+//! Agents who gained capacity since the last matching go first, longest idle first, and each takes
+//! contacts while there are any. Then come the contacts that started waiting or whose demand
+//! changed, in queue order.
 
 use acd::channel::{Media, Medium};
 use acd::config::{Grade, Requirement, SitePolicy, Strategy};
@@ -18,21 +19,21 @@ struct Fit {
     step: usize,
     grade: Grade,
     remote: bool,
-    /// Below zero, so that more skill is smaller. Zero unless the queue wants the most skilled.
+    /// Negated so that more skill sorts first. Zero unless the queue's strategy is most skilled.
     skill: i32,
 }
 
-/// A free agent for a contact.
+/// An available agent for a contact.
 #[derive(Clone)]
 struct Candidate {
     fit: Fit,
-    /// Smaller is better: how much they have to do, the strategy's value, idle since.
+    /// Sort key, smaller is better: current load, the strategy's value and idle-since time.
     key: (u8, u64, u64),
     agent: AgentId,
     site: SiteId,
 }
 
-/// What a queue remembers of its choice of site.
+/// The state of a queue's site policy.
 enum Memory {
     Nothing,
     Credits(Vec<(SiteId, i64)>),
@@ -81,8 +82,8 @@ impl Model {
         self.offer(contact, &agent, reason);
     }
 
-    /// Agents who can take something that they could not when matching ended last, longest idle
-    /// first. On the way, nobody goes on waiting for somebody who is not there.
+    /// Returns the agents who gained capacity since the last matching, longest idle first. Also
+    /// clears preferences for agents who are absent.
     fn became_free(&mut self) -> Vec<AgentId> {
         self.free_phones_left();
         for agent in self.agents_by_seq() {
@@ -113,12 +114,12 @@ impl Model {
         freed.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// Whether the agents of a site take only the site's own contacts.
+    /// Returns whether a site's agents take only the site's own contacts.
     pub fn is_local_only(&self, site: &SiteId) -> bool {
         self.version >= 5 && matches!(self.sites[site].state, SiteState::Returning { .. })
     }
 
-    /// Media of which an agent can be offered one more now.
+    /// Returns the media for which an agent can take another offer now.
     pub fn free_media(&self, agent: &Agent) -> Media {
         let Some(site) = agent.works_at() else { return Media::NONE };
         let ready = agent.presence == super::things::Presence::Ready && agent.pending.is_none();
@@ -141,7 +142,7 @@ impl Model {
         free.filter(|m| has_room(*m)).fold(Media::NONE, Media::with)
     }
 
-    /// How well an agent who works at a site fits a contact; none: must not take it.
+    /// Returns how well an agent at `site` fits a contact, or `None` if the agent is not eligible.
     fn fit(&self, contact: &Contact, agent: &Agent, site: &SiteId) -> Option<Fit> {
         let config = &self.queues[&contact.queue].config;
         let local_first = matches!(config.site_policy, SitePolicy::LocalFirst { .. });
@@ -155,7 +156,7 @@ impl Model {
         if remote && !contact.spilled {
             return None;
         }
-        // The sum of levels if all requirements are met.
+        // Returns the sum of levels if all requirements are met.
         let meets = |list: &[Requirement]| {
             let levels = list.iter().map(|r| agent.level(&r.skill).filter(|has| *has >= r.level));
             levels.map(|level| level.map(|l| i32::from(l.get()))).sum::<Option<i32>>()
@@ -215,7 +216,8 @@ impl Model {
         }
     }
 
-    /// For an agent who is free: grade of the queue, effective arrival, number.
+    /// Returns the best contact for an available agent, by queue grade, effective arrival and
+    /// sequence number.
     fn best_contact(&self, agent: &AgentId) -> Option<ContactId> {
         let agent = &self.agents[agent];
         let site = agent.works_at()?;
@@ -245,7 +247,8 @@ impl Model {
         best.map(|(_, contact)| contact)
     }
 
-    /// For a contact that waits: preferred; earliest step; grade; site; strategy.
+    /// Returns the best agent for a waiting contact, by preference, earliest step, grade, site and
+    /// strategy.
     fn best_agent(&self, contact: &ContactId) -> Option<(AgentId, OfferReason, Memory)> {
         let contact = self.c(contact);
         let medium = contact.channel.medium();
@@ -267,7 +270,7 @@ impl Model {
                 candidates.push(Candidate { fit, key, agent: id.clone(), site: site.clone() });
             }
         }
-        // Step and grade come before the site.
+        // Step and grade take precedence over the site.
         let best_rank = candidates.iter().map(|c| (c.fit.step, c.fit.grade)).min()?;
         candidates.retain(|c| (c.fit.step, c.fit.grade) == best_rank);
         let (site, choice, memory) = self.choose_site(&contact.queue, &candidates);
@@ -280,14 +283,14 @@ impl Model {
         Some((best.agent, reason, memory))
     }
 
-    /// The site for an offer, where the queue's policy chooses one.
+    /// Chooses the site for an offer if the queue's policy selects one.
     fn choose_site(
         &self,
         queue: &QueueId,
         candidates: &[Candidate],
     ) -> (Option<SiteId>, Option<SiteChoice>, Memory) {
         let queue = &self.queues[queue];
-        // Where there is most room is told by those who have least to do.
+        // Free capacity is measured among the least-loaded agents only.
         let least = candidates.iter().map(|c| c.key.0).min();
         let by_room = matches!(queue.config.site_policy, SitePolicy::FreeCapacity { .. });
         let counts = |c: &&Candidate| !by_room || Some(c.key.0) == least;
@@ -300,12 +303,12 @@ impl Model {
         match &queue.config.site_policy {
             SitePolicy::Any | SitePolicy::LocalFirst { .. } => (None, None, Memory::Nothing),
             SitePolicy::Shares(shares) => {
-                // Everybody listed who has somebody free is owed the own share; who is owed most
-                // pays all that was handed out.
+                // Each listed site with an available agent is credited its share. The site with the
+                // most credit is chosen and debited the total.
                 let free: Vec<&(SiteId, u32)> =
                     shares.iter().filter(|(site, _)| sites.contains(site)).collect();
                 if free.is_empty() {
-                    // Nobody at a listed site: the first other one.
+                    // No listed site has an available agent, so use the first other site.
                     return (sites.first().cloned(), Some(SiteChoice::Any), Memory::Nothing);
                 }
                 let mut credits = queue.credits.clone();
@@ -333,7 +336,8 @@ impl Model {
             SitePolicy::FreeCapacity { hysteresis } => {
                 let most = sites.iter().map(free_at).max().unwrap_or(0);
                 let first = sites.iter().find(|site| free_at(site) == most).cloned();
-                // Kept until another site has at least that many more free agents.
+                // Keep the current site until another has at least `hysteresis` more available
+                // agents.
                 let more = (*hysteresis).max(1) as usize;
                 let kept = queue
                     .current_site

@@ -1,4 +1,4 @@
-//! Nodes and how they come and go.
+//! Cluster membership.
 
 use std::collections::BTreeMap;
 
@@ -51,7 +51,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// A node that sessions and streams may be on.
+    /// Returns the node if it may host sessions and streams.
     pub fn find_host(&self, node: NodeId) -> Result<&Node, Rejection> {
         let found = self.find_node(node)?;
         let why = match (found.leaving, found.role) {
@@ -195,7 +195,7 @@ impl Model {
         self.revised(ObjectKind::Site, site.as_str(), 1).map(drop)
     }
 
-    /// A new life with one node.
+    /// Applies a single-node recovery.
     pub fn recovered(
         &mut self,
         epoch: u64,
@@ -251,7 +251,7 @@ impl Model {
         self.members_are()
     }
 
-    // -- What nodes are meant to be -----------------------------------------------------------------
+    // -- Node roles -------------------------------------------------------------------------------
 
     pub fn set_node_role(
         &mut self,
@@ -348,7 +348,7 @@ impl Model {
         Ok(Reply::Revised { revision: Revision(self.members_revision) })
     }
 
-    /// Refuses what leaves nobody to vote, or, unless that is meant, fewer than before.
+    /// Rejects a change that leaves no voter, or fewer voters unless `fewer` is set.
     fn enough_vote(
         &self,
         node: NodeId,
@@ -369,8 +369,8 @@ impl Model {
     }
 }
 
-/// How many of some nodes vote when all is as it is meant to be: five or three, if no city has a
-/// majority of them then; else the largest odd number of which one city can have the majority.
+/// Returns the intended number of voters: five or three if no site would then hold a quorum alone,
+/// otherwise the largest of five, three or one for which a single site can hold a quorum.
 fn voters_of(nodes: &BTreeMap<NodeId, Node>) -> u64 {
     let mut sites: BTreeMap<&SiteId, u64> = BTreeMap::new();
     for node in nodes.values() {

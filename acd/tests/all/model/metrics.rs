@@ -1,4 +1,5 @@
-//! Counting, once more: running interval of 15 minutes, the one before, the day.
+//! Reference model of the counters for the current 15-minute interval, the previous interval and
+//! the day.
 
 use acd::config::Settings;
 use acd::ids::{AgentId, QueueId, SiteId};
@@ -9,11 +10,11 @@ use super::Model;
 
 const INTERVAL: u64 = 15 * 60 * 1_000;
 const DAY: u64 = 24 * 3_600 * 1_000;
-/// Upper bounds in ms.
+/// Upper bounds of the wait histogram's buckets, in ms.
 const BUCKETS: [u64; 11] =
     [5_000, 10_000, 15_000, 20_000, 30_000, 45_000, 60_000, 120_000, 300_000, 600_000, 1_800_000];
 
-/// Why waiting ended, if not with an answer or an abandon.
+/// Why a wait ended, other than by an answer or abandonment.
 #[derive(Clone, Copy)]
 pub enum Unserved {
     Overflowed,
@@ -57,7 +58,7 @@ pub fn count<C: Copy + Default>(
     add(&mut block.today);
 }
 
-/// The running interval and the one before.
+/// Returns the counters of the current and the previous interval.
 pub fn lately<C: Copy + Default>(block: &Block<C>, now: LogTime, settings: &Settings) -> [C; 2] {
     let mut block = *block;
     roll(&mut block, now, settings);
@@ -80,7 +81,7 @@ impl Model {
         count(block, self.now, &self.settings, add);
     }
 
-    /// Occupancy of an agent's day in millionths, rounded half up; 0 without data.
+    /// Returns an agent's occupancy for the day in millionths, rounded half up, or 0 without data.
     pub fn occupancy_ppm(&self, agent: &AgentId) -> u32 {
         let mut block = self.agents[agent].metrics;
         roll(&mut block, self.now, &self.settings);

@@ -1,9 +1,11 @@
-//! The contact centre again, written as plainly as possible: lists that are scanned, ids instead
-//! of slots, nothing that is kept up to date because it could be computed. It shares the words of
-//! `acd` (ids, configuration, commands, events, replies) and none of its transitions.
+//! A naive reference model of the contact centre.
 //!
-//! A command is answered in the steps that `acd::apply` documents; where an order can be seen from
-//! outside (events, numbers drawn) it is the documented one.
+//! The model scans lists, uses ids instead of slots and caches nothing that can be computed. It
+//! shares the types of `acd` (ids, configuration, commands, events and replies) but none of its
+//! transitions.
+//!
+//! Commands are processed in the steps that `acd::apply` documents. Every observable order, such as
+//! that of events and sequence numbers, is the documented one.
 
 mod agents;
 mod bridging;
@@ -73,7 +75,7 @@ use things::{Agent, Answered, CalendarEntry, Closed, Contact, Node, Principal, Q
 
 pub type Outcome = Result<Reply, Rejection>;
 
-/// Customers whom nobody may know any more, by their hashes: since which entry, with their recordings and contacts.
+/// Erased customers by hash, each with the erasing entry's index, recordings and contacts.
 type Erased = BTreeMap<u128, (u64, Vec<Label>, Vec<ContactId>)>;
 
 #[derive(Default)]
@@ -100,49 +102,51 @@ pub struct Model {
     pub nodes: BTreeMap<NodeId, Node>,
     pub members_revision: u64,
     pub tokens: Vec<JoinToken>,
-    /// The member that each replacement token replaces, by the token's number.
+    /// The member that each replacement token replaces, by token id.
     pub replacements: BTreeMap<u64, NodeId>,
-    /// Epoch and time of the last new beginning.
+    /// Epoch and time of the last recovery.
     pub recovery: Option<(u64, LogTime)>,
-    /// The last 32 of them.
+    /// The last 32 drills.
     pub drills: Vec<Drill>,
-    /// How many there ever were.
+    /// Total number of drills so far.
     pub drilled: u64,
-    /// All that there ever were, but for those that were stepped down from.
+    /// All elevations, including expired ones, except those that were dropped early.
     pub elevations: Vec<Elevation>,
-    /// In the order in which they were raised.
+    /// Alarms, in the order raised.
     pub alarms: Vec<Alarm>,
-    /// With whether they still hold.
+    /// Timetable rules, each with whether it is still in force.
     pub timetables: BTreeMap<Option<CalendarId>, (Rules, bool)>,
-    /// With their revisions.
+    /// List entries with their revisions.
     pub choices: BTreeMap<(ChoiceList, ChoiceId), (Choice, u64)>,
-    /// Whose records are to be forgotten, and the key of their hashes.
+    /// The hash key and the erased customers.
     pub erased: (Option<u128>, Erased),
     pub ssh_keys: BTreeMap<PublicKey, SshKey>,
-    /// Sessions of people who signed in.
+    /// Sign-in sessions.
     pub sign_ins: BTreeMap<PublicKey, SignInSession>,
     pub passwords: BTreeMap<PrincipalId, Password>,
     pub invitations: BTreeMap<PublicKey, Invitation>,
     pub webhooks: BTreeMap<WebhookId, Webhook>,
     pub vouchers: BTreeMap<PrincipalId, Voucher>,
-    /// Until when customers are on lines that had these contacts.
+    /// The time until which each customer counts as on the line, by customer and contact.
     pub open_lines: BTreeMap<(String, ContactId), acd::time::AttendedTime>,
-    /// Ingresses that ever had a stream; without any left they are gone.
+    /// Every ingress that has ever had a stream. An empty set means that the ingress is
+    /// disconnected.
     pub ingresses: BTreeMap<PrincipalId, BTreeSet<NodeId>>,
     pub closed: Vec<Closed>,
     pub requests: Vec<Answered>,
     pub holders: Vec<Holder>,
-    /// Index and hash of the last checkpoint. The model has no hash of its own: it is told.
+    /// Index and hash of the last checkpoint. The model computes no hash, so the driver supplies
+    /// it.
     pub checkpoint: Option<(u64, u128)>,
 
     index: u64,
     previous: LogTime,
     commands: u32,
     fired: bool,
-    /// The agent whose state a supervisor sets just now, and that supervisor.
+    /// The agent whose state a supervisor is currently setting, and that supervisor.
     setter: Option<(AgentId, PrincipalId)>,
     pub events: Vec<Event>,
-    /// Contacts that began to wait or whose demand changed.
+    /// Contacts that started waiting or whose demand changed.
     to_match: Vec<ContactId>,
 }
 
@@ -320,14 +324,14 @@ impl Model {
         }
     }
 
-    // -- Who may ----------------------------------------------------------------------------------
+    // -- Authorisation ----------------------------------------------------------------------------
 
     pub fn roles_of(&self, principal: &PrincipalId) -> Roles {
         let of_groups = self.voucher(principal).map_or(Roles::NONE, |word| word.roles);
         of_groups.iter().fold(self.lasting_roles_of(principal), Roles::with)
     }
 
-    /// Without those that somebody has only while the OpenID provider vouches for them.
+    /// Returns a principal's roles, excluding those granted by an IdP assertion.
     fn lasting_roles_of(&self, principal: &PrincipalId) -> Roles {
         let mut held = self.principals.get(principal).map_or(Roles::NONE, |p| p.roles);
         if self.agents.keys().any(|agent| agent.as_str() == principal.as_str()) {
@@ -355,7 +359,7 @@ impl Model {
         if needed.iter().any(|role| held.contains(role)) {
             return Ok(());
         }
-        // The new node of a restored cluster is no member yet.
+        // The new node of a restored cluster is not a member yet.
         if let Command::Cluster(ClusterCommand::Recovered { node, .. }) = command
             && node.0 == self.last_node + 1_001
             && principal.as_str() == format!("node-{}", node.0)
@@ -372,7 +376,7 @@ impl Model {
         Err(Rejection::NotYours { principal: principal.as_str().into(), owner: owner.into() })
     }
 
-    // -- Small things -----------------------------------------------------------------------------
+    // -- Helpers ----------------------------------------------------------------------------------
 
     fn next_seq(&mut self) -> u64 {
         self.last_seq += 1;
@@ -435,7 +439,7 @@ impl Model {
         self.remember_state(agent, &what);
     }
 
-    /// Contacts with an agent, in the order they came.
+    /// Returns an agent's contacts, in the order received.
     pub fn work_of(&self, agent: &AgentId) -> Vec<ContactId> {
         let mut work: Vec<_> = self
             .contacts
@@ -465,7 +469,7 @@ impl Model {
         self.load_of(agent) != [0; 4]
     }
 
-    /// Contacts that have not been answered from a queue and want to be by now.
+    /// Returns the number of a queue's unanswered contacts, excluding scheduled ones.
     pub fn length_of(&self, queue: &QueueId) -> u32 {
         let in_line = |c: &&things::Contact| {
             let is_later = matches!(c.stage, things::Stage::Scheduled { .. });
@@ -474,13 +478,13 @@ impl Model {
         self.contacts.values().filter(in_line).count() as u32
     }
 
-    /// Contacts and offers that agents working at a site have.
+    /// Returns the number of contacts and offers held by agents at a site.
     pub fn engaged_at(&self, site: &SiteId) -> u32 {
         let with = self.contacts.values().filter_map(|c| c.with.as_ref());
         with.filter(|with| with.site == *site).count() as u32
     }
 
-    /// Those of the contacts that a test picks, by something.
+    /// Returns the contacts that satisfy `test`, sorted by the key `by`.
     fn pick<K: Ord>(
         &self,
         test: impl Fn(&Contact) -> bool,

@@ -1,4 +1,4 @@
-//! Offers begin and end; agents get idle; their time is accounted.
+//! Offers, agents' idle state and time accounting.
 
 use acd::channel::Medium;
 use acd::contact::PastOffer;
@@ -32,7 +32,7 @@ impl Model {
         self.ring(id, false);
     }
 
-    /// An agent's part in a contact that goes on is over. It is with nobody now.
+    /// Ends an agent's part in a contact that continues, leaving it unassigned.
     pub fn end_offer(&mut self, id: &ContactId, end: OfferEnd) {
         let now = self.now;
         let with = self.c(id).with.clone().expect("a contact that is with an agent");
@@ -81,7 +81,7 @@ impl Model {
         self.may_have_hung_up(id);
     }
 
-    /// A contact is off its agent's desk.
+    /// Removes a contact from its agent.
     pub fn leave_desk(&mut self, id: &ContactId) {
         let agent = self.c(id).with.clone().expect("a contact that is with an agent").agent;
         self.account(&agent);
@@ -101,7 +101,8 @@ impl Model {
         }
     }
 
-    /// A call that rings in vain: not ready, unless phones of the queue ring again. Of other media: no more of that medium.
+    /// Applies RONA. A missed call sets the agent not ready, unless the queue has `ring_again`. For
+    /// other media, only that medium is closed.
     pub fn let_it_ring(&mut self, agent: &AgentId, medium: Medium, queue: &QueueId) {
         if medium == Medium::Voice {
             if self.queues[queue].options.ring_again {
@@ -131,7 +132,7 @@ impl Model {
         (agent.idle, agent.idle_since, agent.occupancy_ppm) = (idle, now, occupancy);
     }
 
-    /// What the agent did since the last time this was asked.
+    /// Accounts for the agent's time since the last call.
     pub fn account(&mut self, agent: &AgentId) {
         let now = self.now;
         let busy = self.is_busy(agent);

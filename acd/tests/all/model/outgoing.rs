@@ -1,4 +1,4 @@
-//! Agents who call customers.
+//! Outbound calls.
 
 use acd::channel::{Channel, Medium};
 use acd::command::{AgentCommand, BridgeFailure};
@@ -16,7 +16,7 @@ use super::sites::is_out;
 use super::things::{Asked, Contact, Stage};
 use super::{Model, Outcome};
 
-/// The same attributes behind the number at which the customer is to be called back.
+/// Returns `attributes` with the callback number prepended.
 pub fn with_callback(attributes: &Attributes, number: &str) -> Result<Attributes, Rejection> {
     let mut all = v1::Attributes::decode(attributes.as_bytes()).expect("attributes");
     let number = v1::Attribute { name: "callback".into(), value: number.into() };
@@ -77,7 +77,7 @@ impl Model {
         Ok(reply)
     }
 
-    /// Of those who are attached, have both roles and the site: the one who asks, or the first.
+    /// Returns an attached connector of `site`: `who` if it qualifies, otherwise the first.
     pub fn connector_at(&self, site: &str, who: &PrincipalId) -> Result<PrincipalId, Rejection> {
         let mut found = Vec::new();
         for (id, nodes) in &self.ingresses {
@@ -92,14 +92,14 @@ impl Model {
         }
     }
 
-    /// Where a front end is that also speaks for agents.
+    /// Returns the site of a connector, that is, an ingress that also has the gateway role.
     pub fn connectors_city(&self, id: &PrincipalId) -> Option<SiteId> {
         let known = self.principals.get(id)?;
         let mut roles = [Role::Ingress, Role::Gateway].into_iter();
         roles.all(|role| known.roles.contains(role)).then(|| known.site.clone())?
     }
 
-    /// Whether an agent calls the customer, who has not answered.
+    /// Returns whether the contact is an outbound call that is not answered yet.
     pub fn is_calling(&self, id: &ContactId) -> bool {
         self.c(id).is_outgoing() && self.c(id).stage == Stage::Accepted
     }

@@ -1,4 +1,4 @@
-//! People outside who are asked about a customer.
+//! Consultations with external parties.
 
 use acd::channel::{Channel, Medium};
 use acd::command::TransferTarget;
@@ -50,7 +50,7 @@ impl Model {
         Ok(reply)
     }
 
-    /// The agent ends their part in a conference with somebody outside.
+    /// Ends the agent's part in a conference with an external party.
     pub fn leave_to_outsider(&mut self, id: &ContactId) {
         let number =
             self.in_conference(id).into_iter().find_map(|consult| match &self.c(&consult).asked {
@@ -62,7 +62,7 @@ impl Model {
         }
     }
 
-    /// Nobody outside is asked about a customer whom the agent does not have any more.
+    /// Ends the external consultations of a contact that its agent no longer has.
     pub fn end_questions_outside(&mut self, id: &ContactId) {
         for consult in self.c(id).consults.clone() {
             if self.contacts.get(&consult).is_some_and(Contact::asks_outside) {

@@ -1,4 +1,4 @@
-//! Passing customers on, and the wrap-up after it.
+//! Transfers and the wrap-up that follows them.
 
 use acd::agent::PassedOn;
 use acd::channel::Medium;
@@ -50,7 +50,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// To a number outside: the end of it here.
+    /// Transfers a contact to an external number, which ends it in the centre.
     pub fn pass_out(&mut self, id: &ContactId, number: PhoneNumber) -> Outcome {
         let contact = self.c(id).clone();
         if contact.passed_out {
@@ -90,7 +90,7 @@ impl Model {
             && self.can_reach(contact, agent)
     }
 
-    /// Off the agent's desk, into a queue.
+    /// Moves a contact from its agent to a queue.
     fn pass_on(&mut self, id: &ContactId, to: &QueueId) {
         let from = self.c(id).queue.clone();
         let with = self.c(id).with.clone().expect("an agent");
@@ -139,8 +139,8 @@ impl Model {
         }
     }
 
-    /// Something written goes to the colleague in the conference if its agent is gone, or else back to its queue. Whether
-    /// it does.
+    /// Hands a written contact whose agent is lost to the colleague in its conference, or else back
+    /// to its queue. Returns whether the contact was handed on.
     pub fn give_to_others(&mut self, id: &ContactId) -> bool {
         let contact = self.c(id);
         let agent = &contact.with.as_ref().expect("an agent").agent;
@@ -164,7 +164,7 @@ impl Model {
         true
     }
 
-    /// What the contact remembers of an agent who passed it on.
+    /// Returns the contact's data about the earlier agent with offer `token`.
     fn earlier(&mut self, id: &ContactId, token: OfferToken) -> Option<&mut Earlier> {
         let contact = self.contacts.get_mut(id).filter(|contact| contact.seq < token.0)?;
         if contact.earlier.iter().all(|earlier| earlier.token != token) {
@@ -198,7 +198,8 @@ impl Model {
         self.tell_note(id, disposition, known);
     }
 
-    /// Whoever has the contact writes all of them. Whoever had it before adds to them.
+    /// Sets a contact's notes. The current agent replaces them, whereas an earlier agent adds to
+    /// them.
     pub fn set_notes(
         &mut self,
         id: &ContactId,
@@ -241,7 +242,7 @@ impl Model {
         self.tell(id, what);
     }
 
-    /// The consultation with whoever is meant, if they talk.
+    /// Returns the connected consultation with the transfer target, if any.
     fn consulted(
         &self,
         id: &ContactId,
@@ -273,7 +274,7 @@ impl Model {
         self.accept(id);
     }
 
-    /// Of whatever the agent has passed on and not wrapped up, by its token.
+    /// Returns the agent who transferred the contact under `token` and is still wrapping up.
     fn wrapped_up_by(&self, id: &ContactId, token: OfferToken) -> Option<AgentId> {
         let mut agents = self.agents.values();
         let has = |p: &PassedOn| p.token == token && p.contact == *id;

@@ -1,4 +1,4 @@
-//! Phones of agents.
+//! Agents' phones.
 
 use acd::agent::SessionPhone;
 use acd::channel::Medium;
@@ -53,14 +53,15 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// The phone that rings for an agent, if one was ever named.
+    /// Returns the agent's explicitly set phone, if any.
     pub fn phone_of(&self, id: &AgentId) -> Option<Phone> {
         let agent = &self.agents[id];
         let own = agent.session_phone.as_ref().and_then(|said| said.phone.clone());
         own.or(agent.phone.clone())
     }
 
-    /// The same, or else the one with the agent's name where the agent works.
+    /// Returns the agent's phone, defaulting to the one named after the agent at the session's
+    /// site.
     pub fn own_phone(&self, id: &AgentId) -> Option<Phone> {
         let by_name = || {
             let site = self.agents[id].session.as_ref()?.site.clone();
@@ -69,7 +70,7 @@ impl Model {
         self.phone_of(id).or_else(by_name)
     }
 
-    /// Whether an agent whose session is lost has lost neither the phone nor the city.
+    /// Returns whether an agent with a lost session still has a phone and a site that is not lost.
     pub fn has_phone_left(&self, id: &AgentId) -> bool {
         let agent = &self.agents[id];
         let session = agent.session.as_ref();
@@ -104,7 +105,7 @@ impl Model {
         })
     }
 
-    /// Whether the phone is in another call, and somebody will say when that is over.
+    /// Returns whether the phone is in another call whose end a connector will report.
     pub fn is_on_other_call(&self, id: &AgentId) -> bool {
         let phone = self.phone_of(id);
         if self.version >= 4 && phone.is_some_and(|phone| phone.name.as_str().starts_with('+')) {
@@ -120,12 +121,12 @@ impl Model {
         self.agents[id].phone_in_use && site.is_some_and(there)
     }
 
-    /// Whether an agent is not ready because of another call, or will not be when free.
+    /// Returns whether another call is the agent's current or pending not-ready reason.
     pub fn is_kept_by_call(&self, id: &AgentId) -> bool {
         self.away_for(id).contains(&NotReadyReason::OtherCall)
     }
 
-    /// Why an agent is not ready, or will not be when free.
+    /// Returns the agent's current and pending not-ready reasons.
     pub fn away_for(&self, id: &AgentId) -> Vec<NotReadyReason> {
         let agent = &self.agents[id];
         let now = match agent.presence.clone() {
@@ -140,7 +141,8 @@ impl Model {
         self.agents[id].session_phone.as_ref().is_some_and(|said| said.alone)
     }
 
-    /// When something is offered, and again when it is accepted: one of the two is the time to ring.
+    /// Rings the agent's phone if due. Called on both offer and acceptance; the phone rings on only
+    /// one of them.
     pub fn ring(&mut self, id: &ContactId, is_accepted: bool) {
         let contact = self.c(id);
         let with = contact.with.clone().expect("an offer");
@@ -161,7 +163,7 @@ impl Model {
         let agent = self.find_agent(id)?.clone();
         self.am(id).phone_in_use = in_use;
         let other_call = || Some(NotReadyReason::OtherCall);
-        // Why the agent is not ready, and will not be when free.
+        // The agent's current and pending not-ready reasons.
         let (now, later) = match &agent.presence {
             Presence::Offline => return Ok(Reply::Done),
             Presence::Ready => (None, agent.pending.clone()),
@@ -186,7 +188,7 @@ impl Model {
             return Ok(Reply::Done);
         }
         match now.or(later) {
-            // Pending only, beside another reason that holds already.
+            // The other call was only pending, and a different reason is already in effect.
             Some(_) if agent.presence != Presence::NotReady(NotReadyReason::OtherCall) => {}
             Some(reason) => self.set_not_ready(id, reason),
             None => self.set_ready(id),

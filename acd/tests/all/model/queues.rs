@@ -1,4 +1,4 @@
-//! Queues: created, changed, handed over, closed.
+//! Creation, update, succession and closure of queues.
 
 use acd::channel::Channel;
 use acd::config::{CardRules, Overflow, QueueConfig, RecordingRules, SitePolicy};
@@ -97,7 +97,7 @@ impl Model {
         }
     }
 
-    /// Whether who waits too long here, and then there, and so on, ends up here.
+    /// Returns whether the queue's overflow chain leads back to it.
     fn comes_back(&self, config: &QueueConfig) -> bool {
         let mut seen = vec![config.id.clone()];
         let mut at = config.clone();
@@ -112,8 +112,8 @@ impl Model {
         false
     }
 
-    /// Those who wait demand what the new configuration says; steps they reached they keep, as
-    /// far as there are as many.
+    /// Updates a queue. Waiting contacts adopt the new demands and keep their step, clamped to the
+    /// number of steps.
     fn change_queue(&mut self, config: QueueConfig) {
         let id = config.id.clone();
         let last_step = config.steps.len() - 1;
@@ -162,7 +162,7 @@ impl Model {
         self.deleted(ObjectKind::Queue, id.as_str())
     }
 
-    /// Contacts, agents and queues refer to the successor from now on.
+    /// Redirects contacts, agents and queues to the successor.
     fn hand_over(&mut self, id: &QueueId, to: &QueueId) -> Result<(), Rejection> {
         let taken = self.find_queue(to)?.config.clone();
         if id == to {
@@ -257,7 +257,7 @@ impl Model {
                 c.queue == *id && waits && c.waits_as() != Channel::Callback
             };
             for contact in self.pick(on_the_line, Contact::place) {
-                // It may be a consultation that ended with its contact just now.
+                // This may be a consultation that just ended with its parent.
                 if self.contacts.contains_key(&contact) {
                     self.close_unanswered(&contact, Ending::Flushed);
                 }
@@ -287,7 +287,7 @@ fn refers_to(config: &QueueConfig, id: &QueueId) -> bool {
         || config.steps.iter().any(|s| s.extra_queues.contains(id))
 }
 
-/// The configuration with another queue in place of one; none in place of itself.
+/// Returns the configuration with `from` replaced by `to`, dropping self-references.
 fn redirected(config: &QueueConfig, from: &QueueId, to: &QueueId) -> QueueConfig {
     let mut config = config.clone();
     for step in &mut config.steps {

@@ -1,4 +1,4 @@
-//! Cities.
+//! Sites.
 
 use acd::command::SiteCommand;
 use acd::config::{ReturnMode, SiteConfig, SitePolicy};
@@ -144,7 +144,7 @@ impl Model {
         gone.cloned().collect()
     }
 
-    /// Refuses an operator's decision about another revision, or in a state it does not fit.
+    /// Checks an operator's command against the site's revision and state.
     fn decide(
         &self,
         id: &SiteId,
@@ -213,7 +213,7 @@ impl Model {
         self.deleted(ObjectKind::Site, id.as_str())
     }
 
-    // -- What is lost ------------------------------------------------------------------------------------
+    // -- Losses -----------------------------------------------------------------------------------
 
     pub fn lose_sessions(&mut self, which: impl Fn(&Agent) -> bool) {
         for agent in self.agents_by_seq() {
@@ -236,11 +236,11 @@ impl Model {
         self.events.push(Event::Site { site: id.clone(), state });
     }
 
-    /// Sets a site's state, and lets go whom it kept.
+    /// Sets a site's state and releases the contacts that were restricted to it.
     fn enter_state(&mut self, id: &SiteId, state: SiteState) {
         let site = &self.sites[id];
         let was_out = is_out(site.state);
-        // Nobody is in service of whom nothing is heard.
+        // An unreachable site cannot be in service.
         let silent = site.silent && state == SiteState::Active;
         let state = if silent { SiteState::Suspect } else { state };
         self.set_site_state(id, state);
@@ -251,7 +251,7 @@ impl Model {
             }
         }
         if !was_out && is_out(state) {
-            // Who waits for agents there may leave.
+            // Contacts waiting for local agents may now spill to other sites.
             let stuck = |c: &Contact| {
                 let policy = &self.queues[&c.queue].config.site_policy;
                 let local = matches!(policy, SitePolicy::LocalFirst { .. });
@@ -280,10 +280,10 @@ impl Model {
         if site.state != SiteState::Lost {
             return Ok(Reply::Done);
         }
-        // A drain outlives the loss, even if it expired meanwhile.
+        // A drain survives the loss, even if it expired meanwhile.
         if let Some(drain) = site.drain {
             self.enter_state(id, SiteState::Draining);
-            // A deadline that passed while nobody was there is made up for.
+            // Catch up on a deadline that passed while the site was lost.
             let in_time = drain.deadline <= drain.expiry;
             if !drain.deadline_passed && drain.deadline <= self.now && in_time {
                 self.drain_deadline(id, drain);
@@ -329,7 +329,7 @@ impl Model {
             {
                 self.drain_expired_unwell(id, drain);
             }
-            // One after the other, whenever they are noticed.
+            // The deadline and the expiry fire in order, however late they are noticed.
             (_, Some(drain))
                 if !drain.deadline_passed
                     && drain.deadline <= now
@@ -342,7 +342,7 @@ impl Model {
         }
     }
 
-    /// The cordon stays, and people know.
+    /// Keeps the cordon and raises an alarm.
     fn drain_expired_unwell(&mut self, id: &SiteId, drain: Drain) {
         self.sm(id).drain = Some(Drain { expired: true, ..drain });
         self.events.push(Event::Alarm(Alarm::DrainExpiredUnwell { site: id.clone() }));
@@ -363,7 +363,7 @@ impl Model {
         };
         let (mut withdrawn, mut live, mut waiting) = (0, 0, 0);
         for id in self.pick(concerned, |c| c.seq) {
-            // One that was cut takes its consultations with it.
+            // Terminating a contact also ends its consultations.
             if !self.contacts.contains_key(&id) {
                 continue;
             }
@@ -411,7 +411,8 @@ impl Model {
     }
 }
 
-/// Whether agents of a site are not to be counted on. A suspect one is still waited for.
+/// Returns whether a site's agents are out of service. A suspect site is not, because it may
+/// recover.
 pub fn is_out(state: SiteState) -> bool {
     match state {
         SiteState::Active | SiteState::Suspect => false,

@@ -1,4 +1,4 @@
-//! Front ends: their streams, and what becomes of their contacts without them.
+//! Ingress streams, and the effect of their loss on contacts.
 
 use acd::channel::Channel;
 use acd::command::HeldContact;
@@ -104,7 +104,7 @@ impl Model {
         }
     }
 
-    /// Whether a front end that is there will say when the conversation is over.
+    /// Returns whether a connected ingress will report the end of the conversation.
     fn is_carried(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
         self.version >= 3 && contact.channel.needs_bridging() && !self.is_gone(&contact.ingress)
@@ -149,7 +149,8 @@ impl Model {
         }
     }
 
-    /// Whether the customer is with an agent by an offer that ended because nobody could say so.
+    /// Returns whether the customer is with an agent under an offer that ended only because the
+    /// bridge could not be reported.
     fn talks_by(&self, id: &ContactId, token: Option<OfferToken>) -> bool {
         let past = &self.c(id).past_offers;
         let Some(at) = past.iter().position(|o| Some(o.token) == token) else { return false };
@@ -169,7 +170,7 @@ impl Model {
         let is_connector = self.version >= 3 && self.connectors_city(who).is_some();
         let is_anothers = is_connector && self.c(id).ingress != *who;
         if !is_anothers {
-            // Whoever claims a contact is there, whatever was reported of streams.
+            // A claim shows that the ingress is connected, regardless of the reported stream state.
             let ingress = self.c(id).ingress.clone();
             self.hear(&ingress);
         }
@@ -177,7 +178,7 @@ impl Model {
             return Verdict::Closed;
         }
         if self.c(id).waits_as() == Channel::Callback && self.talks_by(id, token) {
-            // Whoever has it by now is not to call the customer again.
+            // The current owner must not call the customer again.
             self.close_before_answer(id, Ending::Orphaned, OfferEnd::Withdrawn);
         } else if is_anothers {
             return Verdict::NotYours;

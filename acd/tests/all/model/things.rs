@@ -1,4 +1,4 @@
-//! What the model knows: plain values, named by their ids.
+//! The model's entities: plain values, keyed by id.
 
 use acd::agent::{PassedOn, SessionPhone, Stretch};
 use acd::channel::{Channel, Media, Medium};
@@ -24,7 +24,7 @@ use acd::text::{Address, Attributes, Label, Notes};
 use acd::time::{AttendedTime, LogTime};
 use acd::way::Moment;
 
-/// What made a contact: tells a repeat from another contact under the same id.
+/// The request that created a contact, used to distinguish a retry from id reuse.
 #[derive(Clone, PartialEq)]
 pub enum Asked {
     Enqueue(PrincipalId, Enqueue),
@@ -33,7 +33,7 @@ pub enum Asked {
     Promise(ContactId, LogTime, Option<PhoneNumber>),
 }
 
-/// The agent a contact is with.
+/// A contact's assignment to an agent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct With {
     pub token: OfferToken,
@@ -77,7 +77,7 @@ pub struct Contact {
     pub wait_deadline: AttendedTime,
     pub review: Option<LogTime>,
     pub stage: Stage,
-    /// Of every stage but waiting in place and being scheduled.
+    /// The deadline of the stage. `None` while queued or scheduled.
     pub deadline: Option<AttendedTime>,
     pub with: Option<With>,
     pub past_offers: Vec<PastOffer>,
@@ -101,16 +101,16 @@ pub struct Contact {
     pub notes: Option<Notes>,
     pub origin: Option<Origin>,
     pub about: Attributes,
-    /// Its customer, who was erased since it came.
+    /// The customer's hash, if the customer was erased after the contact arrived.
     pub erased: Option<u128>,
-    /// All that happened.
+    /// The complete history.
     pub way: Vec<Moment>,
-    /// How much of it is in the records.
+    /// Number of history events already recorded in chunks.
     pub recorded: usize,
 }
 
 impl Contact {
-    /// What all of its agents have written.
+    /// Returns the merged notes of all agents.
     pub fn all_notes(&self) -> Notes {
         let mut all = self.notes.clone().unwrap_or_default();
         for later in self.earlier.iter().filter_map(|earlier| earlier.notes.as_ref()) {
@@ -119,7 +119,7 @@ impl Contact {
         all
     }
 
-    /// Whom a question to a colleague is about: all that the customer is called.
+    /// Returns all of the customer's identifiers, for use in a consultation.
     pub fn named(&self) -> Attributes {
         if self.consult_of.is_some() {
             return self.about.clone();
@@ -141,17 +141,18 @@ impl Contact {
         matches!(self.stage, Stage::Connected | Stage::Held { .. })
     }
 
-    /// The agent who called has it still.
+    /// Returns whether this is an outbound call that has not been transferred.
     pub fn is_outgoing(&self) -> bool {
         self.channel == Channel::Outgoing && self.transfers == 0
     }
 
-    /// An agent calls somebody outside about a customer.
+    /// Returns whether this is a consultation with an external party.
     pub fn asks_outside(&self) -> bool {
         self.channel == Channel::Outgoing && self.consult_of.is_some()
     }
 
-    /// Whoever was called and is on the line is a caller.
+    /// Returns the channel used for queueing. A called customer who is on the line waits as a voice
+    /// caller.
     pub fn waits_as(&self) -> Channel {
         if self.channel == Channel::Outgoing {
             return Channel::Voice;
@@ -160,7 +161,7 @@ impl Contact {
         if on_the_line { Channel::Voice } else { self.channel }
     }
 
-    /// When somebody is called again whose latest call is still without a report.
+    /// Returns the retry time of a callback whose latest attempt has not been reported yet.
     pub fn awaits_report(&self) -> Option<LogTime> {
         let callback = self.callback.filter(|callback| !callback.held)?;
         match self.stage {
@@ -218,7 +219,7 @@ pub struct Moved {
     pub until: LogTime,
 }
 
-/// What decides which contacts an agent may take, busy or not.
+/// The attributes that determine which contacts an agent may take, regardless of load.
 #[derive(Clone, PartialEq)]
 pub struct Eligibility {
     pub site: SiteId,
@@ -250,16 +251,16 @@ pub struct Agent {
     pub outgoing: Option<Block<OutgoingCounters>>,
     pub stretch: Option<Stretch>,
     pub phone_in_use: bool,
-    /// Where the call goes on of somebody who has moved since.
+    /// The previous phone, if the agent changed phones during a call.
     pub left_phone: Option<Phone>,
     pub teams: Vec<TeamId>,
     pub options: AgentOptions,
-    /// As it was when matching ended last.
+    /// The agent's eligibility and free media at the end of the last matching.
     pub seen: Option<(Eligibility, Media)>,
 }
 
 impl Agent {
-    /// A new agent, offline.
+    /// Creates an offline agent.
     pub fn new(config: AgentConfig, seq: u64, now: LogTime) -> Self {
         Self {
             config,
@@ -297,7 +298,7 @@ impl Agent {
         self.moved.as_ref().map_or(&self.config.home_site, |m| &m.home_site)
     }
 
-    /// The site of the session, if the session is connected.
+    /// Returns the session's site if the session is connected.
     pub fn works_at(&self) -> Option<&SiteId> {
         match self.presence {
             Presence::Ready | Presence::NotReady(_) => self.session.as_ref().map(|s| &s.site),
@@ -313,7 +314,7 @@ impl Agent {
         self.config.skills.iter().find(|(s, _)| s == skill).map(|(_, level)| *level)
     }
 
-    /// Whether somebody who wants this agent goes on waiting while the agent is busy.
+    /// Returns whether a contact that prefers this agent keeps waiting while the agent is busy.
     pub fn can_be_waited_for(&self, medium: Medium) -> bool {
         let passes = |reason: &NotReadyReason| *reason == NotReadyReason::OtherCall;
         let is_ready = match &self.presence {
@@ -344,7 +345,7 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// A new queue.
+    /// Creates a queue with default rules and counters.
     pub fn new(config: QueueConfig, seq: u64) -> Self {
         Self {
             config,
@@ -386,7 +387,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// Where others are meant to find it, if the state knows.
+    /// Returns the node's intended peer address, if the state has it.
     pub fn address(&self) -> Option<&Address> {
         let joined_at = self.home.as_ref().map(|home| &home.address);
         self.moved_to.as_ref().or(joined_at)

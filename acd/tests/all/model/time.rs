@@ -1,4 +1,4 @@
-//! Deadlines, found by looking at everything; and the commands that move time.
+//! Deadlines, found by scanning all entities, and the commands that advance time.
 
 use acd::channel::Channel;
 use acd::command::{
@@ -21,7 +21,7 @@ use acd::way::{Happened, Plain};
 use super::things::{Presence, Principal, Stage};
 use super::{Model, Outcome, unknown};
 
-/// Whose deadline, in the order in which those of one instant fire.
+/// The owner of a deadline. Simultaneous deadlines fire in this order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Whose {
     Site(u64, SiteId),
@@ -31,17 +31,17 @@ enum Whose {
     Contact(u64, ContactId),
 }
 
-/// Compared in the order of the fields.
+/// A deadline, ordered by its fields in declaration order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Deadline {
     due: LogTime,
-    /// False sorts first: the attended clock precedes the other one.
+    /// `false` sorts first, so attended time precedes log time.
     on_log_clock: bool,
     whose: Whose,
 }
 
 impl Model {
-    /// Calls `note` for each deadline, with whether it is on the log clock, and whose it is.
+    /// Calls `note` for each deadline with its due time, whether it is in log time, and its owner.
     fn deadlines(&self, mut note: impl FnMut(LogTime, bool, &dyn Fn() -> Whose)) {
         for site in self.sites.values() {
             let whose = || Whose::Site(site.seq, site.config.id.clone());
@@ -49,7 +49,7 @@ impl Model {
                 note(until, true, &whose);
             }
             if let Some(drain) = site.drain {
-                // Nothing is done at a site that is lost.
+                // A drain's deadline does not fire while the site is lost.
                 if !drain.expired && !drain.deadline_passed && site.state != SiteState::Lost {
                     note(drain.deadline, true, &whose);
                 }
@@ -107,7 +107,7 @@ impl Model {
         next
     }
 
-    /// The first deadline that is due, of whatever a test picks.
+    /// Returns the first due deadline whose owner satisfies `of`.
     fn first_due(&self, of: impl Fn(&Whose) -> bool) -> Option<Deadline> {
         let mut first: Option<Deadline> = None;
         self.deadlines(|due, on_log_clock, whose| {
@@ -133,8 +133,8 @@ impl Model {
         }
     }
 
-    /// What was left over by an entry with too many deadlines, of whatever a test picks: it comes
-    /// before a command on it.
+    /// Fires the overdue deadlines, left by an overfull entry, whose owner satisfies `of`. They
+    /// must precede any command on that owner.
     fn fire_left_over(&mut self, of: impl Fn(&Whose) -> bool) {
         while let Some(first) = self.first_due(&of) {
             self.fire(first);
@@ -150,7 +150,8 @@ impl Model {
         self.fire_left_over(|whose| matches!(whose, Whose::Agent(_, agent) if agent == id));
     }
 
-    /// The agent, queue or site that a command is about; contacts have theirs when looked for.
+    /// Fires the overdue deadlines of a command's agent, queue or site. Those of contacts fire on
+    /// lookup.
     pub fn fire_left_over_of_subject(&mut self, command: &Command) {
         use ConfigCommand as C;
         let agent = |id: &AgentId| Some(id.as_str().to_owned());
@@ -228,7 +229,7 @@ impl Model {
         match self.c(id).stage {
             Stage::Queued => self.wait(id),
             Stage::Scheduled { .. } => {
-                // Steps and waiting begin when its time has come.
+                // Steps and waiting time start when the contact becomes due.
                 let deadline = self.longest_wait(&self.c(id).queue, self.c(id).channel);
                 let now = self.now;
                 let contact = self.cm(id);
@@ -310,7 +311,7 @@ impl Model {
         }
     }
 
-    // -- Commands of the leader -------------------------------------------------------------------
+    // -- Leader commands --------------------------------------------------------------------------
 
     pub fn cluster_command(&mut self, command: ClusterCommand) -> Outcome {
         let first = if self.commands == 0 { Ok(()) } else { Err(Rejection::NotFirst) };
@@ -322,7 +323,7 @@ impl Model {
                 (self.cluster, self.replay) = (Some(cluster), replay);
                 self.version = rules.unwrap_or(1);
                 if replay {
-                    // Time is the clients' from now on, and begins at the very beginning.
+                    // Clients control time from here on, starting at zero.
                     (self.now, self.gaps) = (LogTime::default(), Millis::ZERO);
                 }
                 let name = Label::new(site.as_str())?;
@@ -445,7 +446,7 @@ impl Model {
         Ok(())
     }
 
-    /// Nobody could be heard for longer than since the last entry.
+    /// Adds a leaderless gap, capped at the time since the last entry.
     fn add_gap(&mut self, gap: Millis) {
         self.gaps.0 += gap.0.min(self.now.0 - self.previous.0);
     }
@@ -474,7 +475,7 @@ impl Model {
                 self.events.push(Event::Diverged { index, own, majority });
             }
         }
-        // The one before is not remembered; the hash of this one is told after the entry.
+        // Forget the previous checkpoint. The driver supplies the new hash after the entry.
         self.checkpoint = None;
         self.events.push(Event::Checkpoint { index: self.index, hash: 0 });
         Ok(Reply::Checkpoint { hash: 0 })

@@ -1,4 +1,4 @@
-//! Opening hours and reporting days that the leader works out by rules.
+//! Opening hours and reporting days that the leader derives from rules.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ impl Model {
         Some(LogTime(covers_until.0.saturating_sub(early).max(self.now.0 + 1)))
     }
 
-    /// As far as both calendars say something.
+    /// Returns whether two calendars agree over the period that both cover.
     pub fn has_same_hours(&self, one: &Calendar, other: &Calendar) -> bool {
         let until = one.covers_until.min(other.covers_until);
         let changes = one.open.iter().chain(&other.open).flat_map(|open| [open.start, open.end]);
@@ -41,7 +41,7 @@ impl Model {
         days[0] == days[1]
     }
 
-    /// What was put has to be said anew how it goes on.
+    /// Marks a timetable as outdated, so that its rules must be set again.
     pub fn no_longer_by_rules(&mut self, of: Option<CalendarId>) {
         self.timetables.entry(of).and_modify(|(_, holds)| *holds = false);
     }

@@ -1,4 +1,4 @@
-//! Agent, customer and colleagues in one conversation.
+//! Conferences of an agent, a customer and colleagues.
 
 use acd::command::WorkCommand;
 use acd::event::ContactEvent;
@@ -107,7 +107,8 @@ impl Model {
         }
     }
 
-    /// The question of the first colleague in the conference who could have the customer without the agent.
+    /// Returns the consultation of the first colleague in the conference who could take over the
+    /// customer.
     pub fn left_with(&self, id: &ContactId) -> Option<ContactId> {
         self.in_conference(id).into_iter().find(|consult| {
             let with = self.c(consult).with.as_ref().expect("an agent");
@@ -116,7 +117,8 @@ impl Model {
         })
     }
 
-    /// Whoever ends their part in a conference leaves the customer to a colleague who is there. None: nobody is.
+    /// Ends the agent's part in a conference and leaves the customer to a connected colleague.
+    /// Returns `None` if there is none.
     pub fn leave(&mut self, id: &ContactId, command: &WorkCommand) -> Option<Outcome> {
         let (disposition, resolved, wraps_up) = match command {
             WorkCommand::End { .. } => (None, None, true),

@@ -1,4 +1,4 @@
-//! The word of the OpenID provider for people.
+//! IdP assertions from the OpenID provider.
 
 use acd::event::Event;
 use acd::ids::PrincipalId;
@@ -12,7 +12,7 @@ use acd::voucher::Voucher;
 use super::{Model, Outcome, unknown};
 
 impl Model {
-    /// The word for a person, if it is good.
+    /// Returns a person's IdP assertion if it is valid.
     pub fn voucher(&self, who: &PrincipalId) -> Option<&Voucher> {
         self.vouchers.get(who).filter(|word| self.replay || word.until > self.now)
     }

@@ -1,4 +1,4 @@
-//! Waiting in a place: steps, spilling, the agent who is waited for, giving up.
+//! Queueing: steps, spilling, preferred agents and maximum waits.
 
 use acd::channel::Channel;
 use acd::config::{Overflow, QueueConfig, SitePolicy};
@@ -18,7 +18,7 @@ use super::sites::is_out;
 use super::things::Stage;
 
 impl Model {
-    /// A contact stands in its place, with what it demands now.
+    /// Queues a contact with its current demand.
     pub fn wait(&mut self, id: &ContactId) {
         if self.is_held(id) {
             return;
@@ -29,7 +29,7 @@ impl Model {
         let waited = self.now.since(self.c(id).entered_queue);
         let now = self.now;
 
-        // Steps whose time has come.
+        // Advance through the steps that are due.
         while let Some(step) = config.steps.get(self.c(id).step + 1).filter(|s| waited >= s.after) {
             let contact = self.cm(id);
             contact.step += 1;
@@ -41,7 +41,7 @@ impl Model {
                 self.tell(id, ContactEvent::PlaceChanged { from, to, step: number });
             }
         }
-        // Local first: until its time has come, or its own site is out.
+        // Stay local until the spill time, or until the contact's own site is out of service.
         let mut spill = None;
         if let SitePolicy::LocalFirst { spill_after } = config.site_policy
             && !self.c(id).spilled
@@ -54,8 +54,8 @@ impl Model {
                 spill = Some(self.c(id).entered_queue.plus(spill_after));
             }
         }
-        // The agent it wants: waited for while there, not for ever; one who is free is not waited
-        // for at all.
+        // Wait for the preferred agent only while that agent is present and until the limit. An
+        // available agent needs no wait.
         if let Some((agent, until)) = self.c(id).preferred.clone() {
             let medium = self.c(id).channel.medium();
             let is_free = || self.free_media(&self.agents[&agent]).contains(medium);
@@ -64,7 +64,7 @@ impl Model {
                 self.tell(id, ContactEvent::PreferredGivenUp { agent });
             }
         }
-        // When to look again.
+        // Compute the next review time.
         let contact = self.c(id);
         let step = config.steps.get(contact.step + 1);
         let step = step.map(|s| contact.entered_queue.plus(s.after));
@@ -80,7 +80,7 @@ impl Model {
         self.to_match.push(id.clone());
     }
 
-    /// Whether a contact may go on waiting for this agent, who may be busy.
+    /// Returns whether a contact may keep waiting for this agent, who may be busy.
     pub fn is_there_for(&self, agent: &AgentId, contact: &ContactId) -> bool {
         let contact = self.c(contact);
         self.agents.get(agent).is_some_and(|a| {
@@ -92,7 +92,7 @@ impl Model {
         })
     }
 
-    /// A contact that is with nobody goes to its place, if it has one still.
+    /// Requeues an unassigned contact, unless its maximum wait has passed.
     pub fn return_to_queue(&mut self, id: &ContactId) {
         if self.attended() >= self.c(id).wait_deadline {
             return self.give_up_waiting(id);
@@ -108,7 +108,7 @@ impl Model {
         self.wait(id);
     }
 
-    /// Whether the front end is gone that is to connect the contact.
+    /// Returns whether the ingress needed to connect the contact is disconnected.
     pub fn lacks_ingress(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
         contact.channel.needs_ingress() && self.is_gone(&contact.ingress)
@@ -157,7 +157,7 @@ impl Model {
         self.attended_in(if unlimited { limits::DURATION_MAX } else { longest })
     }
 
-    /// Into another queue without an agent.
+    /// Overflows a contact to another queue.
     pub fn overflow_to(&mut self, id: &ContactId, to: &QueueId, cause: OverflowCause) {
         let from = self.c(id).queue.clone();
         let waited = self.now.since(self.c(id).entered_queue);
@@ -174,7 +174,8 @@ impl Model {
         self.tell(id, ContactEvent::Overflowed { from, to: to.clone(), cause });
     }
 
-    /// Steps and waiting start anew; the place among others is kept.
+    /// Moves a contact to a queue. Its steps and waiting time restart, but it keeps its queue
+    /// position.
     pub fn enter_queue(&mut self, id: &ContactId, to: &QueueId) {
         let deadline = self.longest_wait(to, self.c(id).waits_as());
         let now = self.now;
@@ -194,7 +195,7 @@ impl Model {
 
     pub fn become_callback(&mut self, id: &ContactId, cause: Option<OverflowCause>) {
         if !self.is_customer(id) {
-            return; // A question to a colleague.
+            return; // A consultation cannot become a callback.
         }
         let (queue, site) = (self.c(id).queue.clone(), self.c(id).site.clone());
         let deadline = self.longest_wait(&queue, Channel::Callback);
@@ -226,7 +227,7 @@ impl Model {
         self.may_have_hung_up(id);
     }
 
-    /// Whether an ingress had streams and has none now.
+    /// Returns whether an ingress once had streams and now has none.
     pub fn is_gone(&self, ingress: &PrincipalId) -> bool {
         self.ingresses.get(ingress).is_some_and(|nodes| nodes.is_empty())
     }

@@ -1,4 +1,4 @@
-//! What agents do with contacts.
+//! Agent commands on contacts.
 
 use acd::channel::Channel;
 use acd::command::{TransferTarget, WorkCommand};
@@ -143,7 +143,7 @@ impl Model {
         Ok(())
     }
 
-    /// The agent takes what is offered.
+    /// Accepts an offer.
     pub fn accept(&mut self, id: &ContactId) {
         let contact = self.c(id);
         if !contact.channel.needs_bridging() {
@@ -170,7 +170,8 @@ impl Model {
         self.tell(id, ContactEvent::Accepted { token: with.token, agent: with.agent });
     }
 
-    /// A repeat of what ended the contact, or led there, gets the answer it got.
+    /// Returns the original reply to a retry of a command that closed the contact or led to its
+    /// closing.
     fn repeat_of_closed(
         &mut self,
         who: &PrincipalId,
@@ -208,7 +209,7 @@ impl Model {
             {
                 Ok(Reply::Done)
             }
-            // The second contact may still be there, and tells its own repeats.
+            // The second contact may still exist, and detects its own retries.
             WorkCommand::Consult { consult, to, .. } => {
                 let asked = Asked::Consult(id.clone(), to.clone());
                 self.repeated(consult, &asked)?.ok_or(stale)
@@ -221,7 +222,7 @@ impl Model {
         }
     }
 
-    /// A repeat of what ended that offer gets the answer it got.
+    /// Returns the original reply to a retry of the command that ended a past offer.
     fn repeat_of_past(
         &mut self,
         who: &PrincipalId,
@@ -244,7 +245,7 @@ impl Model {
             {
                 return Ok(repeat);
             }
-            // Whoever passed it on may have something to say of it still.
+            // An agent who transferred the contact may still set a disposition.
             let (disposition, resolved) = match command {
                 WorkCommand::Complete { disposition, resolved, .. } => {
                     (disposition.clone(), *resolved)
