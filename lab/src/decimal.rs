@@ -1,8 +1,8 @@
-//! Numbers for people.
+//! Localised number formatting.
 
 use language::{Language, tr};
 
-/// A number with the decimal mark of the reader's language.
+/// Applies the current language's decimal separator to a formatted number.
 pub(crate) fn decimal(number: String) -> String {
     match Language::current() {
         Language::English => number,
@@ -10,7 +10,7 @@ pub(crate) fn decimal(number: String) -> String {
     }
 }
 
-/// A share between 0 and 1, with this many digits after the decimal mark.
+/// Formats a ratio from 0 to 1 as a percentage with `digits` decimal places.
 pub(crate) fn percent(share: Option<f64>, digits: usize) -> String {
     match share {
         Some(share) => decimal(format!("{:.digits$} %", share * 100.0)),

@@ -1,9 +1,10 @@
-//! Everything that plays a contact centre.
+//! Tools that simulate a contact centre.
 //!
-//! - [`demo`]: three cities, their customers and agents, and the loss of a city.
-//! - [`replay`]: a call log becomes a centre, its people, and what happened; in process or through a cluster.
-//! - [`bench`]: loads a cluster, and says how fast it is.
-//! - [`local`], [`testbed`]: a cluster of real processes on this machine; the one to work on.
+//! - [`demo`]: three sites with customers, agents and site failures.
+//! - [`replay`]: replays a call log, in process or through a cluster.
+//! - [`bench`]: measures a cluster's throughput and latency.
+//! - [`local`], [`testbed`]: a cluster of real local processes; selection of the cluster to run
+//!   against.
 
 pub mod bench;
 mod decimal;

@@ -1,4 +1,4 @@
-//! Browsers, as the gateway knows them: their connections, requests and cookies, and the files that they have kept.
+//! Simulated browsers, with their connections, requests, cookies and cached files.
 
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
@@ -18,21 +18,21 @@ use tokio_rustls::client::TlsStream;
 
 use crate::centre::{Centre, NAME};
 
-/// The time for the gateway to listen.
+/// Timeout for the gateway to start listening.
 const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// People in one office, which has one address. A gateway takes 1,024 connections of strangers from there.
+/// Users per office IP address. A gateway accepts 1,024 unauthenticated connections per address.
 const OFFICE: usize = 500;
 
 type Line = BufReader<TlsStream<TcpStream>>;
 
-/// What all browsers know of the gateway.
+/// Gateway connection details shared by all browsers.
 pub struct Gateway {
     at: SocketAddr,
-    /// Name and port.
+    /// Host name and port.
     host: String,
     tls: TlsConnector,
-    /// The files of the agent's page, with their versions.
+    /// The agent workspace's files and their ETags.
     files: Vec<(String, String)>,
 }
 
@@ -48,7 +48,7 @@ impl Answer {
         lines.filter(move |(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
     }
 
-    /// An error if it is not a good answer.
+    /// Fails unless the status is 2xx or 3xx.
     pub fn check(&self) -> io::Result<()> {
         match self.status {
             200..400 => Ok(()),
@@ -60,7 +60,7 @@ impl Answer {
 }
 
 impl Gateway {
-    /// Waits until it listens, and looks at the agent's page.
+    /// Waits for the gateway to listen, then fetches the agent workspace.
     pub async fn find(centre: &Centre) -> io::Result<Self> {
         let mut roots = RootCertStore::empty();
         roots.add(centre.certificate.clone()).map_err(io::Error::other)?;
@@ -103,7 +103,7 @@ impl Gateway {
         Ok(BufReader::new(self.tls.connect(name, stream).await?))
     }
 
-    /// Sends a request, and reads the answer; of a stream only its head.
+    /// Sends a request and reads the response, or only its head for a stream.
     async fn send(
         &self,
         line: &mut Line,
@@ -134,7 +134,7 @@ impl Gateway {
     }
 }
 
-/// The files that a page or a script names.
+/// Returns the files referenced by a page or script.
 fn files_in(text: &str) -> Vec<String> {
     let quoted = text.split(['"', '\'']).filter_map(|part| match part.strip_prefix("./") {
         Some(name) => Some(format!("/pages/{name}")),
@@ -143,13 +143,13 @@ fn files_in(text: &str) -> Vec<String> {
     quoted.filter(|path| [".css", ".js", ".svg"].iter().any(|end| path.ends_with(end))).collect()
 }
 
-/// The browser of one person, or a program that speaks HTTP.
+/// One user's browser, or an HTTP API client.
 pub struct Browser {
     gateway: Arc<Gateway>,
     from: Ipv4Addr,
-    /// The header by which the gateway knows them.
+    /// The authentication header.
     known_by: String,
-    /// The connection of all requests but the stream.
+    /// The connection for all requests except the event stream.
     line: Option<Line>,
 }
 
@@ -166,7 +166,7 @@ impl Browser {
 
     async fn ask_more(&mut self, request: &str, more: &str, body: &str) -> io::Result<Answer> {
         let headers = format!("{}{more}", self.known_by);
-        // The gateway closes a connection that nobody has used for 30 s.
+        // The gateway closes connections after 30 s idle.
         if let Some(mut line) = self.line.take()
             && let Ok(answer) = self.gateway.send(&mut line, request, &headers, body).await
         {
@@ -179,7 +179,7 @@ impl Browser {
         Ok(answer)
     }
 
-    /// Loads the agent's page. The browser has its files, and asks for each whether there is another version.
+    /// Loads the agent workspace with a warm cache, revalidating each file.
     pub async fn load(&mut self) -> io::Result<()> {
         let gateway = self.gateway.clone();
         for (path, version) in &gateway.files {
@@ -189,7 +189,7 @@ impl Browser {
         Ok(())
     }
 
-    /// Keeps the cookies of an answer.
+    /// Stores the cookies from a response.
     pub fn keep(&mut self, answer: &Answer) {
         let cookies = answer.headers("set-cookie").filter_map(|cookie| cookie.split(';').next());
         self.known_by = format!("Cookie: {}\r\n", cookies.collect::<Vec<_>>().join("; "));
@@ -203,11 +203,11 @@ impl Browser {
     }
 }
 
-/// The event stream of an agent's page.
+/// The agent workspace's event stream.
 pub struct Events(Line);
 
 impl Events {
-    /// What the agent has, whenever that has changed. An error if the stream is over.
+    /// Waits for the agent's next state. Fails if the stream has ended.
     pub async fn next(&mut self) -> io::Result<Value> {
         let (mut text, mut is_state) = (String::new(), false);
         loop {

@@ -1,4 +1,4 @@
-//! Three nodes, one gateway, and a roster.
+//! The benchmark setup: three nodes, one gateway and a roster.
 
 use std::fs::{self, File};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
@@ -15,10 +15,11 @@ use rcgen::{CertifiedKey, generate_simple_self_signed};
 use rustls::pki_types::CertificateDer;
 use tempfile::TempDir;
 
-/// The gateway, as its certificate names it.
+/// The host name in the gateway's certificate.
 pub const NAME: &str = "desk.example";
 const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// The city of the agents, those who are no agents, and the queue that all agents serve. Nobody is late.
+/// The agents' site, the non-agent principals and the shared queue, with timeouts long enough never
+/// to fire.
 const CENTRE: &str = r#"
 [[site]]
 id = "kyiv"
@@ -40,7 +41,7 @@ channels = ["email"]
 offer_timeout = "10m"
 wrap_up = "10m"
 "#;
-/// The time for the nodes to elect a leader, and for the gateway to listen.
+/// Timeout for leader election and gateway startup.
 const PATIENCE: Duration = Duration::from_secs(60);
 const CALL: Duration = Duration::from_secs(30);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -48,7 +49,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 pub struct Centre {
     program: PathBuf,
     gateway: Child,
-    /// Where it listens.
+    /// The gateway's listen address.
     pub address: SocketAddr,
     pub certificate: CertificateDer<'static>,
     cluster: LocalCluster,
@@ -57,13 +58,13 @@ pub struct Centre {
 
 impl Drop for Centre {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The gateway may have exited already.
         let _ = self.gateway.kill();
         let _ = self.gateway.wait();
     }
 }
 
-/// The id of an agent, who signs in with it.
+/// Returns an agent's id, which is also the sign-in name.
 pub fn name(number: usize) -> String {
     format!("agent-{number}")
 }
@@ -79,7 +80,7 @@ fn until<T>(what: &str, mut look: impl FnMut() -> Result<T, String>) -> T {
     }
 }
 
-/// Has the operator's program do something, and returns what it prints.
+/// Runs the operator CLI and returns its output.
 fn run(program: &Path, cluster: &LocalCluster, args: &[&str]) -> Result<String, String> {
     let mut command = Command::new(program);
     command.arg("--identity").arg(cluster.operator_path()).args(args).stdin(Stdio::null());
@@ -89,9 +90,9 @@ fn run(program: &Path, cluster: &LocalCluster, args: &[&str]) -> Result<String, 
 }
 
 impl Centre {
-    /// Starts everything, with as many agents as there are people.
+    /// Starts the cluster and gateway with `people` agents.
     pub fn found(program: &Path, people: usize) -> Self {
-        // Not in memory, as /tmp may be.
+        // Avoid /tmp, which may be in memory.
         let folder = tempfile::Builder::new().prefix("quorumcall-pages-").tempdir_in("/var/tmp");
         let folder = folder.expect("a folder");
         let plan = LocalPlan {
@@ -127,7 +128,7 @@ impl Centre {
         let at = |name: &str| folder.path().join(name);
         fs::write(at("certificate.pem"), cert.pem()).expect("writable");
         fs::write(at("key.pem"), signing_key.serialize_pem()).expect("writable");
-        // Free again when the gateway takes it.
+        // The port is released before the gateway binds it.
         let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|free| free.local_addr());
         let address = free.expect("a port");
         let config = format!(
@@ -151,28 +152,28 @@ impl Centre {
         Self { program, gateway, address, certificate, cluster, folder }
     }
 
-    /// The process of the gateway.
+    /// Returns the gateway's process id.
     pub fn gateway(&self) -> u32 {
         self.gateway.id()
     }
 
-    /// What the gateway has said.
+    /// Returns the gateway's log.
     pub fn log(&self) -> String {
         fs::read_to_string(self.folder.path().join("gateway.log")).unwrap_or_default()
     }
 
-    /// The processes of the nodes.
+    /// Returns the nodes' process ids.
     pub fn nodes(&self) -> Vec<u32> {
         self.cluster.pids()
     }
 
-    /// A client of the operator. Must be called within a runtime.
+    /// Returns an operator client. Must be called within a runtime.
     pub fn operator(&self) -> Client {
         let operator = self.cluster.operator().expect("an identity");
         Client::new(&operator, &[], CALL).expect("it names nodes")
     }
 
-    /// A key for the program that puts contacts in.
+    /// Creates an API key for the integration that enqueues contacts.
     pub fn key(&self) -> String {
         let add = ["identity", "key", "add", "crm", "--name", "benchmark"];
         run(&self.program, &self.cluster, &add).expect("a key")

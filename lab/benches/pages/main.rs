@@ -1,16 +1,18 @@
-//! The pages of a whole floor at one gateway: its memory, the time until everybody has signed in, and the time until an offer is
-//! on the agent's page.
+//! Benchmarks a whole floor's agent workspaces on one gateway: memory use, sign-in time, and the
+//! latency until an offer reaches the agent.
 //!
 //! ```text
-//!  people, each with a [browser] ── HTTPS on loopback ──▶ gateway ──▶ three nodes
-//!  a CRM with contacts           ── the same ───────────▶
+//!  agents, each with a [browser] ── HTTPS on loopback ──▶ gateway ──▶ three nodes
+//!  a CRM enqueuing contacts      ── likewise ───────────▶
 //! ```
-//! All of them share this machine. A browser asks for what a real one asks for, over two connections, and shows nothing.
+//!
+//! Everything runs on this machine. Each simulated browser makes a real browser's requests over two
+//! connections but renders nothing.
 //!
 //! `cargo bench -p quorumcall-lab --bench pages -- PROGRAM [people] [contacts a second] [seconds]`
 //!
-//! PROGRAM is the absolute path of the `quorumcall` that is measured: best that of the package, as other builds have a slow
-//! gateway. Needs Linux, and twice as many open files as there are people.
+//! PROGRAM is the absolute path of the `quorumcall` binary to measure. Prefer the packaged one,
+//! since the gateway is slow in other builds. Requires Linux and two file descriptors per agent.
 
 mod browser;
 mod centre;
@@ -34,22 +36,22 @@ use self::centre::Centre;
 use self::person::{Agent, Floor, Person};
 use self::process::{processor, resident};
 
-/// As many as a gateway has room for, with some to spare.
+/// A gateway's capacity, less some headroom.
 const PEOPLE_MAX: u64 = 3_500;
-/// What a gateway takes of one program.
+/// The gateway's rate limit per API client.
 const A_SECOND_MAX: u64 = 50;
 const SECONDS_MAX: u64 = 600;
-/// People who prepare something at the same time.
+/// Number of users prepared concurrently.
 const AT_ONCE: usize = 32;
-/// How long everybody waits for contacts, to see what that costs.
+/// Duration of the idle phase, which measures the cost of waiting agents.
 const QUIET: Duration = Duration::from_secs(10);
-/// The longest time until the last offers are on a page.
+/// Timeout for the last offers to reach a workspace.
 const SETTLED_WITHIN: Duration = Duration::from_secs(10);
-/// The time limit of a run without its offers.
+/// Time limit of a run, excluding the offer phase.
 const PATIENCE: Duration = Duration::from_secs(900);
 
 fn main() {
-    // Cargo adds one of its own.
+    // Skip the flag that Cargo adds.
     let mut words = env::args().skip(1).filter(|word| !word.starts_with("--"));
     let Some(program) = words.next() else {
         return eprintln!("nothing is measured: name a program, as lab/benches/pages/main.rs says");
@@ -61,7 +63,7 @@ fn main() {
     let people = number(2_500, PEOPLE_MAX) as usize;
     let (a_second, seconds) = (number(25, A_SECOND_MAX), number(60, SECONDS_MAX));
     let limit = getrlimit(Resource::Nofile);
-    // The gateway gets the same.
+    // The gateway inherits this limit.
     setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit }).expect("its own limit");
     let centre = Centre::found(Path::new(&program), people);
     let runtime = tokio::runtime::Runtime::new().expect("threads");
@@ -132,7 +134,7 @@ async fn measure(centre: &Centre, people: usize, a_second: u64, seconds: u64) ->
         at(&shown, 1_000)
     );
     println!("memory of the gateway after that: {:.0} MiB", resident(pid));
-    // A page goes on for as long as the benchmark.
+    // No workspace should end before the benchmark does.
     while let Some(ended) = pages.try_join_next() {
         println!("a page has ended: {ended:?}");
     }
@@ -142,7 +144,7 @@ async fn measure(centre: &Centre, people: usize, a_second: u64, seconds: u64) ->
     }
 }
 
-/// Everybody chooses a password, and opens the page where they sign in.
+/// Has every user choose a password and open the sign-in page.
 async fn prepare(
     centre: &Centre,
     gateway: &Arc<Gateway>,
@@ -165,7 +167,8 @@ async fn prepare(
     preparing.join_all().await.into_iter().collect()
 }
 
-/// Everybody signs in at the same moment. Returns how long each waits for the page, and how often they press the button.
+/// Signs everyone in simultaneously. Returns each agent's wait for the workspace and number of
+/// attempts.
 async fn sign_in(people: Vec<Person>) -> io::Result<Vec<(Agent, Duration, u32)>> {
     let eight = Arc::new(Barrier::new(people.len()));
     let mut coming: JoinSet<io::Result<(Agent, Duration, u32)>> = JoinSet::new();
@@ -181,7 +184,7 @@ async fn sign_in(people: Vec<Person>) -> io::Result<Vec<(Agent, Duration, u32)>>
     coming.join_all().await.into_iter().collect()
 }
 
-/// A CRM puts contacts in, and waits until they are on a page.
+/// Enqueues contacts as a CRM would, and waits until they reach a workspace.
 async fn offer(
     centre: &Centre,
     gateway: &Arc<Gateway>,
@@ -208,7 +211,7 @@ async fn offer(
     Ok(())
 }
 
-/// The time that this many of a thousand do not exceed.
+/// Returns the `per_mille` quantile of sorted durations.
 fn at(sorted: &[Duration], per_mille: usize) -> Duration {
     let last = sorted.len().saturating_sub(1);
     sorted.get(last * per_mille / 1_000).copied().unwrap_or_default()

@@ -1,4 +1,5 @@
-//! Agents: they choose a password, sign in, and do what they are offered. Their pages ask for what the real ones show.
+//! Simulated agents, who choose a password, sign in and handle offers, making the same requests as
+//! the real workspace.
 
 use std::collections::HashMap;
 use std::io::{self, ErrorKind};
@@ -18,16 +19,16 @@ use crate::browser::{Browser, Events, Gateway};
 use crate::centre::name;
 
 const PASSWORD: &str = "four words nobody combines";
-/// A page says then that nobody answers.
+/// The workspace's request timeout.
 const GIVES_UP_AFTER: Duration = Duration::from_secs(55);
-/// Then its person presses the button again. If too many come at once, the page tries again by itself, after 2 to 4 s.
+/// Delay before the user retries. Under overload the workspace retries by itself after 2 to 4 s.
 const AGAIN_AFTER: Duration = Duration::from_secs(3);
 const TRIES_MAX: u32 = 50;
-/// How often a page asks for the agent's day, and for the queues.
+/// Polling intervals for the agent's daily statistics and for the queues.
 const DAY_EVERY: Duration = Duration::from_secs(60);
 const QUEUES_EVERY: Duration = Duration::from_secs(20);
 
-/// Somebody who has not signed in.
+/// A user who has not signed in.
 pub struct Person {
     name: String,
     browser: Browser,
@@ -38,7 +39,7 @@ impl Person {
         Self { name: name(number), browser: Browser::new(gateway, number, String::new()) }
     }
 
-    /// Has them invited, long before the day that is measured. Returns the secret of the invitation.
+    /// Invites the user, ahead of the measurement. Returns the invitation secret.
     pub async fn invite(&self, operator: &Client) -> io::Result<String> {
         let invitation = Invitation::draw();
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_err(io::Error::other)?;
@@ -54,23 +55,23 @@ impl Person {
         Ok(secret.to_owned())
     }
 
-    /// Follows the invitation.
+    /// Accepts the invitation by setting a password.
     pub async fn choose_password(&mut self, invitation: &str) -> io::Result<()> {
         let chosen = json!({ "invitation": invitation, "password": PASSWORD });
         self.browser.ask("POST /seat/welcome", &chosen.to_string()).await?.check()
     }
 
-    /// Opens the page, which asks to sign in.
+    /// Opens the sign-in page.
     pub async fn open(&mut self) -> io::Result<()> {
         self.browser.load().await?;
-        // The first two are refused.
+        // The first two requests are rejected.
         for request in ["GET /seat/me", "POST /seat/oidc/renew", "GET /seat/ways"] {
             self.browser.ask(request, "{}").await?;
         }
         Ok(())
     }
 
-    /// Signs in, and waits until the page shows what there is to do. Returns how often they press the button, too.
+    /// Signs in and waits for the workspace to load. Also returns the number of attempts.
     pub async fn sign_in(mut self) -> io::Result<(Agent, u32)> {
         let typed = json!({ "name": self.name, "password": PASSWORD }).to_string();
         let mut tries = 1;
@@ -83,7 +84,7 @@ impl Person {
                     break;
                 }
                 Ok(answer) if !matches!(answer.status, 429 | 503) => answer.check()?,
-                // The page tries again by itself.
+                // The workspace retries automatically.
                 Ok(_) => {}
                 Err(error) if tries == TRIES_MAX => return Err(error),
                 Err(_) => tries += 1,
@@ -98,14 +99,14 @@ impl Person {
     }
 }
 
-/// Somebody who has signed in.
+/// A signed-in agent.
 pub struct Agent {
     browser: Browser,
     events: Events,
 }
 
 impl Agent {
-    /// Is ready, and finishes all contacts at once, until the stream is over.
+    /// Goes ready and completes every contact immediately, until the stream ends.
     pub async fn work(self, floor: Arc<Floor>) -> io::Result<()> {
         let (heard, states) = unbounded_channel();
         tokio::try_join!(listen(self.events, &floor, heard), serve(self.browser, states))?;
@@ -136,7 +137,7 @@ async fn serve(mut browser: Browser, mut states: UnboundedReceiver<Value>) -> io
         let request = tokio::select! {
             Some(state) = states.recv() => {
                 for act in acts(&state) {
-                    // The state may have changed otherwise meanwhile.
+                    // An unrelated state change may repeat an action already taken.
                     if act != done {
                         carry_out(&mut browser, &act).await?;
                         done = act;
@@ -151,7 +152,7 @@ async fn serve(mut browser: Browser, mut states: UnboundedReceiver<Value>) -> io
     }
 }
 
-/// What there is to do with each contact.
+/// Returns the next action for each contact.
 fn acts(state: &Value) -> Vec<Value> {
     let contacts = state["contacts"].as_array().into_iter().flatten();
     let acts = contacts.filter_map(|contact| {
@@ -175,19 +176,19 @@ async fn carry_out(browser: &mut Browser, act: &Value) -> io::Result<()> {
     browser.ask("POST /seat/acts", &act.to_string()).await?.check()
 }
 
-/// What all pages have shown.
+/// Offer latencies observed across all workspaces.
 #[derive(Default)]
 pub struct Floor(Mutex<Seen>);
 
 #[derive(Default)]
 struct Seen {
-    /// Contacts that were on no page yet, and when they were sent.
+    /// Send times of contacts not yet seen in a workspace.
     sent: HashMap<String, Instant>,
     shown: Vec<Duration>,
 }
 
 impl Floor {
-    /// A contact is about to be sent.
+    /// Records that a contact is about to be sent.
     pub fn expect(&self, contact: &str) {
         let mut seen = self.0.lock().expect("nobody panics with it");
         seen.sent.insert(contact.to_owned(), Instant::now());
@@ -203,7 +204,7 @@ impl Floor {
         }
     }
 
-    /// How long each contact took to a page, sorted, and how many are on none.
+    /// Returns the sorted delivery latencies and the number of undelivered contacts.
     pub fn shown(&self) -> (Vec<Duration>, usize) {
         let seen = self.0.lock().expect("nobody panics with it");
         let mut shown = seen.shown.clone();

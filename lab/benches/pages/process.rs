@@ -1,11 +1,11 @@
-//! What processes take, as Linux tells it.
+//! Process resource usage, read from Linux's `/proc`.
 
 use std::fs;
 
-/// The unit of the kernel's processor times, the same on every Linux.
+/// The kernel's CPU time unit, which is the same on every Linux.
 const TICKS_PER_SECOND: f64 = 100.0;
 
-/// Resident memory of a process, in MiB.
+/// Returns a process's resident memory in MiB.
 pub fn resident(pid: u32) -> f64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).expect("it runs");
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).expect("it has memory");
@@ -13,10 +13,10 @@ pub fn resident(pid: u32) -> f64 {
     kib / 1_024.0
 }
 
-/// Processor time of some processes so far, in seconds.
+/// Returns the total CPU time of the processes in seconds.
 pub fn processor(pids: impl IntoIterator<Item = u32>) -> f64 {
     let ticks = pids.into_iter().map(|pid| {
-        // pid (name) state …; the 12th and 13th field after the name are user and system time.
+        // Format: pid (name) state …; fields 12 and 13 after the name are user and system time.
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).expect("it runs");
         let (_, rest) = stat.rsplit_once(") ").expect("a name");
         rest.split(' ')

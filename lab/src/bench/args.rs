@@ -12,13 +12,13 @@ use language::tr;
 
 use crate::testbed::{TestbedArgs, profile};
 
-/// Contacts or commands under way at a time.
+/// Maximum contacts or commands in flight.
 const IN_FLIGHT_MAX: i64 = 65_536;
-/// Agents of a benchmark.
+/// Maximum number of agents.
 const AGENTS_MAX: i64 = 100_000;
-/// Contacts that wait meanwhile.
+/// Maximum backlog of waiting contacts.
 const WAITING_MAX: i64 = 150_000;
-/// Contacts of one run.
+/// Maximum contacts per run.
 const CONTACTS_MAX: i64 = 100_000_000;
 pub(super) const DURATION_MAX: Millis = Millis::hours(1);
 
@@ -42,12 +42,12 @@ pub enum Path {
     Sessions,
 }
 
-/// Another system that is measured in the same run.
+/// Another system to measure in the same run, for comparison.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Against {
-    /// An etcd that listens at host:port, without TLS.
+    /// etcd at `host:port`, without TLS.
     Etcd(String),
-    /// A NATS server with JetStream, likewise.
+    /// NATS with JetStream at `host:port`, without TLS.
     Nats(String),
 }
 
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn without_arguments_whole_contacts_go_over_streams_for_ten_seconds() {
+    fn defaults_to_routed_contacts_over_streams() {
         let args = parsed(&[]).expect("nothing is required");
         assert_eq!((args.mode, args.path, args.nodes), (Mode::Routed, Path::Stream, 3));
         assert_eq!((args.in_flight, args.agents, args.waiting), (64, 1_000, 0));
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_issue_names_can_be_said() {
+    fn workload_options_are_parsed() {
         let args = parsed(&[
             "--contacts",
             "5000",
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_measured_is_a_wrong_use() {
+    fn out_of_range_arguments_are_rejected() {
         for (args, part) in [
             (&["--in-flight", "0"][..], "1..=65536"),
             (&["--agents", "0"], "1..=100000"),

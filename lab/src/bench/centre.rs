@@ -1,6 +1,8 @@
-//! The contact centre for the load. It has the shape of the node's own benchmarks: ten queues,
-//! skills in five languages, up to 500 kinds of agents, 256 bytes of attributes per contact.
-//! Contacts are messages, which are answered without a bridge; no wrap-up.
+//! The contact centre used for the benchmark.
+//!
+//! It matches the node's own benchmarks: ten queues, five language skills, up to 500 agent classes
+//! and 256 bytes of attributes per contact. Contacts are messages, so they need no bridge, and
+//! there is no wrap-up.
 
 use std::time::Duration;
 
@@ -26,19 +28,19 @@ use tokio::time::{Instant, sleep};
 use super::failures::{broken, no_result, refused};
 use crate::testbed::no_cluster;
 
-/// The principal that puts contacts in.
+/// The principal that enqueues contacts.
 pub(super) const EDGE: &str = "bench-edge";
 /// The principal that acts for the agents.
 pub(super) const DESK: &str = "bench-desk";
 const QUEUES: u64 = 10;
 const LANGUAGES: u64 = 5;
 const CLASSES_MAX: u64 = 500;
-/// Least number of agents of the same kind.
+/// Minimum number of agents per class.
 const AGENTS_PER_CLASS: u64 = 20;
-/// Time in which another node leads if the leader changes.
+/// Time allowed for a leader change.
 const LEADER_WITHIN: Duration = Duration::from_secs(30);
 const AGAIN_AFTER: Duration = Duration::from_millis(200);
-/// Commands in flight while the centre is made.
+/// Commands in flight during setup.
 const AT_ONCE: usize = 1_024;
 
 #[derive(Clone, Copy, Debug)]
@@ -47,14 +49,14 @@ pub(super) struct Size {
     pub(super) waiting: u64,
 }
 
-/// Sends many commands of one principal.
+/// Sends commands in bulk as one principal.
 pub(super) struct Bulk {
     stream: CommandStream,
     principal: PrincipalId,
 }
 
 impl Bulk {
-    /// Connects to the node at this position.
+    /// Connects to the node at index `node`.
     pub(super) async fn open(
         client: &Client,
         node: usize,
@@ -65,8 +67,8 @@ impl Bulk {
         Ok(Self { stream, principal })
     }
 
-    /// Has commands carried out. Returns their replies, in order. If the leader changes meanwhile, what was not done, and
-    /// what was refused for lack of it, is sent again.
+    /// Runs commands and returns their replies in order. After a leader change, resends the
+    /// uncommitted commands, including those rejected because an earlier one was lost.
     pub(super) async fn run(
         &mut self,
         commands: impl IntoIterator<Item = Command>,
@@ -95,7 +97,7 @@ impl Bulk {
         }
     }
 
-    /// Sends commands. Returns the answer to each.
+    /// Sends commands and returns the answer to each.
     async fn answers(&mut self, commands: &[&Command]) -> Result<Vec<Option<Answer>>, Failure> {
         let encoded = commands.iter().enumerate().map(|(tag, command)| {
             let submission = Submission::new(self.principal.clone(), (*command).clone());
@@ -136,7 +138,7 @@ fn carried_out(answer: Option<Answer>) -> Result<Reply, Failure> {
     Err(no_result(tr!("the contact centre could not be made: {why}", why = received(&why))))
 }
 
-/// The operator's commands that make the centre: principals, skills, queues, agents.
+/// Returns the commands that configure the centre: principals, skills, queues and agents.
 pub(super) fn configuration(
     size: Size,
     sites: &[(SiteId, NodeId)],
@@ -180,14 +182,14 @@ fn class(number: u64, agents: u64) -> u64 {
     number % (agents / AGENTS_PER_CLASS).clamp(1, CLASSES_MAX)
 }
 
-/// The node where an agent is logged in.
+/// Returns the index of the node at which an agent logs in.
 pub(super) fn node_of(number: u64, agents: u64, nodes: usize) -> usize {
     (class(number, agents) as usize + number as usize) % nodes.max(1)
 }
 
 fn agent(number: u64, agents: u64, sites: &[(SiteId, NodeId)]) -> Result<AgentConfig, Rejection> {
     let class = class(number, agents);
-    // Agents of the first kind speak every language, so that no contact waits forever.
+    // Class 0 is fluent in every language, so that no contact waits forever.
     let level = |language: u64| if class == 0 { 10 } else { 1 + (class * 7 + language * 3) % 10 };
     let skills = (0..LANGUAGES).map(|l| Ok((language(l)?, SkillLevel::new(level(l) as u32)?)));
     let queues = (0..QUEUES).map(|q| {
@@ -222,7 +224,7 @@ fn language(number: u64) -> Result<SkillId, Rejection> {
     SkillId::new(&format!("bench-language-{number}"))
 }
 
-/// Logs the agents in, through the desk, and makes them ready.
+/// Logs the agents in through `desk` and makes them ready.
 pub(super) async fn log_in(
     desk: &mut Bulk,
     size: Size,
@@ -247,7 +249,7 @@ pub(super) async fn log_in(
 /// Generates contacts.
 pub(super) struct Maker {
     attributes: bytes::Bytes,
-    /// Random, so that two runs on one cluster make different contacts.
+    /// Random run id, which keeps contact ids unique across runs on one cluster.
     run: u32,
     made: u64,
 }
@@ -267,7 +269,7 @@ impl Maker {
         self.enqueue(queue_id(number), vec![requirement])
     }
 
-    /// A new contact in a queue without agents.
+    /// Returns a new contact for an unstaffed queue.
     pub(super) fn waiting(&mut self) -> stored::Enqueue {
         self.enqueue(backlog_id(self.made), Vec::new())
     }
@@ -301,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn somebody_can_take_every_contact_however_few_there_are() {
+    fn some_agent_matches_every_contact_at_any_size() {
         for agents in [1, 7, 1_000] {
             let can_all = (0..agents).any(|number| {
                 let config = agent(number, agents, &sites()).expect("an agent");
@@ -324,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn contacts_have_256_bytes_of_attributes_and_ids_of_their_own() {
+    fn contacts_have_unique_ids_and_256_attribute_bytes() {
         let mut maker = Maker::new();
         let (one, two) = (maker.contact(), maker.waiting());
         assert_eq!(one.attributes.len(), 256);

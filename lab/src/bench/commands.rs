@@ -1,5 +1,5 @@
-//! Single commands of a front end. Half of them put contacts in, which are offered to a free agent
-//! at once; half hang up. A unit is a command.
+//! Single-command load from an ingress, in which each unit is one command. Half enqueue contacts,
+//! which are offered immediately; half hang up.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Instant;
@@ -20,9 +20,9 @@ pub(super) struct Commands {
     /// Commands in flight, by tag.
     under_way: HashMap<u64, UnderWay>,
     tags: u64,
-    /// Contacts that are in and have not hung up, the oldest first.
+    /// Enqueued contacts that have not hung up, oldest first.
     present: VecDeque<String>,
-    /// Whether contacts stay, in queues without agents.
+    /// Whether contacts are left waiting in unstaffed queues.
     stays: bool,
     counts: Counts,
 }
@@ -46,7 +46,7 @@ impl Commands {
         }
     }
 
-    /// A load that only puts contacts in, into queues without agents.
+    /// Creates a load that only enqueues contacts into unstaffed queues.
     pub(super) fn backlog(transport: Transport, maker: Maker) -> Self {
         Self { stays: true, ..Self::new(transport, maker) }
     }
@@ -64,7 +64,7 @@ impl Commands {
         self.send(due, contact, command);
     }
 
-    /// Hangs up all remaining contacts, so that the next run finds the same state.
+    /// Hangs up all remaining contacts, so that the next run starts from the same state.
     pub(super) async fn empty(&mut self) -> Result<(), Failure> {
         loop {
             while self.under_way.len() < 1_024
@@ -120,7 +120,7 @@ impl Load for Commands {
 }
 
 impl Counts {
-    /// Counts the outcome of a command. Returns whether it was carried out.
+    /// Records a command's outcome. Returns whether it was committed.
     pub(super) fn outcome(&mut self, answer: Option<Answer>, latency: std::time::Duration) -> bool {
         match answer {
             Some(Answer::Committed(_)) => {

@@ -1,9 +1,8 @@
 //! Drives a load, with a fixed number of units in flight or at a fixed rate.
 //!
-//! A unit is a command or a whole contact. With a fixed number in flight (*closed loop*), a slow
-//! system gets fewer requests. So the latencies at half load come from units that begin at even
-//! intervals, whatever happens to earlier ones (*open loop*). Each latency counts from when its
-//! unit should have begun.
+//! A unit is a command or a whole contact. With fixed concurrency (*closed loop*), a slow system
+//! receives fewer requests. Half-load latencies are therefore measured with units started at
+//! regular intervals regardless of earlier ones (*open loop*), each timed from its scheduled start.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -14,20 +13,19 @@ use tokio::time::timeout;
 
 use super::histogram::Latencies;
 
-/// A system without any answer for this long is stuck.
+/// Time without a response after which the system counts as stalled.
 const STALLED_AFTER: Duration = Duration::from_secs(30);
-/// Limit of units in flight in an open loop. Beyond it units begin late, which shows in their
-/// latencies.
+/// Maximum units in flight in an open loop. Further units start late, which shows in their latency.
 const OPEN_IN_FLIGHT_MAX: u64 = 65_536;
 
 pub(super) trait Load {
-    /// Begins a unit, which should have begun at `due`. The next flush sends it.
+    /// Starts a unit scheduled for `due`. The next flush sends it.
     fn begin(&mut self, due: Instant);
 
-    /// Sends the units that have begun.
+    /// Sends the started units.
     async fn flush(&mut self) -> Result<(), Failure>;
 
-    /// Waits for answers. Returns how many units they complete. Cancel safe.
+    /// Waits for responses and returns the number of units they complete. Cancel safe.
     async fn next(&mut self) -> Result<u64, Failure>;
 
     fn counts(&mut self) -> &mut Counts;
@@ -35,19 +33,19 @@ pub(super) trait Load {
 
 #[derive(Clone, Debug)]
 pub(super) struct Counts {
-    /// Latency of a command, from sending (or when it was due) to its answer.
+    /// Command latency, from the send or scheduled time to the response.
     pub(super) commands: Latencies,
-    /// Latency of a routed contact, from sending to the answer that it is completed.
+    /// Routed contact latency, from enqueue to confirmed completion.
     pub(super) routed: Latencies,
-    /// Contacts put in.
+    /// Contacts enqueued.
     pub(super) contacts: u64,
-    /// Commands that were carried out.
+    /// Commands committed.
     pub(super) committed: u64,
-    /// Commands that were refused, by code.
+    /// Commands rejected, by code.
     pub(super) refused: BTreeMap<String, u64>,
-    /// Commands that did not get into the log.
+    /// Commands that never entered the log.
     pub(super) unavailable: u64,
-    /// Commands whose outcome is not known.
+    /// Commands with an unknown outcome.
     pub(super) unknown: u64,
 }
 
@@ -65,16 +63,16 @@ impl Counts {
     }
 }
 
-/// The strength of a load.
+/// The intensity of a load.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Pace {
-    /// This many units in flight.
+    /// A fixed number of units in flight (closed loop).
     InFlight(u64),
-    /// This many units per second.
+    /// A fixed number of units per second (open loop).
     PerSecond(f64),
 }
 
-/// The end of a load.
+/// When a load stops.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Limit {
     pub(super) time: Duration,
@@ -89,18 +87,18 @@ pub(super) struct Run {
 }
 
 impl Run {
-    /// Units per second.
+    /// Returns the units per second.
     pub(super) fn rate(&self) -> f64 {
         per_second(self.units, self.elapsed)
     }
 }
 
-/// The rate per second.
+/// Returns `count` per second of `elapsed`.
 pub(super) fn per_second(count: u64, elapsed: Duration) -> f64 {
     if elapsed.is_zero() { 0.0 } else { count as f64 / elapsed.as_secs_f64() }
 }
 
-/// Drives a load until its limit, and until all units that have begun are done.
+/// Drives a load until its limit, then waits for the outstanding units.
 pub(super) async fn drive(
     load: &mut impl Load,
     pace: Pace,
@@ -133,7 +131,7 @@ pub(super) async fn drive(
             break;
         }
         progress(elapsed, done);
-        // In an open loop the next unit begins without waiting for an answer.
+        // In an open loop, the next unit starts without waiting for a response.
         let wake = match pace {
             Pace::PerSecond(rate) if !over => {
                 let next = first + Duration::from_secs_f64(begun as f64 / rate);
@@ -169,7 +167,7 @@ fn stalled(missing: u64) -> Failure {
 mod tests {
     use super::*;
 
-    /// A load that answers all waiting units at once.
+    /// A load that completes all pending units immediately.
     struct Echo {
         counts: Counts,
         begun: u64,
@@ -207,7 +205,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_closed_loop_never_has_more_under_way_and_ends_with_all_done() {
+    async fn closed_loop_bounds_concurrency_and_completes_all_units() {
         let mut echo = Echo::new();
         let limit = Limit { time: Duration::from_secs(60), units: 1_001 };
         let run = drive(&mut echo, Pace::InFlight(16), limit, |_, _| {}).await.expect("a run");
@@ -215,7 +213,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_open_loop_begins_at_even_intervals() {
+    async fn open_loop_starts_units_at_regular_intervals() {
         let mut echo = Echo::new();
         let limit = Limit { time: Duration::from_secs(60), units: 50 };
         let run =

@@ -1,8 +1,7 @@
-//! Load on etcd for comparison: puts of 200 bytes, with the same client and the same number in
-//! flight.
+//! Comparison load for etcd: 200-byte puts, with the same driver and concurrency.
 //!
-//! Only `etcdserverpb.KV/Put` of etcd's API is called. Its two messages are declared here, by the
-//! field numbers that etcd publishes in `rpc.proto`. The content of the answer is not read.
+//! Only `etcdserverpb.KV/Put` is called. Its two messages are declared here using the field numbers
+//! from etcd's `rpc.proto`. The response body is ignored.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -20,14 +19,14 @@ use super::drive::{Counts, Load};
 use super::failures::unmeasured;
 
 const VALUE_BYTES: usize = 200;
-/// Number of keys, written in turn.
+/// Number of keys, written round-robin.
 const KEYS: u64 = 100_000;
-/// Calls in flight over one connection, as for calls to a node.
+/// Calls in flight per connection, the same as for a node.
 const CALLS_PER_CONNECTION: u64 = 128;
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 const PUT: &str = "/etcdserverpb.KV/Put";
 
-/// `etcdserverpb.PutRequest`, with the fields that are used.
+/// The used subset of `etcdserverpb.PutRequest`.
 #[derive(Clone, PartialEq, prost::Message)]
 struct PutRequest {
     #[prost(bytes = "bytes", tag = "1")]
@@ -36,7 +35,7 @@ struct PutRequest {
     value: bytes::Bytes,
 }
 
-/// `etcdserverpb.PutResponse`, of which nothing is used.
+/// `etcdserverpb.PutResponse`, with all fields ignored.
 #[derive(Clone, PartialEq, prost::Message)]
 struct PutResponse {}
 
@@ -49,7 +48,7 @@ pub(super) struct Etcd {
 }
 
 impl Etcd {
-    /// Connects on first use.
+    /// Creates the load, connecting lazily.
     pub(super) fn new(endpoint: &str, in_flight: u64) -> Result<Self, Failure> {
         let connection = |_| {
             let endpoint = Endpoint::from_shared(format!("http://{endpoint}"))?;
@@ -115,7 +114,7 @@ fn unreachable_peer(why: &str) -> Failure {
     unmeasured("etcd", why.to_owned())
 }
 
-/// The parameters of this measurement, for the report.
+/// Returns a description of this measurement for the report.
 pub(super) fn described() -> BTreeMap<&'static str, &'static str> {
     BTreeMap::from([("system", "etcd"), ("unit", "put of 200 bytes, one call each, no TLS")])
 }
@@ -126,7 +125,7 @@ mod tests {
     use prost::Message;
 
     #[test]
-    fn a_put_is_written_as_etcd_reads_it() {
+    fn put_matches_etcd_wire_format() {
         let request = PutRequest { key: "k".into(), value: "vv".into() };
         assert_eq!(request.encode_to_vec(), [0x0a, 1, b'k', 0x12, 2, b'v', b'v']);
         // A header in field 1, which is ignored.

@@ -1,4 +1,4 @@
-//! Failures of a benchmark, in words.
+//! Benchmark failures.
 
 use acd::rejection::Rejection;
 use admin_tui::{ErrorCode, Failure};
@@ -8,7 +8,7 @@ use language::{received, tr};
 
 use crate::testbed::no_cluster;
 
-/// A call to the cluster failed.
+/// Returns the failure for a failed call to the cluster.
 pub(super) fn broken(error: &ClientError) -> Failure {
     match error {
         ClientError::Unknown { last } => no_result(received(last).into_owned()),
@@ -16,7 +16,7 @@ pub(super) fn broken(error: &ClientError) -> Failure {
     }
 }
 
-/// The watch ended.
+/// Returns the failure for a watch that ended.
 pub(super) fn unseen(error: &WatchError) -> Failure {
     no_result(match error {
         WatchError::Compacted => {
@@ -26,12 +26,12 @@ pub(super) fn unseen(error: &WatchError) -> Failure {
     })
 }
 
-/// The contact centre refused a command that it must accept.
+/// Returns the failure for an unexpected rejection.
 pub(super) fn refused(why: Rejection) -> Failure {
     no_result(received(&why.to_string()).into_owned())
 }
 
-/// The benchmark has no result, with the reason.
+/// Returns the failure for a benchmark that produced no result.
 pub(super) fn no_result(why: String) -> Failure {
     Failure::new(
         ErrorCode::NoResult,
@@ -41,7 +41,7 @@ pub(super) fn no_result(why: String) -> Failure {
     )
 }
 
-/// The other system could not be measured, with the reason.
+/// Returns the failure for a comparison system that could not be measured.
 pub(super) fn unmeasured(system: &str, why: String) -> Failure {
     Failure::new(
         ErrorCode::NoResult,

@@ -1,13 +1,13 @@
-//! Histogram of latencies, with a relative error below 1 %, and its percentiles.
+//! A latency histogram with a relative error below 1 %.
 
 use std::time::Duration;
 
 use hdrhistogram::Histogram;
 use serde::Serialize;
 
-/// Longest latency that is recorded exactly: an hour, in µs.
+/// Highest trackable latency: one hour, in µs.
 const LONGEST_US: u64 = 3_600_000_000;
-/// Significant digits of a latency.
+/// Significant digits per sample.
 const DIGITS: u8 = 3;
 
 #[derive(Clone, Debug)]
@@ -26,14 +26,14 @@ pub(super) struct Percentiles {
 }
 
 impl Latencies {
-    /// An empty histogram.
+    /// Creates an empty histogram.
     pub(super) fn new() -> Self {
         let micros = Histogram::new_with_bounds(1, LONGEST_US, DIGITS);
-        // Cannot fail: the bounds are constants, and in order.
+        // Cannot fail: the bounds are valid constants.
         Self { micros: micros.unwrap_or_else(|_| unreachable!("1 is less than an hour")) }
     }
 
-    /// Adds a latency. Anything above an hour counts as an hour.
+    /// Records a latency, saturating at one hour.
     pub(super) fn add(&mut self, latency: Duration) {
         let micros = u64::try_from(latency.as_micros()).unwrap_or(u64::MAX);
         self.micros.saturating_record(micros);
@@ -43,7 +43,7 @@ impl Latencies {
         self.micros.len()
     }
 
-    /// The percentiles. None: the histogram is empty.
+    /// Returns the percentiles, or `None` if the histogram is empty.
     pub(super) fn percentiles(&self) -> Option<Percentiles> {
         if self.micros.is_empty() {
             return None;
@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentiles_are_those_of_what_was_added() {
+    fn percentiles_match_recorded_samples() {
         let mut latencies = Latencies::new();
         assert_eq!(latencies.percentiles(), None);
         for micros in 1..=10_000 {
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn no_latency_is_too_short_or_too_long_to_count() {
+    fn extreme_latencies_are_counted() {
         let mut latencies = Latencies::new();
         latencies.add(Duration::ZERO);
         latencies.add(Duration::from_secs(86_400));

@@ -1,4 +1,4 @@
-//! Figures of this machine: sync times of its disk, and processor time and memory of the nodes.
+//! Host measurements: disk sync latency, and the nodes' CPU time and memory.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -7,23 +7,24 @@ use std::time::{Duration, Instant};
 
 use super::histogram::{Latencies, Percentiles};
 
-/// Number of syncs that are measured.
+/// Number of syncs to measure.
 const SYNCS: usize = 200;
 /// Time limit for measuring a slow disk.
 const SYNCS_WITHIN: Duration = Duration::from_secs(10);
-/// Unit of the kernel's processor times, the same on every Linux.
+/// The kernel's CPU time unit, which is the same on every Linux.
 const TICKS_PER_SECOND: f64 = 100.0;
 
-/// Types that `statfs` returns for file systems in memory: tmpfs and ramfs (`linux/magic.h`).
+/// `statfs` types of the in-memory file systems tmpfs and ramfs (`linux/magic.h`).
 const IN_MEMORY: [u64; 2] = [0x0102_1994, 0x8584_58F6];
 
-/// Whether a folder is in memory, where a sync makes nothing durable.
+/// Returns whether a directory is on an in-memory file system, where syncing provides no
+/// durability.
 pub(super) fn is_in_memory(folder: &Path) -> io::Result<bool> {
     let system = rustix::fs::statfs(folder)?;
     Ok(IN_MEMORY.contains(&(system.f_type as u64)))
 }
 
-/// Times to append 4 KiB to a file and sync it to disk, as a log does.
+/// Measures the sync latency after 4 KiB appends, the access pattern of a log.
 pub(super) fn sync_times(folder: &Path) -> io::Result<Option<Percentiles>> {
     let path = folder.join("sync-probe");
     let mut file = File::create(&path)?;
@@ -43,9 +44,9 @@ pub(super) fn sync_times(folder: &Path) -> io::Result<Option<Percentiles>> {
     Ok(times.percentiles())
 }
 
-/// Processor time of a process so far, in seconds. None: the system does not tell.
+/// Returns a process's CPU time in seconds, or `None` if unavailable.
 pub(super) fn processor_seconds(pid: u32) -> Option<f64> {
-    // pid (name) state …; the 12th and 13th field after the name are user and system time.
+    // Format: pid (name) state …; fields 12 and 13 after the name are user and system time.
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     seconds_of(&stat)
 }
@@ -56,7 +57,7 @@ fn seconds_of(stat: &str) -> Option<f64> {
     Some((ticks.next()? + ticks.next()?) / TICKS_PER_SECOND)
 }
 
-/// Resident memory of a process, in MiB. None: the system does not tell.
+/// Returns a process's resident memory in MiB, or `None` if unavailable.
 pub(super) fn resident_mib(pid: u32) -> Option<f64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
@@ -69,14 +70,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn processor_time_is_read_behind_a_name_with_anything_in_it() {
+    fn cpu_time_is_parsed_despite_odd_process_name() {
         let stat = "7 (a) b ( c) S 1 7 7 0 -1 4194560 10 0 0 0 150 50 0 0 20 0 1 0 5 1 1";
         assert_eq!(seconds_of(stat), Some(2.0));
         assert_eq!(seconds_of("nonsense"), None);
     }
 
     #[test]
-    fn a_disk_is_measured_where_the_files_will_be() {
+    fn disk_sync_is_measured_in_given_directory() {
         let times = sync_times(&std::env::temp_dir()).expect("a folder for temporary files");
         assert!(times.is_some_and(|times| times.max >= times.p50));
     }

@@ -1,10 +1,10 @@
-//! `quorumcall bench`: loads a cluster as front ends and desktops do, and reports contacts and
-//! commands per second, and their latencies.
+//! `quorumcall bench`: loads a cluster as ingresses and desktops would, and reports throughput and
+//! latency for contacts and commands.
 //!
 //! ```text
-//! testbed → centre → load ─┬ commands: put in, hang up        ┐
-//!                          ├ routed:   put in, accept, complete├→ drive → counts → report
-//!                          └ sessions: the same, by sessions   ┘
+//! testbed → centre → load ─┬ commands: enqueue, hang up          ┐
+//!                          ├ routed:   enqueue, accept, complete ├→ drive → counts → report
+//!                          └ sessions: the same, over sessions   ┘
 //! ```
 
 mod args;
@@ -44,9 +44,9 @@ use routed::Routed;
 use sessions::Sessions;
 use transport::Transport;
 
-/// Cities of the cluster that is started.
+/// Sites of the local cluster.
 const CITIES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
-/// Default length of the measurement.
+/// Default measurement duration.
 const DURATION: Duration = Duration::from_secs(10);
 const LONGEST: Duration = Duration::from_millis(args::DURATION_MAX.0);
 
@@ -147,7 +147,7 @@ async fn make_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Resu
     Ok(())
 }
 
-/// The results of the load, and figures of the sessions.
+/// Runs the load and returns its measurements, with session statistics if applicable.
 async fn load(
     args: &BenchArgs,
     testbed: &mut Testbed,
@@ -167,7 +167,7 @@ async fn load(
     };
     match (args.path, args.mode) {
         (Path::Sessions, mode) => {
-            // The leader must survive.
+            // The killed node must not be the leader.
             let but = args.lose_node.then_some(leader);
             let mut load = Sessions::open(testbed, args.agents, but, mode, maker, progress).await?;
             let measured = phases(args, &mut load, pids, progress).await?;
@@ -182,7 +182,7 @@ async fn load(
                 kill(testbed, node);
                 let back = load.come_back(args.agents, progress).await?;
                 report.back_s = Some(round(back.as_secs_f64(), 3));
-                // It must reach the same state as the others.
+                // Restart the node, which must converge to the same state as the others.
                 start(testbed, node)?;
                 testbed.serving().await?;
             }
@@ -204,7 +204,7 @@ async fn load(
     }
 }
 
-/// Kills a node of this program's cluster, as if its machine were lost.
+/// Kills a node of the local cluster, simulating the loss of its machine.
 fn kill(testbed: &mut Testbed, node: u64) {
     if let Some(own) = testbed.own() {
         own.kill(node);
@@ -224,7 +224,7 @@ struct Measured {
     after: Cpu,
 }
 
-/// Warms up, measures, and measures at half of the rate if the user asked for it.
+/// Runs the warm-up, the measurement and, if requested, the half-load measurement.
 async fn phases(
     args: &BenchArgs,
     load: &mut impl Load,
@@ -322,7 +322,7 @@ async fn measure_peer(
     })
 }
 
-/// Processor time so far.
+/// A sample of cumulative CPU time and memory use.
 struct Cpu {
     nodes: Option<f64>,
     client: Option<f64>,

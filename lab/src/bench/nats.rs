@@ -1,8 +1,8 @@
-//! Load on NATS JetStream for comparison: messages of 200 bytes, each published to a stream of
-//! three replicas and acknowledged. The client and the number in flight are the same.
+//! Comparison load for NATS JetStream: acknowledged 200-byte messages to a stream with three
+//! replicas, with the same driver and concurrency.
 //!
-//! The protocol of NATS is lines of text, some followed by a payload (docs.nats.io, "Client
-//! Protocol"). Only the part needed here is implemented, and of JetStream's JSON.
+//! The NATS protocol consists of text lines, some followed by a payload (docs.nats.io, "Client
+//! Protocol"). Only the required subset of it and of JetStream's JSON is implemented.
 
 use std::collections::{BTreeMap, HashMap};
 use std::time::{Duration, Instant};
@@ -19,24 +19,24 @@ use super::failures::unmeasured;
 
 const VALUE_BYTES: usize = 200;
 const REPLICAS: u32 = 3;
-/// Limit of the stream in bytes; beyond it NATS drops the oldest messages.
+/// Stream size limit in bytes, beyond which NATS drops the oldest messages.
 const STREAM_BYTES_MAX: u64 = 1 << 30;
-/// Time limit for connecting to NATS, and for making a stream.
+/// Timeout for connecting and for creating a stream.
 const WITHIN: Duration = Duration::from_secs(10);
 
 pub(super) struct Nats {
     connection: TcpStream,
     received: BytesMut,
     to_send: Vec<u8>,
-    /// Common part of the stream's name, of its subject and of the inbox for answers.
+    /// Base name of the stream, its subject and the reply inbox.
     name: String,
-    /// Messages without an answer by number, with the time at which each should have been sent.
+    /// Scheduled send times of unacknowledged messages, by number.
     under_way: HashMap<u64, Instant>,
     published: u64,
     counts: Counts,
 }
 
-/// An answer of JetStream, with the fields that are read.
+/// The used subset of a JetStream response.
 #[derive(Deserialize)]
 struct Answer {
     error: Option<ApiError>,
@@ -48,7 +48,7 @@ struct ApiError {
 }
 
 impl Nats {
-    /// Connects, and makes a stream.
+    /// Connects and creates a stream.
     pub(super) async fn open(endpoint: &str) -> Result<Self, Failure> {
         let connecting = timeout(WITHIN, TcpStream::connect(endpoint)).await;
         let connection = connecting.map_err(|_| failed("no answer in time"))?.map_err(failed)?;
@@ -78,12 +78,12 @@ impl Nats {
         Ok(nats)
     }
 
-    /// Removes the stream.
+    /// Deletes the stream.
     pub(super) async fn close(mut self) -> Result<(), Failure> {
         self.ask("DELETE", "").await
     }
 
-    /// Sends a request about the stream to JetStream.
+    /// Sends a stream management request to JetStream.
     async fn ask(&mut self, what: &str, payload: &str) -> Result<(), Failure> {
         let subject = format!("$JS.API.STREAM.{what}.{}", self.name);
         self.publish(&subject, Instant::now(), payload.as_bytes());
@@ -102,7 +102,7 @@ impl Nats {
         self.under_way.insert(number, due);
     }
 
-    /// Reads the received answers. Returns their number.
+    /// Processes the buffered responses and returns their number.
     fn take_in(&mut self) -> Result<u64, Failure> {
         let mut done = 0;
         while let Some(frame) = Frame::take(&mut self.received).map_err(failed)? {
@@ -155,21 +155,21 @@ impl Load for Nats {
     }
 }
 
-/// A message of the server.
+/// A protocol message from the server.
 #[derive(Debug, PartialEq)]
 enum Frame {
-    /// The answer to the message with this number.
+    /// The response to message `number`.
     Message {
         number: u64,
         body: Bytes,
     },
     Ping,
-    /// A message that needs no answer.
+    /// A message that needs no reply.
     Other,
 }
 
 impl Frame {
-    /// Takes the first message off the buffer. None: it is not complete.
+    /// Removes the first frame from the buffer. Returns `None` if it is incomplete.
     fn take(received: &mut BytesMut) -> Result<Option<Self>, String> {
         let Some(end) = received.windows(2).position(|two| two == b"\r\n") else { return Ok(None) };
         let line = String::from_utf8_lossy(&received[..end]).into_owned();
@@ -194,7 +194,8 @@ impl Frame {
         let body = received.split_to(length).freeze();
         received.advance(2);
         if has_headers {
-            // Only the status "no responders" comes with headers here: no stream took the message.
+            // The only message with headers here is the "no responders" status: no stream accepted
+            // the message.
             return Err(String::from_utf8_lossy(&body).trim().to_owned());
         }
         Ok(Some(Self::Message { number, body }))
@@ -205,7 +206,7 @@ fn failed(why: impl ToString) -> Failure {
     unmeasured("NATS", why.to_string())
 }
 
-/// The parameters of this measurement, for the report.
+/// Returns a description of this measurement for the report.
 pub(super) fn described() -> BTreeMap<&'static str, &'static str> {
     let unit = "message of 200 bytes to a stream of three replicas, acknowledged, no TLS";
     BTreeMap::from([("system", "nats"), ("unit", unit)])
@@ -225,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_are_read_when_all_of_them_has_come() {
+    fn frames_are_parsed_only_when_complete() {
         let bytes = b"INFO {}\r\nPING\r\nMSG _INBOX.a.17 1 11\r\n{\"seq\": 4}\n\r\n";
         let body = Bytes::from_static(b"{\"seq\": 4}\n");
         let all = [Frame::Other, Frame::Ping, Frame::Message { number: 17, body }];
@@ -236,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said_in_the_words_of_the_server() {
+    fn errors_carry_server_text() {
         let nobody = b"HMSG _INBOX.a.1 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n";
         assert_eq!(frames(nobody), [Err("NATS/1.0 503".to_owned())]);
         let said = "-ERR 'Authorization Violation'";

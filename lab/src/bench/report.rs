@@ -13,7 +13,7 @@ use super::drive::{Run, per_second};
 use super::histogram::Percentiles;
 use crate::decimal::decimal;
 
-/// Whether clients and peers use TLS. Nodes accept no other connections.
+/// Whether clients and peers use TLS. Nodes accept nothing else.
 const TLS: bool = true;
 
 /// The result of a benchmark; its JSON fields are stable.
@@ -22,17 +22,17 @@ pub(super) struct Report {
     pub(super) mode: &'static str,
     pub(super) path: &'static str,
     pub(super) nodes: u64,
-    /// Contacts put in during the measurement.
+    /// Contacts enqueued during the measurement.
     pub(super) contacts: u64,
     pub(super) agents: u64,
-    /// Contacts that waited meanwhile, in queues without agents.
+    /// Backlog of contacts in unstaffed queues.
     pub(super) waiting: u64,
     pub(super) in_flight: u64,
-    /// Length of the measurement.
+    /// Duration of the measurement.
     pub(super) seconds: f64,
-    /// Commands carried out per second.
+    /// Commands committed per second.
     pub(super) commands_per_s: f64,
-    /// Contacts put in, accepted and completed per second. Null if none are routed.
+    /// Contacts enqueued, accepted and completed per second. Null if none are routed.
     pub(super) routed_per_s: Option<f64>,
     /// Latency of a command.
     pub(super) latency_ms: Option<Percentiles>,
@@ -43,8 +43,8 @@ pub(super) struct Report {
     pub(super) refused: BTreeMap<String, u64>,
     pub(super) unavailable: u64,
     pub(super) unknown: u64,
-    /// Whether every commit was synced to a disk. Nodes always sync, but in a folder in memory that
-    /// has no effect. For a cluster elsewhere this is the nodes' word.
+    /// Whether every commit was synced to disk. Nodes always sync, but this has no effect on an
+    /// in-memory file system. For an external cluster it is assumed.
     pub(super) fsync: bool,
     pub(super) tls: bool,
     /// Whether all nodes ended with the same state.
@@ -55,34 +55,35 @@ pub(super) struct Report {
     pub(super) sessions: Option<SessionsReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) against: Option<AgainstReport>,
-    /// Figures of the machine. Absent for a cluster elsewhere.
+    /// Host measurements. Absent for an external cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) machine: Option<Machine>,
 }
 
-/// The measurement at half of the reached rate, in an open loop.
+/// The open-loop measurement at half the achieved rate.
 #[derive(Debug, Serialize)]
 pub(super) struct HalfLoad {
-    /// Commands (or contacts) begun per second.
+    /// Commands or contacts started per second.
     pub(super) begun_per_s: f64,
     pub(super) commands_per_s: f64,
-    /// Latency of a command. For one that begins a contact, it counts from when that was due.
+    /// Command latency. An enqueue is timed from its scheduled start.
     pub(super) latency_ms: Option<Percentiles>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) routed_latency_ms: Option<Percentiles>,
 }
 
-/// Times of the agents' sessions.
+/// Agent session timings.
 #[derive(Debug, Serialize)]
 pub(super) struct SessionsReport {
-    /// Time from the first log-in until all agents were ready.
+    /// Time from the first login until all agents were ready.
     pub(super) log_in_s: f64,
-    /// Time from the death of the agents' node until all were ready at others. Null if none died.
+    /// Time from killing the agents' node until all were ready on other nodes. Null if no node was
+    /// killed.
     pub(super) back_s: Option<f64>,
     pub(super) broken: u64,
 }
 
-/// The figures of another system, measured in the same run.
+/// Results for the comparison system.
 #[derive(Debug, Serialize)]
 pub(super) struct AgainstReport {
     #[serde(flatten)]
@@ -98,19 +99,19 @@ pub(super) struct AgainstReport {
 
 #[derive(Debug, Serialize)]
 pub(super) struct Machine {
-    /// Times to append 4 KiB to a file in the same folder and sync it, before the run.
+    /// Sync latency for 4 KiB appends in the data directory, measured before the run.
     pub(super) disk_sync_ms: Option<Percentiles>,
-    /// Processor time of all nodes during the measurement, and of this program.
+    /// Total CPU time of all nodes during the measurement.
     pub(super) nodes_cpu_s: Option<f64>,
     pub(super) client_cpu_s: Option<f64>,
-    /// Processor time of all nodes per command.
+    /// Total CPU time of all nodes per command.
     pub(super) nodes_cpu_us_per_command: Option<f64>,
     /// Resident memory of the largest node, after the run.
     pub(super) node_resident_mib: Option<f64>,
 }
 
 impl Report {
-    /// The report of a run. The caller fills in the rest.
+    /// Creates the report for a run. The caller fills in the optional parts.
     pub(super) fn new(args: &BenchArgs, nodes: u64, run: &Run, equal: bool) -> Self {
         let counts = &run.counts;
         let routed = counts.routed.count();
@@ -228,12 +229,12 @@ impl Printed for Report {
     }
 }
 
-/// A rate beside its name, which has at most 24 letters in each language.
+/// Writes a labelled rate. Labels have at most 24 characters in every language.
 fn rate_row(text: &mut String, name: &str, per_s: f64) -> std::fmt::Result {
     writeln!(text, "{name:<24} {}", tr!("{rate} /s", rate = format!("{per_s:>12.0}")))
 }
 
-/// Latencies beside their name, likewise.
+/// Writes labelled latency percentiles.
 fn row(text: &mut String, name: &str, percentiles: Option<Percentiles>) -> std::fmt::Result {
     let Some(Percentiles { p50, p99, p99_9, max, .. }) = percentiles else { return Ok(()) };
     let [p50, p99, p99_9, max] = [p50, p99, p99_9, max].map(|ms| decimal(format!("{ms:.3}")));
@@ -242,12 +243,12 @@ fn row(text: &mut String, name: &str, percentiles: Option<Percentiles>) -> std::
     writeln!(text, "{name:<24} {latencies}")
 }
 
-/// The rate per second, rounded to a tenth.
+/// Returns the rate per second, rounded to one decimal place.
 pub(super) fn rate(count: u64, elapsed: Duration) -> f64 {
     round(per_second(count, elapsed), 1)
 }
 
-/// Rounds to this many decimals.
+/// Rounds to `decimals` decimal places.
 pub(super) fn round(value: f64, decimals: i32) -> f64 {
     let factor = 10_f64.powi(decimals);
     (value * factor).round() / factor
@@ -298,21 +299,21 @@ mod tests {
     }
 
     #[test]
-    fn single_commands_route_nothing() {
+    fn command_mode_reports_no_routing_rate() {
         let text = print(&report(&["--mode", "commands"]), Output::Json).expect("JSON");
         let json: serde_json::Value = serde_json::from_str(&text).expect("JSON");
         assert!(json["routed_per_s"].is_null());
     }
 
     #[test]
-    fn a_table_says_the_same() {
+    fn table_shows_report_fields() {
         let text = print(&report(&[]), Output::Table).expect("words");
         assert!(text.contains("routed over stream: 3 nodes"), "{text}");
         assert!(text.contains("states equal true"), "{text}");
     }
 
     #[test]
-    fn a_table_is_in_the_language_of_the_reader() {
+    fn table_is_localised() {
         let text = Language::Russian.within(|| report(&[]).table());
         assert!(text.contains("\nзадержка команды         p50 15,"), "{text}");
         assert!(text.ends_with("состояние узлов одинаковое: да\n"), "{text}");

@@ -1,5 +1,5 @@
-//! Whole contacts, in three roles: a front end puts them in, a watch shows which agents get offers,
-//! and a desktop server accepts and completes them. A unit is a contact.
+//! Routed load, in which each unit is one contact: an ingress enqueues it, a watch observes the
+//! offer, and a desktop server accepts and completes it.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -24,7 +24,7 @@ pub(super) struct Routed {
     desk: Transport,
     watch: Watch,
     maker: Maker,
-    /// Contacts that are not over, with the time at which each should have begun.
+    /// Scheduled start times of unfinished contacts.
     contacts: HashMap<String, Instant>,
     /// Commands in flight, by tag.
     under_way: HashMap<u64, UnderWay>,
@@ -52,7 +52,7 @@ enum Heard {
 }
 
 impl Routed {
-    /// Uses these transports, and opens a watch at the node of `channel`.
+    /// Creates the load and opens a watch on `channel`.
     pub(super) async fn new(
         edge: Transport,
         desk: Transport,
@@ -100,7 +100,7 @@ impl Routed {
         }
     }
 
-    /// Counts the contacts that these answers complete.
+    /// Processes responses and returns the number of contacts they finish.
     fn answered(&mut self, outcomes: Vec<Outcome>) -> u64 {
         let now = Instant::now();
         let mut over = 0;
@@ -113,7 +113,8 @@ impl Routed {
             match (step, committed) {
                 (Step::Enqueue, true) => {}
                 (Step::Accept, true) => self.work(contact, token, Step::Complete),
-                // Refused: the contact is offered again, or is gone, for instance after a repeat.
+                // Rejected: the contact will be offered again or is gone, for example after a
+                // duplicate.
                 (Step::Accept, false) => {}
                 (Step::Enqueue, false) | (Step::Complete, _) => {
                     if let Some(due) = self.contacts.remove(&contact) {

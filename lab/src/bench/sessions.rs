@@ -1,6 +1,8 @@
-//! Agents with a session each, and a front end with a stream. For whole contacts, the front end
-//! puts them in, and the agent with the offer accepts and completes at once. For single commands,
-//! agents alternate between ready and not ready, each with one command in flight.
+//! Load with one session per agent and one ingress stream.
+//!
+//! In routed mode the ingress enqueues contacts, and the offered agent accepts and completes them
+//! immediately. In command mode agents toggle between ready and not ready, each with one command in
+//! flight.
 //!
 //! ```text
 //! load ─ orders ─▶ a task for each agent ─ session ─▶ some node
@@ -28,21 +30,20 @@ use super::drive::{Counts, Load};
 use super::failures::{no_result, refused};
 use crate::testbed::{Progress, Testbed, no_cluster};
 
-/// Sessions over one connection; a node accepts 256 streams.
+/// Sessions per connection. A node accepts 256 streams.
 const PER_CONNECTION: u64 = 200;
-/// Time limit of a request.
+/// Request timeout.
 const PATIENCE: Duration = Duration::from_secs(15);
-/// Time limit without any log-in, before the run is given up. Nodes admit log-ins at a bounded
-/// rate.
+/// Time without any login after which the run is aborted. Nodes rate-limit logins.
 const LOG_IN_STALLED_AFTER: Duration = Duration::from_secs(60);
 
-/// A report of a session's task.
+/// A report from a session task.
 enum Report {
-    /// The agent is ready, in a session that was just opened.
+    /// The agent is ready in a newly opened session.
     Ready,
-    /// A command of the agent was answered.
+    /// One of the agent's commands was answered.
     Answered { result: Result<(), ClientError>, latency: Duration, over: Option<String> },
-    /// The session broke; another is opened.
+    /// The session broke and is being reopened.
     Broken(String),
 }
 
@@ -51,29 +52,30 @@ pub(super) struct Sessions {
     mode: Mode,
     maker: Maker,
     reports: mpsc::UnboundedReceiver<(usize, Report)>,
-    /// A channel to each agent's task. An order carries the time at which its unit should have
-    /// begun.
+    /// A channel to each agent's task. Each order carries its unit's scheduled start time.
     orders: Vec<mpsc::UnboundedSender<Instant>>,
     /// Agents without a command in flight.
     idle: VecDeque<usize>,
-    /// Units that should have begun, but have no agent yet.
+    /// Due units waiting for an idle agent.
     due: VecDeque<Instant>,
-    /// Contacts that are not over, with the time at which each should have begun.
+    /// Scheduled start times of unfinished contacts.
     contacts: HashMap<String, Instant>,
-    /// New contacts in flight by tag, with the time at which each should have begun.
+    /// Scheduled start times of in-flight enqueues, by tag.
     arrivals: HashMap<u64, Instant>,
     counts: Counts,
-    /// The node with all sessions, as the testbed counts them. None: the sessions are spread.
+    /// Testbed index of the node that hosts all sessions. `None` if they are spread.
     pub(super) home: Option<usize>,
     /// Time until all agents were logged in.
     pub(super) log_in: Duration,
-    /// Number of sessions that broke since then.
+    /// Number of sessions that broke after login.
     pub(super) broken: u64,
 }
 
 impl Sessions {
-    /// Logs all agents in, and waits until they are ready. Each logs in at the node of its city, or
-    /// all at one node other than that of the endpoint `but`.
+    /// Logs all agents in and waits until they are ready.
+    ///
+    /// Each agent uses its own site's node or, if `but` is set, all use one node other than that
+    /// endpoint.
     pub(super) async fn open(
         testbed: &Testbed,
         agents: u64,
@@ -168,7 +170,7 @@ impl Sessions {
         Ok(())
     }
 
-    /// Waits until all agents of a killed node are ready at others. Returns the time it took.
+    /// Waits until all agents of a killed node are ready on other nodes. Returns the elapsed time.
     pub(super) async fn come_back(
         &mut self,
         agents: u64,
@@ -213,7 +215,7 @@ impl Sessions {
     }
 
     fn order(&mut self, agent: usize, due: Instant) {
-        // Cannot fail: the task ends only with the program.
+        // Cannot fail: the task runs until the process exits.
         let _ = self.orders[agent].send(due);
     }
 
@@ -223,7 +225,7 @@ impl Sessions {
         let failed = result.is_err();
         self.counts.result(result.map(drop), due.elapsed());
         match command {
-            // The contact did not get in.
+            // The contact was not enqueued.
             Contact::Enqueue(enqueue) if failed => {
                 self.edge.forget(&enqueue.contact);
                 u64::from(self.contacts.remove(&enqueue.contact).is_some())
@@ -294,15 +296,15 @@ impl Counts {
     }
 }
 
-/// An agent at work: is ready at once, accepts and completes each offer, and goes not ready and
-/// ready on an order.
+/// Runs one agent: goes ready, accepts and completes every offer, and toggles readiness on each
+/// order.
 async fn work(
     number: usize,
     mut desktop: Desktop,
     mut orders: mpsc::UnboundedReceiver<Instant>,
     to: mpsc::UnboundedSender<(usize, Report)>,
 ) {
-    // Requests in flight: when each was sent, and the contact that it completes.
+    // In-flight requests, each with its send time and the contact it completes.
     let mut asked: HashMap<u64, (Instant, Option<String>)> = HashMap::new();
     let mut is_ready = false;
     loop {
@@ -396,7 +398,7 @@ fn principal(name: &str) -> Result<acd::ids::PrincipalId, Failure> {
     acd::ids::PrincipalId::new(name).map_err(refused)
 }
 
-/// The site of each node, and the position of its endpoint in every client.
+/// Returns each node's site and its endpoint index, which is the same in every client.
 async fn endpoints(testbed: &Testbed) -> Result<Vec<(SiteId, usize)>, Failure> {
     let operator = testbed.operator()?;
     let mut found = Vec::new();
@@ -412,7 +414,7 @@ async fn endpoints(testbed: &Testbed) -> Result<Vec<(SiteId, usize)>, Failure> {
     if found.is_empty() { Err(no_cluster(&ClientError::NoEndpoint)) } else { Ok(found) }
 }
 
-/// The endpoints of all nodes, beginning with the one at `first`.
+/// Returns all node endpoints, starting at `first`.
 fn by_preference(client: &Client, nodes: &[(SiteId, usize)], first: usize) -> Vec<Endpoint> {
     let known: Vec<_> = client.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
     let mut order: Vec<_> = nodes.iter().collect();

@@ -1,5 +1,4 @@
-//! Transports for the commands of one principal and their outcomes: streams, or one call per
-//! command.
+//! Transports for one principal's commands and their outcomes: streams or unary calls.
 
 use std::time::Duration;
 
@@ -24,9 +23,9 @@ use tonic::{Response, Status};
 use super::failures::broken;
 use crate::testbed::{Testbed, no_cluster};
 
-/// Calls in flight over one connection; a node accepts 256.
+/// Calls in flight per connection. A node accepts 256.
 const CALLS_PER_CONNECTION: u64 = 128;
-/// Time limit of a call: longer than a node waits for a command.
+/// Call timeout, longer than the node's own command timeout.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A command's tag and its answer.
@@ -34,12 +33,12 @@ pub(super) type Outcome = (u64, api::Answer);
 
 /// A transport for the commands of one principal.
 pub(super) enum Transport {
-    /// Streams, each with its share of the commands in flight.
+    /// Streams that share the in-flight commands.
     Streams {
         streams: Vec<(CommandSink, Vec<(u64, Bytes)>)>,
         outcomes: mpsc::UnboundedReceiver<Result<Vec<Outcome>, ClientError>>,
     },
-    /// One call per command, on these connections in turn.
+    /// One call per command, round-robin over the connections.
     Calls {
         connections: Vec<Channel>,
         under_way: FuturesUnordered<BoxFuture<'static, Result<Outcome, Status>>>,
@@ -47,13 +46,13 @@ pub(super) enum Transport {
 }
 
 impl Transport {
-    /// Opens enough streams to a node for this many commands in flight.
+    /// Opens enough streams to a node for `in_flight` commands.
     pub(super) async fn streams(
         client: &Client,
         node: usize,
         in_flight: u64,
     ) -> Result<Self, Failure> {
-        // Bounded by the commands in flight: each answer allows one more command.
+        // Effectively bounded by the commands in flight, since each response permits only one more.
         let (to, outcomes) = mpsc::unbounded_channel();
         let mut streams = Vec::new();
         for _ in 0..in_flight.div_ceil(IN_FLIGHT_MAX as u64).max(1) {
@@ -75,7 +74,7 @@ impl Transport {
         Ok(Self::Streams { streams, outcomes })
     }
 
-    /// Opens enough connections to a node for this many calls in flight.
+    /// Opens enough connections to a node for `in_flight` calls.
     pub(super) fn calls(
         testbed: &Testbed,
         identity: &Identity,
@@ -91,7 +90,7 @@ impl Transport {
         Ok(Self::Calls { connections: connections?, under_way: FuturesUnordered::new() })
     }
 
-    /// Adds a command, which the next flush sends.
+    /// Queues a command for the next flush.
     pub(super) fn put(&mut self, tag: u64, principal: &str, command: Command) {
         match self {
             Self::Streams { streams, .. } => {
@@ -110,7 +109,7 @@ impl Transport {
         }
     }
 
-    /// Sends the commands that were added.
+    /// Sends the queued commands.
     pub(super) async fn flush(&mut self) -> Result<(), Failure> {
         if let Self::Streams { streams, .. } = self {
             for (sink, waiting) in streams {
@@ -120,7 +119,7 @@ impl Transport {
         Ok(())
     }
 
-    /// Waits for the next outcomes, at least one. Cancel safe.
+    /// Waits for at least one outcome. Cancel safe.
     pub(super) async fn next(&mut self) -> Result<Vec<Outcome>, Failure> {
         match self {
             Self::Streams { outcomes, .. } => match outcomes.recv().await {
@@ -139,7 +138,7 @@ impl Transport {
     }
 }
 
-/// Calls the method for a command.
+/// Calls the unary method for a command.
 fn call(
     tag: u64,
     channel: Channel,

@@ -1,5 +1,5 @@
-//! An agent at a desktop, who answers, talks, wraps up and takes breaks, and sometimes declines an
-//! offer or lets it ring.
+//! A simulated agent who answers, talks, wraps up and takes breaks, and occasionally declines or
+//! misses an offer.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,37 +24,37 @@ use super::edge::{CUSTOMER_ENDS, HOLD, TALK_MS, WRAP_UP_MS};
 use super::reach::Reach;
 use super::shared_state::{Phase, SharedState};
 
-/// Time limit of a request, through elections and the loss of nodes.
+/// Request timeout, long enough to span elections and node failures.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// Time until an agent answers, in ms.
+/// Range of the time to answer, in milliseconds.
 const ANSWER_MS: (u64, u64) = (400, 1_200);
-/// Shares of offers that agents decline, and that they let ring.
+/// Fractions of offers that agents decline and miss (RONA).
 const DECLINES: f64 = 0.02;
 const LETS_RING: f64 = 0.015;
-/// Share of contacts that are followed by a break, and its length in ms.
+/// Fraction of contacts followed by a break, and the range of its length in milliseconds.
 const BREAKS: f64 = 0.03;
 const BREAK_MS: (u64, u64) = (3_000, 6_000);
-/// Time until an agent is ready after a log-in, and after an offer that rang in vain, in ms.
+/// Delay before going ready after login and after a missed offer, in milliseconds.
 const READY_MS: (u64, u64) = (50, 400);
 const BACK_MS: (u64, u64) = (1_000, 2_500);
-/// Time an agent waits for the customer to hang up, after the planned end of the conversation.
+/// How long an agent waits past the planned end for the customer to hang up.
 const CUSTOMER_LATE: Duration = Duration::from_secs(3);
-/// Pause before a failed act is repeated.
+/// Retry delay for a failed action.
 const AGAIN: Duration = Duration::from_secs(1);
-/// Interval at which an agent away from home checks whether the home city is back.
+/// How often an agent logged in elsewhere checks whether the home site is back.
 const LOOK_HOME: Duration = Duration::from_secs(1);
-/// Length of talk and wrap-up, for contacts that do not carry them.
+/// Default talk and wrap-up times, for contacts that do not specify them.
 const TALK: Duration = Duration::from_secs(3);
 const WRAP_UP: Duration = Duration::from_secs(1);
-/// Time limit for ending all work and logging out.
+/// Timeout for finishing all work and logging out.
 const LEAVE: Duration = Duration::from_secs(10);
 
-/// The plan of an agent's desktop.
+/// The configuration of a simulated agent.
 pub struct AgentPlan {
     pub agent: String,
-    /// The nodes that it reaches, those of the home city first.
+    /// The reachable nodes, home site first.
     pub reach: Reach,
-    /// The source of random choices.
+    /// The random number generator.
     pub dice: Dice,
 }
 
@@ -77,7 +77,7 @@ enum Deed {
     Complete,
 }
 
-/// A contact that the agent has.
+/// A contact assigned to the agent.
 #[derive(Clone, Debug)]
 struct Work {
     token: u64,
@@ -128,7 +128,7 @@ impl Agent {
         }
     }
 
-    /// Works until the agent has logged out, at closing time.
+    /// Runs until the agent logs out at closing time.
     pub async fn run(mut self, mut phase: watch::Receiver<Phase>) {
         let mut leave_by = None;
         while !self.is_gone {
@@ -158,9 +158,9 @@ impl Agent {
         }
     }
 
-    /// Goes over to other nodes.
+    /// Switches to a different set of nodes.
     fn go_over(&mut self) {
-        // What the others have said is of another log.
+        // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.desktop.next().now_or_never() {
             self.handle_news(news);
         }
@@ -185,7 +185,7 @@ impl Agent {
         }
     }
 
-    // -- What the agent does --------------------------------------------------------------------------
+    // -- Agent actions ----------------------------------------------------------------------------
 
     fn act(&mut self, act: Act) {
         match act {
@@ -199,7 +199,7 @@ impl Agent {
 
     fn take_on(&mut self, contact: String, token: u64, deed: Deed) {
         let Some(work) = self.work.get(&contact).filter(|work| work.token == token) else { return };
-        // The offer or conversation that it was planned for may be over.
+        // The offer or conversation for which the action was scheduled may have ended.
         let fits = match deed {
             Deed::Accept | Deed::Decline => work.stage == Stage::Offered,
             Deed::Hold => work.stage == Stage::Connected,
@@ -226,7 +226,7 @@ impl Agent {
         self.ask(Request::Work(stored::WorkCommand { command: Some(command) }));
     }
 
-    /// Plans the next act for a contact whose state has changed.
+    /// Schedules the next action for a contact whose state has changed.
     fn plan(&mut self, contact: &str) {
         let Some(work) = self.work.get(contact).cloned() else { return };
         let token = work.token;
@@ -257,7 +257,7 @@ impl Agent {
         }
     }
 
-    /// Closing time: ends the work that can be ended. The rest goes back when the agent logs out.
+    /// Completes what work it can at closing time. The rest is requeued on logout.
     fn leave(&mut self) {
         self.is_leaving = true;
         self.timeline.clear();
@@ -288,7 +288,7 @@ impl Agent {
         endpoint.is_some_and(|endpoint| self.sites.get(endpoint) != self.sites.first())
     }
 
-    /// Moves an agent in another city home, between two contacts, once the home city is back.
+    /// Moves the agent back to the home site between contacts, once that site is in service again.
     fn look_home(&mut self) {
         if self.is_leaving || !self.is_away() {
             return;
@@ -302,7 +302,7 @@ impl Agent {
         self.note_in(LOOK_HOME, Act::LookHome);
     }
 
-    // -- What the cluster says ------------------------------------------------------------------------
+    // -- Cluster events ---------------------------------------------------------------------------
 
     fn handle_news(&mut self, news: DesktopNews) {
         match news {
@@ -313,8 +313,8 @@ impl Agent {
                 self.changed(index, item);
             }
             DesktopNews::Gone { index, gone } => {
-                // Other contacts may be reported as gone next, so the ledger gets nothing about
-                // them here.
+                // Other contacts may be reported gone next, so do not record them in the ledger
+                // here.
                 self.shared.failovers.saw(self.reach.index(index));
                 if self.work.get(&gone.contact).is_some_and(|work| work.token == gone.token) {
                     self.work.remove(&gone.contact);
@@ -331,13 +331,13 @@ impl Agent {
                 self.shared.trouble(tr!("{who} at {endpoint}: {why}", who, endpoint, why));
             }
             DesktopNews::Over { why: Why::LoggedOut, .. } if self.is_leaving => self.is_gone = true,
-            // Ended by a supervisor, or by a log-in of this desktop that had timed out.
+            // Ended by a supervisor, or by an earlier login of this desktop that had timed out.
             DesktopNews::Over { .. } => self.desktop.reopen(),
         }
     }
 
-    /// Notes in the ledger all contacts that the agent still has. A session reports lost contacts
-    /// first, so the rest is still here at this index.
+    /// Records in the ledger every contact the agent still holds. A session reports removed
+    /// contacts first, so the rest are still held at `index`.
     fn still_has(&self, index: u64) {
         self.shared.failovers.saw(index);
         for (contact, work) in &self.work {
@@ -387,13 +387,13 @@ impl Agent {
         let was_held = known.is_some_and(|work| work.stage == Stage::Held);
         self.work.insert(contact.clone(), work);
         if is_new && stage == Stage::Held {
-            // The session that put it on hold is gone.
+            // The session that put the contact on hold is gone.
             self.note_in(AGAIN, Act::Do(contact.clone(), token, Deed::Retrieve));
             self.note_in(AGAIN + TALK, Act::Do(contact.clone(), token, Deed::End));
         }
         match (stage, auto_answer) {
             (Stage::Offered, true) => self.take_on(contact, token, Deed::Accept),
-            // This act was planned when the two were connected.
+            // The next action was already scheduled on connection.
             (Stage::Connected, _) if was_held => {}
             _ => self.plan(&contact),
         }
@@ -422,7 +422,7 @@ impl Agent {
                     self.note_between(BACK_MS, Act::Ready);
                 }
                 Some(Reason::Said(_)) => self.note_between(BREAK_MS, Act::Ready),
-                // The supervisor ends this state, or the end of the agent's phone call does.
+                // Ended by the supervisor or by the end of the agent's other call.
                 Some(Reason::Supervisor(_) | Reason::OtherCall(_)) | None => {}
             }
         }
@@ -444,11 +444,11 @@ impl Agent {
             if let (Request::LogOut(_), Err(_)) = (&request, &result)
                 && self.is_leaving
             {
-                // The agent still has contacts; they are ended first.
+                // Finish any remaining contacts first.
                 for contact in self.work.keys().cloned().collect::<Vec<_>>() {
                     self.let_go(&contact);
                 }
-                // Without contacts, only the answer was lost.
+                // If there are none, only the response was lost.
                 self.note_in(AGAIN, Act::LogOut);
             }
             return;
@@ -459,15 +459,15 @@ impl Agent {
             Command::Retrieve(c) => (&c.contact, c.token),
             Command::End(c) => (&c.contact, c.token),
             Command::Complete(c) => (&c.contact, c.token),
-            // A repeat may be answered after another agent got the contact.
+            // A retry may be answered after another agent has received the contact.
             Command::Decline(_) => return,
             _ => return,
         };
         match index {
             Some(index) => self.shared.ledger.had(contact, token, index),
             None => {
-                // If the contact has moved on, an event reports that; if not, the command is
-                // repeated.
+                // If the contact has moved on, an event will report it. Otherwise, retry the
+                // command.
                 let contact = contact.clone();
                 if self.work.get(&contact).is_some_and(|work| work.token == token) {
                     let deed = match command {
@@ -475,7 +475,7 @@ impl Agent {
                         Command::Complete(_) => Deed::Complete,
                         Command::Retrieve(_) => Deed::Retrieve,
                         Command::End(_) => Deed::End,
-                        // The conversation continues without it.
+                        // A failed hold is not retried; the conversation continues.
                         _ => return,
                     };
                     self.note_in(AGAIN, Act::Do(contact, token, deed));
@@ -495,7 +495,7 @@ fn sites_of(endpoints: &[Endpoint]) -> Vec<String> {
 }
 
 fn work_of(item: Item, stage: Stage) -> Work {
-    // Unreadable attributes count as missing.
+    // Treat undecodable attributes as missing.
     let attributes = stored::Attributes::decode(item.attributes).unwrap_or_default().items;
     let value = |name: &str| {
         let found = attributes.iter().find(|attribute| attribute.name == name);
@@ -542,7 +542,7 @@ mod tests {
     }
 
     #[test]
-    fn a_free_agent_whose_log_out_failed_logs_out_again() {
+    fn failed_logout_is_retried_at_closing_time() {
         let mut desk = desk();
         nothing_came_of(&mut desk, Request::LogOut(LogOut {}));
         assert!(!desk.timeline.any(|_| true), "it is not closing time");
@@ -552,7 +552,7 @@ mod tests {
     }
 
     #[test]
-    fn a_conversation_goes_on_if_it_could_not_be_put_on_hold() {
+    fn failed_hold_is_not_retried() {
         let mut desk = in_conversation();
         let hold = Command::Hold(Hold { contact: "c1".into(), token: 7 });
         nothing_came_of(&mut desk, work(hold));
@@ -560,7 +560,7 @@ mod tests {
     }
 
     #[test]
-    fn a_conversation_that_could_not_be_ended_is_ended_again() {
+    fn failed_end_is_retried() {
         let mut desk = in_conversation();
         let end = Command::End(End { contact: "c1".into(), token: 7 });
         nothing_came_of(&mut desk, work(end));

@@ -63,7 +63,7 @@ pub struct DemoArgs {
     pub quiet: bool,
 }
 
-/// One address that phones can be told to call.
+/// Parses a specific IP address for phones to call.
 fn address(text: &str) -> Result<IpAddr, String> {
     match text.parse::<IpAddr>() {
         Ok(address) if address.is_unspecified() => {
@@ -74,19 +74,19 @@ fn address(text: &str) -> Result<IpAddr, String> {
     }
 }
 
-/// A city, and a time since the beginning.
+/// A site and a time since the start of the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
     pub city: Target,
     pub at: Duration,
 }
 
-/// Which city.
+/// Selects a site.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Target {
-    /// This one.
+    /// The named site.
     City(String),
-    /// The one in which the leader is then.
+    /// The site that hosts the leader at that time.
     Leader,
 }
 
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn phones_are_told_one_address() {
+    fn listen_address_must_be_specific() {
         assert!(address("192.168.1.20").is_ok() && address("fd00::20").is_ok());
         for text in ["0.0.0.0", "::", "localhost", ""] {
             assert!(address(text).is_err_and(|why| why.contains("192.168.1.20")), "{text}");
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_moment_is_a_city_and_a_time() {
+    fn moment_parses_site_and_time() {
         for text in ["lviv@10s", "leader@90s", "kyiv@500ms"] {
             assert_eq!(text.parse::<Moment>().map(|moment| moment.to_string()), Ok(text.into()));
         }

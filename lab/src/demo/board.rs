@@ -1,4 +1,4 @@
-//! The state of the cluster, read from its nodes several times a second.
+//! Cluster status, polled from the nodes several times a second.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,12 +15,12 @@ use tonic::transport::Channel;
 
 use super::shared_state::{Phase, reached};
 
-/// Interval at which the nodes are asked.
+/// Polling interval.
 const EVERY: Duration = Duration::from_millis(200);
-/// Time limit for a node's answer.
+/// Timeout for a node's response.
 const TIMEOUT: Duration = Duration::from_millis(500);
 
-/// The answer of one node.
+/// One node's response.
 #[derive(Clone, Debug)]
 pub struct NodeSaid {
     pub freshness: api::Freshness,
@@ -29,30 +29,31 @@ pub struct NodeSaid {
 }
 
 impl NodeSaid {
-    /// Index and hash of its state. None: the node has halted.
+    /// Returns the applied index and state hash, or `None` if the node has halted.
     pub fn state(&self) -> Option<(u64, &str)> {
         let Self { freshness, cluster } = self;
         freshness.halted.is_none().then_some((freshness.applied, &cluster.state_hash))
     }
 }
 
-/// The latest answers of the nodes.
+/// The nodes' latest responses.
 #[derive(Clone, Debug, Default)]
 pub struct Board {
-    /// The answers by node. Nodes that did not answer are missing.
+    /// Responses by node. Unresponsive nodes are absent.
     pub nodes: BTreeMap<u64, NodeSaid>,
-    /// The queues, as read from the node that is furthest ahead.
+    /// The queues, read from the most up-to-date node.
     pub queues: Vec<api::QueueStatus>,
 }
 
 impl Board {
-    /// The answer of the node that is furthest ahead in the log.
+    /// Returns the response of the most up-to-date node.
     pub fn best(&self) -> Option<&NodeSaid> {
         let said = self.nodes.values().filter(|said| said.freshness.halted.is_none());
         said.max_by_key(|said| (said.freshness.applied, said.freshness.term))
     }
 
-    /// The leader and its term, according to the nodes in the latest term, the leader itself first.
+    /// Returns the leader and its term according to the nodes in the latest term, preferring the
+    /// leader's own view.
     pub fn leader(&self) -> Option<(u64, u64)> {
         let known = self.nodes.values().filter_map(|said| {
             let api::Freshness { term, leader, .. } = said.freshness;
@@ -61,41 +62,41 @@ impl Board {
         known.max().map(|(term, _, leader)| (leader, term))
     }
 
-    /// The site of a node.
+    /// Returns a node's site.
     pub fn site(&self, node: u64) -> Option<String> {
         let nodes = &self.best()?.cluster.nodes;
         nodes.iter().find(|status| status.node == node).map(|status| status.site.clone())
     }
 
-    /// The state of a site as a word. None: no node answered.
+    /// Returns the label of a site's state, or `None` if no node responded.
     pub fn state(&self, site: &str) -> Option<&'static str> {
         self.best()?.cluster.sites.iter().find(|status| status.id == site).map(word)
     }
 
-    /// Whether a site takes offers.
+    /// Returns whether a site receives offers.
     pub fn is_in_service(&self, site: &str) -> bool {
         self.state(site) == Some("active")
     }
 }
 
-/// The state of a site as a word.
+/// Returns the label of a site's state.
 pub(super) fn word(site: &api::SiteStatus) -> &'static str {
     site_state(site.state.as_ref())
 }
 
-/// Clients to read from each node, by number from 1.
+/// A read client for each node, in node order starting at 1.
 #[derive(Clone, Debug)]
 pub struct Readers(Vec<ReadsClient<Channel>>);
 
 impl Readers {
-    /// Takes the channels of the nodes, in the order of their numbers.
+    /// Creates readers from the nodes' channels, in node order.
     pub fn new(channels: impl IntoIterator<Item = Channel>) -> Self {
         let reader =
             |channel| ReadsClient::new(channel).max_decoding_message_size(answer_bytes_max());
         Self(channels.into_iter().map(reader).collect())
     }
 
-    /// Asks all nodes.
+    /// Polls all nodes.
     pub async fn look(&self) -> Board {
         let asked = self.0.iter().zip(1_u64..).map(|(reader, node)| async move {
             let request = api::GetClusterRequest { linearizable: false };
@@ -104,7 +105,7 @@ impl Readers {
             let api::GetClusterResponse { freshness, cluster } = answer.ok()?.ok()?.into_inner();
             Some((node, NodeSaid { freshness: freshness?, cluster: cluster? }))
         });
-        // A node that does not answer, is late, or answers only in part is shown as silent.
+        // A node with a missing, late or incomplete response is shown as unreachable.
         let nodes: BTreeMap<_, _> = join_all(asked).await.into_iter().flatten().collect();
         let mut board = Board { nodes, queues: Vec::new() };
         let best = board.best().map(|said| said.freshness.node);
@@ -120,7 +121,7 @@ impl Readers {
     }
 }
 
-/// Keeps the board current until the run is over.
+/// Keeps `board` up to date until the run ends.
 pub(super) async fn watch_nodes(
     readers: Readers,
     board: watch::Sender<Arc<Board>>,

@@ -1,4 +1,4 @@
-//! News in words about calls that people make with their own phones.
+//! Progress messages about real calls from the user's own phone.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -11,29 +11,29 @@ use tokio::time::Instant;
 
 use crate::decimal::decimal;
 
-/// Prefix of these calls' contact ids: Asterisk puts it in front of the ids of its channels.
+/// The contact id prefix of real calls, which Asterisk prepends to its channel ids.
 pub(super) const PREFIX: &str = "phone";
 
-/// The calls and their news.
+/// Real calls and their pending messages.
 #[derive(Default)]
 pub struct Calls(Mutex<Book>);
 
 #[derive(Default)]
 struct Book {
     count: u64,
-    /// The calls that are not over, by contact.
+    /// Active calls by contact id.
     calls: BTreeMap<String, Call>,
     news: Vec<(Instant, String)>,
 }
 
 struct Call {
     number: u64,
-    /// The city of the agent who got the last offer.
+    /// The site of the agent who received the latest offer.
     city: String,
 }
 
 impl Calls {
-    /// Takes an event of any contact.
+    /// Processes a contact event, ignoring simulated contacts.
     pub fn happened(&self, ContactEvent { contact, event }: ContactEvent) {
         let is_call = contact.strip_prefix(PREFIX).is_some_and(|rest| rest.starts_with('-'));
         if let (true, Some(event)) = (is_call, event) {
@@ -41,7 +41,7 @@ impl Calls {
         }
     }
 
-    /// The news since the last call of this method, with their times.
+    /// Drains the pending messages, with their times.
     pub fn news(&self) -> Vec<(Instant, String)> {
         mem::take(&mut self.book().news)
     }
@@ -90,7 +90,7 @@ impl Book {
     }
 }
 
-/// The name of an agent or city: its id with a capital letter.
+/// Capitalises an agent or site id for display.
 fn name(id: &str) -> String {
     let mut letters = id.chars();
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
@@ -117,14 +117,14 @@ mod tests {
     }
 
     #[test]
-    fn a_call_is_told_from_beginning_to_end() {
+    fn call_is_reported_from_start_to_end() {
         let calls = Calls::default();
         let queue = || Enqueued { queue: "sales".into(), ..Default::default() };
         let offered = |agent: &str, site: &str| {
             Event::Offered(Offered { agent: agent.into(), site: site.into(), ..Default::default() })
         };
         tell(&calls, "phone-17.0", Event::Enqueued(queue()));
-        // One of the simulated customers.
+        // A simulated customer.
         tell(&calls, "kyiv-1", Event::Enqueued(queue()));
         tell(&calls, "phone-17.0", offered("ihor", "kyiv"));
         tell(&calls, "phone-17.0", offered("olena", "lviv"));

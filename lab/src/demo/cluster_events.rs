@@ -1,4 +1,4 @@
-//! Events of leaders and calls, from one node at a time.
+//! Watches leadership and call events, on one node at a time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,11 +16,11 @@ use tonic::transport::Channel;
 
 use super::shared_state::{Phase, SharedState, reached};
 
-/// Pause before the next node is asked.
+/// Delay before trying the next node.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// Writes the events down until the run is over. If a node is lost, another one continues, starting
-/// with the events missed meanwhile.
+/// Records events until the run ends. If a node fails, the watch resumes on another without missing
+/// events.
 pub(super) async fn keep(
     channels: Vec<Channel>,
     shared: Arc<SharedState>,
@@ -42,7 +42,7 @@ pub(super) async fn keep(
     }
 }
 
-/// Follows one node. Returns the reason why that ended.
+/// Watches one node. Returns why the watch ended.
 async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &SharedState) -> String {
     let kinds = vec![Kind::Cluster.into(), Kind::Alarm.into(), Kind::Contact.into()];
     let request = api::WatchRequest { after: *after, filter: Some(Filter { kinds }) };
@@ -66,7 +66,7 @@ async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &Share
             }
             Some(News::Ended(ended)) => {
                 if ended.why() == api::watch_response::Why::Compacted {
-                    // The node no longer has the missed events, so continue from now.
+                    // The missed events were compacted, so resume from the present.
                     *after = None;
                 }
                 return ended.why().as_str_name().to_owned();

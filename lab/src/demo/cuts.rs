@@ -1,7 +1,8 @@
-//! Cuts a city off from the others, so that it serves its own callers for a while, and has it come back.
+//! Partitions a site so that it runs in island mode for a while, then merges it back.
 //!
-//! A drill of the cluster does so: the city's nodes hear no others, and everything keeps running. The city's clients reach its own
-//! nodes alone then. Whether they go over to an island, and when they come back, is decided as the gateway of a city does it.
+//! A cluster drill creates the partition: all processes keep running, but the site's nodes are
+//! isolated and its clients reach only them. Entering and leaving island mode is decided with the
+//! same logic as in a site's gateway.
 
 use std::slice;
 use std::time::Duration;
@@ -29,43 +30,44 @@ use super::reach::CutOff;
 use super::shared_state::Phase;
 use crate::decimal::decimal;
 
-/// How long a city is cut off.
+/// Duration of the partition.
 const CUT_FOR: Millis = Millis::seconds(40);
-/// Interval at which its nodes are asked. They have as long to answer.
+/// Polling interval and timeout for the site's nodes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// A node that heard of a leader so lately is not cut off.
+/// A node that has reached a leader this recently is not partitioned.
 const HEARD_MS: u64 = 3_000;
-/// The reason in the audit trail.
+/// The reason recorded in the audit log.
 const REASON: Option<&str> = Some("demonstration");
 
-/// A city that was cut off, as reported.
+/// The report of a site partition.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Alone {
     pub site: String,
-    /// Time since the beginning of the run.
+    /// Start of the partition, relative to the start of the run.
     pub cut_off_at: Duration,
-    /// Time until it served its own callers. None: it did not.
+    /// Time until island mode began. `None` if it never did.
     pub served_after: Option<Duration>,
-    /// Contacts that were over when it came back.
+    /// Contacts that had closed by the merge.
     pub closed: u32,
-    /// Contacts that went on then.
+    /// Contacts still live at the merge.
     pub live: u32,
 }
 
-/// A city while it is cut off.
+/// The state of an ongoing partition.
 struct Absence<'a> {
     badge: &'a Identity,
-    /// The way to its nodes.
+    /// A client for the site's own nodes.
     client: Client,
     began: Instant,
     side: Side,
     alone: Alone,
-    /// The number of its story.
+    /// The number of the partition's narration.
     story: u64,
 }
 
 impl Killer {
-    /// Cuts a city off, unless something else is amiss. Ends when it is back, and the others have all that it did.
+    /// Partitions a site if the cluster allows it. Returns once the site is back and its island has
+    /// been merged.
     pub async fn cut(&self, target: &Target) {
         let city = match target {
             Target::City(city) => Some(city.clone()),
@@ -81,7 +83,7 @@ impl Killer {
         }
     }
 
-    /// Tells what becomes of the city, in the console and without it.
+    /// Reports the site's progress, both to the console and in headless output.
     fn say(&self, number: u64, city: &str, words: String, is_over: bool) {
         self.shared.tell(words.clone());
         tell_console(&self.story, Story { number, site: city.to_owned(), words, is_over });
@@ -89,9 +91,10 @@ impl Killer {
 
     async fn isolate(&self, city: &str, number: u64) -> Result<(), FloorError> {
         self.let_serve(city, true).await?;
-        // Sent first, or another city would take its clients in when the drill begins.
+        // Publish this first, or the site's clients would fail over to another site when the drill
+        // begins.
         self.cut_off.send_replace(Some(CutOff { city: city.to_owned(), island: None }));
-        // Whoever ends the demonstration waits from then on.
+        // From here on, shutdown waits for the partition to end.
         let is_late = *self.phase.borrow() >= Phase::Mending;
         let done = if is_late { Ok(()) } else { self.be_away(city, number).await };
         self.cut_off.send_replace(None);
@@ -99,7 +102,7 @@ impl Killer {
         done
     }
 
-    /// Has a city serve its own callers while it is cut off, or not any longer.
+    /// Enables or disables island mode for a site.
     async fn let_serve(&self, city: &str, serves: bool) -> Result<(), FloorError> {
         let commands = plan::serve_alone(city, serves);
         for command in commands.map_err(|error| FloorError::Centre(error.to_string()))? {
@@ -163,7 +166,7 @@ impl Killer {
         }
     }
 
-    /// Ends a drill before its time. If that comes to nothing, it ends by itself.
+    /// Aborts a drill. Errors are ignored, because the drill also ends by itself.
     async fn end_drill(&self, drill: Option<DrillId>) {
         if let (Some(drill), Ok(why)) = (drill, Label::new("the demonstration ends")) {
             let command = DrillCommand::Abort { drill, why }.into();
@@ -171,7 +174,7 @@ impl Killer {
         }
     }
 
-    /// Leads the city's clients to its island and back.
+    /// Moves the site's clients to its island and back.
     async fn see_through(
         &self,
         absence: &mut Absence<'_>,
@@ -224,7 +227,7 @@ impl Killer {
         self.shared.trouble(received(&error.to_string()).into_owned());
     }
 
-    /// Has the city's clients go over to its island.
+    /// Switches the site's clients to its island.
     fn go_over(
         &self,
         absence: &mut Absence<'_>,
@@ -250,12 +253,12 @@ impl Killer {
     }
 }
 
-/// Whether a node is among the others again.
+/// Returns whether a node has rejoined the cluster.
 fn hears(says: &api::GetIslandResponse) -> bool {
     says.in_service && says.heard_ms.is_some_and(|ago| ago <= HEARD_MS)
 }
 
-/// What the others have of an island. None: nobody says so.
+/// Returns the record of a fully merged island, if any node reports one.
 async fn given_back(client: &Client, epoch: u64) -> Option<stored::GivenBack> {
     let answers = client.islands(LOOK_EVERY).await.into_iter();
     let mut all = answers.flat_map(|(_, says)| says.given_back);

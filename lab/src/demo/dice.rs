@@ -1,5 +1,5 @@
-//! Random numbers from a seed: SplitMix64 (Steele, Lea, Flood 2014). Own code, so that no release
-//! of a library changes them.
+//! Seeded random numbers using SplitMix64 (Steele, Lea and Flood 2014). Implemented here so that
+//! library upgrades cannot change the sequence.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use std::time::Duration;
 pub(super) struct Dice(u64);
 
 impl Dice {
-    /// The stream with this number, of a seed.
+    /// Creates stream number `stream` for `seed`.
     pub fn new(seed: u64, stream: u64) -> Self {
         Self(mix(seed).wrapping_add(mix(!stream)))
     }
@@ -18,32 +18,32 @@ impl Dice {
         mix(self.0)
     }
 
-    /// From 0 up to, but not including, 1.
+    /// Returns a uniform value in `[0, 1)`.
     pub fn unit(&mut self) -> f64 {
         (self.next() >> 11) as f64 / (1_u64 << 53) as f64
     }
 
-    /// True with this probability.
+    /// Returns `true` with the given probability.
     pub fn happens(&mut self, probability: f64) -> bool {
         self.unit() < probability
     }
 
-    /// A duration between two limits, uniformly distributed.
+    /// Returns a uniformly distributed duration between the bounds.
     pub fn between(&mut self, low_ms: u64, high_ms: u64) -> Duration {
         let span = high_ms.saturating_sub(low_ms) as f64;
         Duration::from_millis(low_ms + (self.unit() * span) as u64)
     }
 
-    /// Exponentially distributed, in seconds.
+    /// Returns an exponentially distributed number of seconds.
     pub fn exponential(&mut self, mean_s: f64) -> f64 {
-        // Never the logarithm of 0: `unit` is below 1.
+        // `unit` is below 1, so the logarithm's argument is never 0.
         -mean_s * (1.0 - self.unit()).ln()
     }
 
-    /// Lognormally distributed, with this mean in seconds and this standard deviation of the
-    /// logarithm. The mean of such a distribution is exp(mu + sigma²/2).
+    /// Returns a log-normally distributed number of seconds with mean `mean_s`, where `sigma` is
+    /// the standard deviation of the logarithm. The distribution's mean is exp(mu + sigma²/2).
     pub fn lognormal(&mut self, mean_s: f64, sigma: f64) -> f64 {
-        // Box and Muller 1958.
+        // Box-Muller transform (1958).
         let radius = (-2.0 * (1.0 - self.unit()).ln()).sqrt();
         let normal = radius * (std::f64::consts::TAU * self.unit()).cos();
         (mean_s.ln() - sigma * sigma / 2.0 + sigma * normal).exp()
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn distributions_have_the_mean_they_are_asked_for() {
+    fn distributions_have_requested_mean() {
         let mut dice = Dice::new(7, 0);
         assert!((mean(|| dice.exponential(12.0)) - 12.0).abs() < 0.3);
         assert!((mean(|| dice.lognormal(4.0, 0.6)) - 4.0).abs() < 0.1);
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn streams_of_a_seed_differ_and_come_again() {
+    fn streams_are_distinct_and_reproducible() {
         let draw = |seed, stream| Dice::new(seed, stream).next();
         assert_eq!(draw(7, 1), draw(7, 1));
         assert_ne!(draw(7, 1), draw(7, 2));

@@ -1,4 +1,4 @@
-//! A city's front end, whose customers arrive, wait, hang up and are connected.
+//! A site's simulated ingress, whose customers arrive, wait, abandon or are connected.
 
 use std::collections::BTreeMap;
 use std::iter::Peekable;
@@ -25,53 +25,54 @@ use super::reach::Reach;
 use super::shared_state::{Phase, SharedState};
 use super::traffic::Customer;
 
-/// Time limit of a command, through elections and the loss of nodes.
+/// Command timeout, long enough to span elections and node failures.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// Number of sites to which it keeps a stream.
+/// Number of sites to which the ingress keeps a stream.
 const SITES: usize = 2;
-/// Time a telephone system takes to connect two people, in ms.
+/// Range of the time a PBX takes to bridge a call, in milliseconds.
 const BRIDGE_MS: (u64, u64) = (60, 240);
-/// Share of attempts to connect that fail.
+/// Fraction of bridge attempts that fail.
 const BRIDGE_FAILS: f64 = 0.01;
-/// Time a customer waits for a callback.
+/// How long a customer waits for a callback.
 const CALLBACK_PATIENCE: Duration = Duration::from_secs(60);
-/// Length of a conversation with somebody at a browser, who looks around meanwhile, in ms.
+/// Range of the talk time with the user in the browser, in milliseconds. Long enough to explore the
+/// workspace.
 const TALK_WITH_YOU_MS: (u64, u64) = (30_000, 60_000);
-/// Customers of a city. They call again and again.
+/// Number of distinct customers per site, who call repeatedly.
 const CUSTOMERS: u64 = 200;
-/// Customers in line in all cities, but for one that is cut off, which has its own: nobody new comes once there are as many
-/// as the end of this range, until there are fewer than its start.
+/// Hysteresis for the number of waiting customers: arrivals pause at the end of the range and
+/// resume below its start. A partitioned site is counted separately from the others.
 pub(super) const LINE: Range<usize> = 11..15;
-/// Time until a customer who found the line full tries again.
+/// Retry delay for an arrival while arrivals are paused.
 const FULL: Duration = Duration::from_millis(50);
-/// Time limit at the end for commands in flight: as long as a node gives a command.
+/// Timeout for draining in-flight commands at shutdown, equal to the node's command timeout.
 const DRAIN: Duration = Duration::from_secs(10);
 
-/// Attribute of a contact: length of the conversation, in ms. The desktop reads it.
+/// Contact attribute read by the desktop: the talk time in milliseconds.
 pub(super) const TALK_MS: &str = "demo.talk-ms";
-/// Attribute of a contact: length of the wrap-up, in ms.
+/// Contact attribute: the wrap-up time in milliseconds.
 pub(super) const WRAP_UP_MS: &str = "demo.wrap-up-ms";
-/// Attribute of a contact: "yes" if the customer ends the conversation.
+/// Contact attribute: "yes" if the customer ends the conversation.
 pub(super) const CUSTOMER_ENDS: &str = "demo.customer-ends";
-/// Attribute of a contact: "yes" if the agent puts the customer on hold in the middle.
+/// Contact attribute: "yes" if the agent puts the customer on hold midway.
 pub(super) const HOLD: &str = "demo.hold";
 
-/// The plan of a city's front end.
+/// The configuration of a site's ingress.
 pub struct EdgePlan {
     pub city: String,
     /// The ingress principal.
     pub name: String,
-    /// The nodes that it reaches.
+    /// The reachable nodes.
     pub reach: Reach,
-    /// The source of random choices.
+    /// The random number generator.
     pub dice: Dice,
 }
 
-/// The state of a customer, as the front end knows it.
+/// A customer's state, as known to the ingress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Waiting,
-    /// The front end is connecting the customer to the agent of this offer.
+    /// The ingress is bridging the customer to the agent of this offer.
     Connecting(u64),
     Talking,
 }
@@ -94,19 +95,19 @@ enum Act {
     HangUp(String),
 }
 
-/// A city's front end at work.
+/// A site's running ingress.
 pub struct Edge<A: Iterator> {
     city: String,
     reach: Reach,
     ingress: Ingress,
     arrivals: Peekable<A>,
-    /// The start of the customers' arrivals, later by each time in which nobody was let in.
+    /// Time base for arrivals, shifted by every pause.
     began: Instant,
-    /// Whether the line is full, so that nobody is let in.
+    /// Whether arrivals are paused because too many customers are waiting.
     is_full: bool,
     is_present: bool,
     guests: BTreeMap<String, Guest>,
-    /// Those whom only the cluster can serve, while the city is an island.
+    /// Customers set aside during island mode, whom only the cluster can serve.
     left: BTreeMap<String, Guest>,
     timeline: Timeline<Act>,
     dice: Dice,
@@ -132,7 +133,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         }
     }
 
-    /// Works until it is over.
+    /// Runs until the demo ends.
     pub async fn run(mut self, mut phase: watch::Receiver<Phase>) {
         let mut before = Phase::Opening;
         loop {
@@ -164,14 +165,14 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
                 }
             }
         }
-        // Waits for commands in flight, so that the ledger has every acknowledgement.
+        // Drain in-flight commands, so that the ledger has every acknowledgement.
         let drained = async {
             while self.ingress.pending() > 0 {
                 let news = self.ingress.next().await;
                 self.handle_news(news);
             }
         };
-        // Contacts without an answer by then were not promised to anyone.
+        // Contacts still unacknowledged by then carry no guarantee.
         let _ = tokio::time::timeout(DRAIN, drained).await;
     }
 
@@ -191,9 +192,9 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         }
     }
 
-    /// Goes over to other nodes with all callers.
+    /// Switches to a different set of nodes, taking all callers along.
     fn go_over(&mut self) {
-        // What the others have said is of another log.
+        // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.ingress.next().now_or_never() {
             self.handle_news(news);
         }
@@ -207,7 +208,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         self.ingress.go_over(nodes);
     }
 
-    /// An island takes no chats, and calls nobody back who was to be called before.
+    /// Sets aside chats and earlier callbacks, which an island does not handle.
     fn leave_to_cluster(&mut self) {
         let is_left =
             |guest: &Guest| guest.is_in && (guest.customer.kind.chat || guest.called_back);
@@ -216,7 +217,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         self.left.keys().for_each(|contact| self.ingress.forget(contact));
     }
 
-    /// The cluster says what has become of them.
+    /// Resumes tracking the customers that were set aside. The cluster reports their current state.
     fn take_back(&mut self) {
         for (contact, guest) in mem::take(&mut self.left) {
             self.ingress.hold(&contact, None);
@@ -225,7 +226,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         }
     }
 
-    // -- What customers do ----------------------------------------------------------------------------
+    // -- Customer actions -------------------------------------------------------------------------
 
     fn act(&mut self, act: Act) {
         match act {
@@ -278,14 +279,14 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         let call_back = guest.customer.called_back && !guest.called_back;
         guest.has_left = !call_back;
         guest.called_back |= call_back;
-        // A contact that is not acknowledged yet leaves as soon as it is.
+        // An unacknowledged contact leaves as soon as it is acknowledged.
         if !guest.is_in {
             return;
         }
         self.leave(contact);
     }
 
-    /// Ends the wait of a customer, by hanging up or by asking for a callback.
+    /// Ends a customer's wait by hanging up or requesting a callback.
     fn leave(&mut self, contact: &str) {
         let Some(guest) = self.guests.get(contact) else { return };
         let contact = contact.to_owned();
@@ -309,7 +310,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         });
     }
 
-    // -- What the cluster says ------------------------------------------------------------------------
+    // -- Cluster events ---------------------------------------------------------------------------
 
     fn handle_news(&mut self, news: IngressNews) {
         match news {
@@ -345,8 +346,8 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         match (command, result) {
             (Command::Enqueue(enqueue), result) => self.came_in(&enqueue.contact, result),
             (Command::Bridged(bridged), Ok(_)) => self.talk(&bridged.contact),
-            // All others show in the events: a hang-up that came too late, a stale token, a
-            // callback that crossed with an offer.
+            // Other outcomes show up as events: a late hang-up, a stale token, or a callback
+            // request racing with an offer.
             _ => {}
         }
     }
@@ -372,8 +373,8 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
                 self.shared.ledger.not_acknowledged(contact);
                 self.guests.remove(contact);
             }
-            // The customer hears nothing and hangs up. In case the contact is in after all, the
-            // front end reports the hang-up.
+            // The customer gets silence and hangs up. Report the hang-up in case the contact was
+            // enqueued after all.
             Err(error) => {
                 let why = error.to_string();
                 self.shared.tell(tr!(
@@ -414,7 +415,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         }
     }
 
-    /// Takes the cluster's verdict on a contact, after events may have been missed.
+    /// Applies the cluster's verdict on a contact after events may have been missed.
     fn judged(&mut self, contact: &str, verdict: Verdict) {
         let stage = self.guests.get(contact).map(|guest| guest.stage);
         if verdict == Verdict::Waiting {
@@ -425,13 +426,13 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             Verdict::Waiting => {}
             Verdict::WithAgent(token) => {
                 let is_known = [Stage::Talking, Stage::Connecting(token.0)].map(Some);
-                // If the offer is not accepted yet, this is refused, and an event will report the
-                // acceptance.
+                // If the offer has not been accepted yet, this is rejected and an event will report
+                // the acceptance.
                 if !is_known.contains(&stage) {
                     self.connect(contact, token.0, false);
                 }
             }
-            // The outcome was missed. But the front end knows whether the customer hung up.
+            // The outcome was missed, but the ingress knows whether the customer hung up.
             Verdict::Closed => {
                 let has_left = self.guests.get(contact).is_some_and(|guest| guest.has_left);
                 self.closed(contact, has_left.then_some(stored::Outcome::Abandoned));
@@ -439,7 +440,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             Verdict::NotYours => {
                 self.guests.remove(contact);
             }
-            // The contact stays in the ledger as one that the cluster should know.
+            // Keep the contact in the ledger, since the cluster should know it.
             Verdict::Unknown => {
                 self.guests.remove(contact);
                 self.shared.tell(tr!("the cluster does not know {contact} any more", contact));
@@ -449,7 +450,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
 
     fn accepted(&mut self, contact: &str, Accepted { token, agent }: &Accepted) {
         let Some(guest) = self.guests.get_mut(contact) else {
-            // A colleague who is asked about a customer.
+            // This is a consultation with a colleague.
             let contact = contact.to_owned();
             return self.ask(Command::Bridged(Bridged { contact, token: *token }));
         };
@@ -491,7 +492,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         }
         guest.stage = Stage::Waiting;
         self.shared.ledger.rings(contact, false);
-        // A customer whose patience is over leaves now.
+        // A customer whose patience has run out leaves now.
         if !guest.called_back && guest.came.elapsed() > guest.customer.patience {
             self.lose_patience(contact);
         }
@@ -503,7 +504,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
     }
 }
 
-/// The number of a customer's phone. Nobody has it: no number in these cities begins with 0.
+/// Returns a fictitious phone number. Real subscriber numbers in these cities never start with 0.
 fn phone(city: &str, customer: u64) -> String {
     let code = match city {
         "kyiv" => 44,
@@ -567,7 +568,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_answers_in_a_browser_has_time_to_look_around_and_to_ask_a_colleague() {
+    async fn browser_agent_gets_long_calls_and_can_consult() {
         let accepted =
             |agent: &str| Event::Accepted(Accepted { token: 7, agent: agent.to_owned() });
         let mut edge = edge(watch::channel(None).1);
@@ -582,7 +583,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn chats_and_callbacks_are_left_to_the_cluster_while_the_city_is_an_island() {
+    async fn chats_and_callbacks_stay_with_cluster_in_island_mode() {
         let (line, cut_off) = watch::channel(None);
         let mut edge = edge(cut_off);
         (0..30).for_each(|_| arrive(&mut edge));

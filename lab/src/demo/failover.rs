@@ -1,9 +1,9 @@
-//! The schedule of losses, and the measured time until contacts are routed again.
+//! The failure schedule, and measurement of the failover time.
 //!
-//! Measured from the kill to the first offer that a live session in another city receives, of a
-//! contact whose media is also in another city. Offers that were on their way when the city died do
-//! not count. The session must report an offer with a log index after the start of the next
-//! leader's term, if the leader was killed; otherwise after every index seen before the kill.
+//! The time runs from the kill to the first offer received by a live session at another site, for a
+//! contact whose media is also at another site. Offers already in flight do not count: the offer's
+//! log index must follow the start of the next term if the leader was killed, or otherwise every
+//! index seen before the kill.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
@@ -16,11 +16,11 @@ use tokio::time::Instant;
 use super::args::{DemoArgs, Moment, Target};
 use super::plan::CITIES;
 
-/// Offers kept for a failover until the index from which they count is known. One of the first
-/// offers by the next leader counts, so these are enough.
+/// Offers retained per failover until the cut-off index is known. This suffices, because the
+/// relevant offer is among the next leader's first.
 const OFFERS_KEPT: usize = 1_024;
 
-/// An entry of the schedule.
+/// A scheduled action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Deed {
     Kill,
@@ -28,7 +28,7 @@ pub(super) enum Deed {
     CutOff,
 }
 
-/// The deeds of a run, in order.
+/// Validates the scheduled actions and returns them in order.
 pub(super) fn schedule(
     args: &DemoArgs,
     duration: Option<Duration>,
@@ -80,17 +80,17 @@ pub(super) fn schedule(
     Ok(all)
 }
 
-/// A failover, as reported.
+/// The report of a failover.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measured {
     pub site: String,
-    /// Time of the kill, since the beginning of the run.
+    /// Time of the kill, relative to the start of the run.
     pub killed_at: Duration,
-    /// Time at which its processes were started again.
+    /// Time at which the site's processes were restarted.
     pub restored_at: Option<Duration>,
-    /// Whether the city had the leader.
+    /// Whether the site hosted the leader.
     pub had_leader: bool,
-    /// Time until contacts were routed again elsewhere. None: they were not.
+    /// Time until routing resumed at other sites. `None` if it never did.
     pub routed_again: Option<Duration>,
 }
 
@@ -99,11 +99,11 @@ struct Failover {
     killed: Instant,
     restored: Option<Instant>,
     had_leader: bool,
-    /// The highest log index that any client had seen.
+    /// The highest log index that any client had seen before the kill.
     seen: u64,
     /// Index of the first entry of the next leader's term.
     next_term: Option<u64>,
-    /// Offers elsewhere: log index, and time since the kill.
+    /// Offers at other sites, as log index and time since the kill.
     offers: Vec<(u64, Duration)>,
 }
 
@@ -123,22 +123,22 @@ pub struct Failovers {
 }
 
 impl Failovers {
-    /// Marks the beginning of the run.
+    /// Marks the start of the run.
     pub fn begin(&self) {
         self.began.get_or_init(Instant::now);
     }
 
     fn all(&self) -> MutexGuard<'_, Vec<Failover>> {
-        // Consistent after every statement, so also after a panic.
+        // Ignore poisoning: the data is consistent after every statement.
         self.all.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes that a client has seen this log index.
+    /// Records that a client has seen this log index.
     pub fn saw(&self, index: u64) {
         self.seen.fetch_max(index, Ordering::Relaxed);
     }
 
-    /// Notes the kill of a city.
+    /// Records that a site was killed.
     pub fn killed(&self, site: &str, had_leader: bool) {
         self.all().push(Failover {
             site: site.to_owned(),
@@ -151,7 +151,7 @@ impl Failovers {
         });
     }
 
-    /// Notes the restart of a city.
+    /// Records that a site was restarted.
     pub fn restored(&self, site: &str) {
         let mut all = self.all();
         let last = all.iter_mut().rev().find(|failover| failover.site == site);
@@ -160,15 +160,15 @@ impl Failovers {
         }
     }
 
-    /// Notes that a leader began its term with this log index.
+    /// Records that a new term began at this log index.
     pub fn term_began(&self, index: u64) {
         for failover in self.all().iter_mut().filter(|failover| index > failover.seen) {
             failover.next_term.get_or_insert(index);
         }
     }
 
-    /// Notes that a session at `site` received an offer, with this log index, of a contact whose
-    /// media is at `anchor`.
+    /// Records that a session at `site` received an offer at `index` for a contact whose media is
+    /// at `anchor`.
     pub fn offered(&self, site: &str, anchor: &str, index: u64) {
         for failover in self.all().iter_mut() {
             let elsewhere = failover.site != site && failover.site != anchor;
@@ -178,18 +178,19 @@ impl Failovers {
         }
     }
 
-    /// The time from the last kill of a city until contacts were routed again elsewhere. None: not yet.
+    /// Returns the time from the site's latest kill until routing resumed, or `None` if it has not
+    /// yet.
     pub fn routed_again(&self, site: &str) -> Option<Duration> {
         self.all().iter().rfind(|failover| failover.site == site)?.routed_again()
     }
 
-    /// Whether a city was started again after its last kill.
+    /// Returns whether the site was restarted after its latest kill.
     pub fn is_restored(&self, site: &str) -> bool {
         let all = self.all();
         all.iter().rfind(|failover| failover.site == site).is_some_and(|f| f.restored.is_some())
     }
 
-    /// The time from the beginning of the run.
+    /// Returns the time from the start of the run to `at`.
     pub fn since_began(&self, at: Instant) -> Duration {
         self.began.get().map_or(Duration::ZERO, |began| at - *began)
     }
@@ -227,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn deeds_are_done_in_the_order_of_their_times() {
+    fn schedule_is_sorted_by_time() {
         let line = "--restore lviv@20s --kill leader@15s --kill lviv@10s --restore leader@25s";
         let deeds = ["10s Kill lviv", "15s Kill leader", "20s Restore lviv", "25s Restore leader"];
         assert_eq!(try_schedule(line), Ok(deeds.map(str::to_owned).to_vec()));
@@ -237,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_done_is_refused() {
+    fn impossible_schedule_is_rejected() {
         for (line, why) in [
             ("--kill odesa@10s", "there is no city odesa"),
             ("--kill lviv@30s", "it is over already"),
@@ -253,14 +254,14 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn contacts_are_routed_again_with_the_first_offer_elsewhere_by_the_next_leader() {
+    async fn failover_ends_at_next_leaders_first_offer_elsewhere() {
         let failovers = Failovers::default();
         failovers.begin();
         failovers.saw(100);
         tokio::time::advance(Duration::from_secs(10)).await;
         failovers.killed("lviv", true);
         tokio::time::advance(Duration::from_millis(5)).await;
-        failovers.offered("kyiv", "dnipro", 101); // The dead leader's last.
+        failovers.offered("kyiv", "dnipro", 101); // The old leader's last entry.
         tokio::time::advance(Duration::from_millis(400)).await;
         failovers.offered("lviv", "kyiv", 103);
         failovers.offered("kyiv", "lviv", 104);
@@ -279,7 +280,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn without_a_change_of_leader_the_next_offer_counts() {
+    async fn next_offer_counts_if_leader_is_unchanged() {
         let failovers = Failovers::default();
         failovers.begin();
         failovers.saw(100);

@@ -1,4 +1,4 @@
-//! Failures of the demonstration, in words.
+//! Demo failures.
 
 use admin_tui::{ErrorCode, Failure};
 use client::ClientError;
@@ -8,7 +8,7 @@ use super::floor::FloorError;
 use super::folder::Folder;
 use crate::local::LocalError;
 
-/// The failure of a process, a file or a port.
+/// Returns the failure for a process, file or port error.
 pub(super) fn local(error: &LocalError) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
@@ -44,12 +44,12 @@ pub(super) fn floor(error: &FloorError) -> Failure {
     }
 }
 
-/// The cluster does not answer a question at the end.
+/// Returns the failure for a final query that the cluster did not answer.
 pub(super) fn silent(error: ClientError) -> Failure {
     floor(&FloorError::Client { what: tr!("the cluster cannot be asked at the end"), error })
 }
 
-/// The user interrupted the run.
+/// Returns the failure for a run interrupted by the user.
 pub(super) fn interrupted() -> Failure {
     Failure::new(
         ErrorCode::Interrupted,
@@ -59,7 +59,7 @@ pub(super) fn interrupted() -> Failure {
     )
 }
 
-/// Adds the place of the logs to a failure.
+/// Adds the location of the logs to a failure.
 pub(super) fn with_logs(failure: Failure, folder: &Folder) -> Failure {
     let logs = tr!("logs: {folder}/node-*.log", folder = folder.path().display());
     let remedy = format!("{} ({logs})", failure.remedy);

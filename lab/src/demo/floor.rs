@@ -1,4 +1,4 @@
-//! The floor: all clients of the demonstration, which are front ends, desktops and watches.
+//! The floor: all of the demo's ingresses, desktops and watches.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -29,37 +29,37 @@ use super::telephone;
 use super::traffic::Arrivals;
 use crate::local::{LocalCluster, LocalError};
 
-/// Time limit of a call.
+/// RPC timeout.
 pub(super) const CALL: Duration = Duration::from_secs(30);
-/// Time limit for founding the cluster, and for connecting all clients.
+/// Timeout for bootstrapping the cluster, and for connecting all clients.
 const OPEN_WITHIN: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// Time limit for a city that is cut off to be back, with all that it did.
+/// Timeout for a partitioned site to return and be merged.
 const BACK_WITHIN: Duration = Duration::from_secs(60);
-/// Time limit for agents to end their work and log out, and for all clients to leave.
+/// Timeout for agents to finish and log out, and for all clients to stop.
 const CLOSE_WITHIN: Duration = Duration::from_secs(15);
-/// Connections of the desktop server to each node.
+/// Number of desktop server connections to each node.
 const GATEWAYS: usize = 2;
-/// Agents put on the roster at the same time.
+/// Number of agents configured concurrently.
 const AT_ONCE: usize = 16;
 
-/// The reason why the floor does not open.
+/// An error setting up the floor.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum FloorError {
-    /// An identity cannot be made.
+    /// An identity could not be created.
     #[error(transparent)]
     Local(#[from] LocalError),
-    /// The cluster did not do what it was asked to.
+    /// A request to the cluster failed.
     #[error("{what}: {}", received(&.error.to_string()))]
     Client {
         /// The attempted step.
         what: &'static str,
         error: ClientError,
     },
-    /// The centre file is refused before the cluster is asked.
+    /// The centre file failed local validation.
     #[error("{}", tr!("the centre of the demonstration: {why}", why = .0))]
     Centre(String),
-    /// A step exceeded its time limit.
+    /// A step timed out.
     #[error("{}", tr!(
         "{what} took longer than {within}; the last that went wrong: {last}",
         what,
@@ -68,25 +68,25 @@ pub(super) enum FloorError {
     ))]
     Slow {
         what: &'static str,
-        /// The time limit.
+        /// The timeout.
         within: Duration,
         last: String,
     },
 }
 
-/// The identities of all clients, issued by the cluster's authority.
+/// The identities of all clients, issued by the cluster's CA.
 pub(super) struct Badges {
     pub operator: Identity,
     edges: Vec<Identity>,
     desktops: Identity,
-    /// The file with the same identity, for the gateway that has the pages.
+    /// The desktop identity's file, for the gateway that serves the web app.
     pub pages: PathBuf,
-    /// The identity file of the connector beside an Asterisk, if there is one.
+    /// The Asterisk connector's identity file, if there is one.
     pub telephone: Option<PathBuf>,
 }
 
 impl Badges {
-    /// Issues the identities. Takes a moment.
+    /// Issues the identities. Blocks briefly.
     pub fn issue(cluster: &LocalCluster, has_telephone: bool) -> Result<Self, FloorError> {
         let principal =
             |name: &str| PrincipalId::new(name).map_err(|why| FloorError::Centre(why.to_string()));
@@ -107,7 +107,7 @@ impl Badges {
         })
     }
 
-    /// The identity of a city's front end.
+    /// Returns the identity of a site's ingress.
     pub fn edge(&self, city: &str) -> Option<&Identity> {
         self.edges.get(CITIES.iter().position(|other| *other == city)?)
     }
@@ -119,14 +119,14 @@ pub(super) struct NodeAddress {
     pub endpoint: String,
 }
 
-/// All clients of the demonstration.
+/// All of the demo's clients.
 pub(super) struct Floor {
     pub shared: Arc<SharedState>,
     pub board: watch::Receiver<Arc<Board>>,
     pub readers: Readers,
     pub client: Client,
     pub addresses: Vec<NodeAddress>,
-    /// The city that is cut off.
+    /// The currently partitioned site.
     pub cut_off: watch::Sender<Option<CutOff>>,
     phase: watch::Sender<Phase>,
     board_writer: watch::Sender<Arc<Board>>,
@@ -136,7 +136,7 @@ pub(super) struct Floor {
 }
 
 impl Floor {
-    /// A floor without any clients yet.
+    /// Creates a floor with no clients.
     pub fn new(badges: &Badges, addresses: Vec<NodeAddress>) -> Result<Self, FloorError> {
         let client = client(&badges.operator)?;
         let readers = Readers::new(client.nodes().map(|(_, channel)| channel.clone()));
@@ -160,7 +160,7 @@ impl Floor {
         self.phase.subscribe()
     }
 
-    /// Waits until the cluster is founded: all of its nodes are members, and one leads.
+    /// Waits until the cluster is bootstrapped, with all nodes as members and a leader elected.
     pub async fn wait_for_cluster(&self) -> Result<(), FloorError> {
         let until = Instant::now() + OPEN_WITHIN;
         loop {
@@ -182,7 +182,7 @@ impl Floor {
         }
     }
 
-    /// Makes the contact centre with so many agents.
+    /// Configures the contact centre with `count` agents.
     pub async fn configure(&self, count: u8, now: LogTime) -> Result<(), FloorError> {
         let refused = |error: CentreFileError| FloorError::Centre(error.to_string());
         let commands = plan::centre(count, now).and_then(|file| file.to_commands(now));
@@ -205,14 +205,14 @@ impl Floor {
                 done.map(drop).map_err(|error| FloorError::Client { what, error })
             })
             .await?;
-        // The largest city leads, where `you` are, so that its loss is seen on the agent's page, too. On a busy machine the
-        // lead may have to stay elsewhere.
+        // Move leadership to the largest site, where agent `you` is, so that its loss is also
+        // visible in the workspace. This may fail on a busy machine.
         let home = SiteId::new(CITIES[0]).map_err(|why| FloorError::Centre(why.to_string()))?;
         drop(self.client.transfer_leader(&LeaderChoice::Site(home), Some("demonstration")).await);
         Ok(())
     }
 
-    /// Connects all clients, so many agents among them, and waits until they are there.
+    /// Starts all clients, including `count` agents, and waits until they are connected.
     pub async fn connect(
         &mut self,
         badges: &Badges,
@@ -256,7 +256,8 @@ impl Floor {
         Ok(())
     }
 
-    /// All nodes, those of a city first, unless it is cut off. `turn` rotates nodes of equal preference.
+    /// Returns the nodes available to a client at `city`, local ones first. `turn` rotates equally
+    /// preferred nodes.
     fn reach(&self, client: &Client, city: &str, turn: usize) -> Reach {
         let channels = client.nodes().map(|(_, channel)| channel.clone());
         let endpoint = |(node, channel): (&NodeAddress, _)| Endpoint {
@@ -277,7 +278,7 @@ impl Floor {
         Reach::new(city, own, self.cut_off.subscribe())
     }
 
-    /// Handling and available time of all agents since the beginning: ms.
+    /// Returns the total handling and available time of all agents so far, in milliseconds.
     pub async fn occupancy(&self) -> Result<(u64, u64), FloorError> {
         let what = tr!("the agents cannot be listed");
         let ask = api::ListAgentsRequest { page_size: 1_000, ..Default::default() };
@@ -289,32 +290,31 @@ impl Floor {
         }))
     }
 
-    /// Lets customers arrive.
+    /// Starts customer arrivals.
     pub fn open(&self) {
         self.shared.failovers.begin();
         self.phase.send_replace(Phase::Open);
     }
 
-    /// Whether a city is cut off.
+    /// Returns whether a site is partitioned.
     pub fn is_cut_off(&self) -> bool {
         self.cut_off.borrow().is_some()
     }
 
-    /// Has a city that is cut off come back. False: it did not in time.
+    /// Heals any partition. Returns `false` on timeout.
     pub async fn mend(&self) -> bool {
         self.phase.send_replace(Phase::Mending);
         let mut cut_off = self.cut_off.subscribe();
         timeout(BACK_WITHIN, cut_off.wait_for(Option::is_none)).await.is_ok()
     }
 
-    /// Stops the arrivals; agents end their work and log out. False: not all did so in time.
+    /// Stops arrivals and waits for agents to finish and log out. Returns `false` on timeout.
     pub async fn close(&mut self) -> bool {
         self.phase.send_replace(Phase::Closing);
         all_end(&mut self.desks).await
     }
 
-    /// Lets front ends finish commands in flight, and all clients leave. False: not all did so in
-    /// time.
+    /// Lets ingresses drain their commands and stops all clients. Returns `false` on timeout.
     pub async fn leave(&mut self) -> bool {
         self.phase.send_replace(Phase::Over);
         let edges = all_end(&mut self.edges).await;
@@ -322,7 +322,7 @@ impl Floor {
     }
 }
 
-/// Waits until all tasks have ended; aborts those that take too long.
+/// Waits for all tasks, aborting those that time out.
 async fn all_end(tasks: &mut JoinSet<()>) -> bool {
     let joined = async { while tasks.join_next().await.is_some() {} };
     let in_time = timeout(CLOSE_WITHIN, joined).await.is_ok();

@@ -1,4 +1,4 @@
-//! The folder with the files of a demonstration.
+//! The demo's data directory.
 
 use std::fs::{self, DirBuilder};
 use std::io;
@@ -11,18 +11,18 @@ use language::tr;
 use super::telephone;
 use crate::local::LocalCluster;
 
-/// Names tried for a new folder.
+/// Number of names tried for a new directory.
 const TRIES: u32 = 100;
 
-/// The folder with the files of a demonstration.
+/// The directory that holds a demo's files.
 pub(super) struct Folder {
     path: PathBuf,
-    /// Whether the folder is temporary, so that only its logs are kept.
+    /// Whether the directory is temporary, in which case only its logs are kept.
     is_own: bool,
 }
 
 impl Folder {
-    /// Returns the given folder, which must be empty or not exist yet, or makes a new one.
+    /// Uses the given directory, which must be empty or absent, or creates a temporary one.
     pub fn prepare(given: Option<&Path>) -> Result<Self, Failure> {
         if let Some(path) = given {
             return match fs::read_dir(path).map(|mut entries| entries.next().is_some()) {
@@ -39,7 +39,7 @@ impl Folder {
         let name = format!("quorumcall-demo-{}", std::process::id());
         let mut path = std::env::temp_dir().join(&name);
         for number in 1..=TRIES {
-            // An existing folder belongs to another run or user.
+            // An existing directory belongs to another run or user.
             match DirBuilder::new().mode(0o700).create(&path) {
                 Ok(()) => return Ok(Self { path, is_own: true }),
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
@@ -55,7 +55,7 @@ impl Folder {
         &self.path
     }
 
-    /// Removes files that are no longer needed, and reports where the rest is.
+    /// Removes files that are no longer needed and reports where the rest are.
     pub fn finish(&self, was_good: bool, cluster: &LocalCluster, say: impl FnOnce(&str)) {
         let path = self.path.display();
         if !self.is_own || !was_good {
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_in_which_something_is_is_refused() {
+    fn non_empty_directory_is_rejected() {
         let own = Folder::prepare(None).expect("a temporary folder");
         let empty = Folder::prepare(Some(own.path())).expect("it is empty");
         assert_eq!(empty.path(), own.path());

@@ -1,4 +1,4 @@
-//! Child processes that end with this program, even if it is killed.
+//! Child processes that exit with this process, even if it is killed.
 
 use std::ffi::OsStr;
 use std::fs::{self, File};
@@ -7,9 +7,10 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-/// Runs a program until it ends, or until standard input closes. This program holds the other end
-/// of that pipe, and the system closes it even after a `kill -9`. A program that does not end on
-/// request is killed.
+/// Shell wrapper that runs a program until it exits or standard input closes.
+///
+/// We hold the other end of that pipe, which the kernel closes even after `kill -9`. A program that
+/// ignores SIGTERM is killed.
 const SCRIPT: &str = r#"
 exec 3<&0
 "$@" 3<&- </dev/null &
@@ -22,11 +23,11 @@ kill "$guard" 2>/dev/null
 exit "$ended"
 "#;
 
-/// A child process that ends when this value is dropped, or with this program.
+/// A child process that is stopped on drop or when this process exits.
 pub struct Guarded(Child);
 
 impl Guarded {
-    /// Starts a program. Its output goes to a file.
+    /// Starts a program with its output redirected to `log`.
     pub fn start(
         program: &Path,
         args: impl IntoIterator<Item = impl AsRef<OsStr>>,
@@ -36,18 +37,19 @@ impl Guarded {
         let mut shell = Command::new("sh");
         shell.args(["-c", SCRIPT, "sh"]).arg(program).args(args);
         shell.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log);
-        // A Ctrl-C then reaches only this program, which ends the others in order.
+        // Use a separate process group, so that Ctrl-C reaches only this process, which stops its
+        // children in order.
         shell.process_group(0).spawn().map(Self)
     }
 
-    /// Starts a gateway, as this program, with a new configuration file.
+    /// Writes a configuration file and starts this binary as a gateway.
     pub fn gateway(config: &Path, text: &str, log: &Path) -> io::Result<Self> {
         fs::write(config, text)?;
         let [gateway, run, file] = ["gateway", "run", "--config"].map(OsStr::new);
         Self::start(&std::env::current_exe()?, [gateway, run, file, config.as_os_str()], log)
     }
 
-    /// Whether it has ended by itself.
+    /// Returns whether the process has exited on its own.
     pub fn has_ended(&mut self) -> bool {
         matches!(self.0.try_wait(), Ok(Some(_)))
     }
@@ -55,7 +57,7 @@ impl Guarded {
 
 impl Drop for Guarded {
     fn drop(&mut self) {
-        // This closes its standard input first.
+        // `wait` closes the child's standard input first.
         let _ = self.0.wait();
     }
 }
@@ -74,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_is_asked_to_end_and_waited_for() {
+    fn drop_terminates_and_waits_for_child() {
         let folder = tempfile::tempdir().expect("a folder");
         let log = folder.path().join("log");
         let script = "trap 'echo asked; exit' TERM; echo began; while :; do sleep 0.05; done";
@@ -86,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_ends_by_itself_is_known_to_have_ended() {
+    fn child_exit_is_detected() {
         let folder = tempfile::tempdir().expect("a folder");
         let log = folder.path().join("log");
         let mut program = Guarded::start(Path::new("true"), [""; 0], &log).expect("a shell");

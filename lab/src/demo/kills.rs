@@ -1,4 +1,4 @@
-//! Loses cities and brings them back: on schedule, and by keys of the console. Here they are killed; `cuts` has them cut off.
+//! Kills and restarts sites, on a schedule or from console keys. Partitions are handled in `cuts`.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -23,18 +23,19 @@ use super::shared_state::{Phase, SharedState, reached};
 use super::story::{Callers, Facts};
 use crate::local::{LocalCluster, LocalError};
 
-/// Time limits for a kill on schedule: to find the leader, and to hear who waits. A key waits as long as the client does.
+/// Timeouts for finding the leader and listing callers before a scheduled kill. A key-triggered
+/// kill uses the client's timeout.
 pub(super) const LEADER_WITHIN: Duration = Duration::from_secs(10);
 const CALLERS_WITHIN: Duration = Duration::from_secs(10);
-/// Interval at which the story of a loss goes on.
+/// Update interval of a loss narration.
 const TELL_EVERY: Duration = Duration::from_millis(500);
-/// Time after which a city that was killed by a key is started again.
+/// Delay before restarting a site killed by a key press.
 pub(super) const BACK_AFTER: Duration = Duration::from_secs(20);
-/// More time for that, if no call was routed without the city yet.
+/// Maximum extra delay if no call has been routed without the site yet.
 const BACK_LATER: Duration = Duration::from_secs(60);
 pub(super) const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// The cluster's processes, and which of them were killed on purpose.
+/// The cluster's processes, and which of them were killed deliberately.
 #[derive(Clone)]
 pub(super) struct Machines {
     cluster: Arc<Mutex<LocalCluster>>,
@@ -42,7 +43,7 @@ pub(super) struct Machines {
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Safe after a panic: a process is there or not.
+    // Ignore poisoning: a process either exists or does not.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -51,7 +52,7 @@ impl Machines {
         Self { cluster: Arc::new(Mutex::new(cluster)), down: Arc::default() }
     }
 
-    /// The processes. Locked only for moments, except at the end.
+    /// Locks the cluster's processes. The lock is held only briefly, except at shutdown.
     pub fn cluster(&self) -> MutexGuard<'_, LocalCluster> {
         lock(&self.cluster)
     }
@@ -69,13 +70,13 @@ impl Machines {
         self.running().len() == self.cluster().nodes().count()
     }
 
-    /// The number of running nodes in each city.
+    /// Returns the number of running nodes per site.
     pub fn running_by_city(&self) -> [usize; 3] {
         let running = self.running();
         CITIES.map(|city| self.nodes_at(city).iter().filter(|node| running.contains(node)).count())
     }
 
-    /// Fails if a node has ended although nobody killed it.
+    /// Fails if a node exited without being killed.
     pub fn intact(&self) -> Result<(), LocalError> {
         match self.fallen() {
             Some(node) => Err(self.cluster().stuck(node, tr!("has ended by itself"))),
@@ -84,7 +85,7 @@ impl Machines {
     }
 
     fn fallen(&self) -> Option<u64> {
-        // Locked first, so that a node that is just being started does not count as lost.
+        // Lock first, so that a node that is just starting does not count as crashed.
         let down = lock(&self.down);
         let mut cluster = self.cluster();
         cluster.nodes().find(|node| {
@@ -94,7 +95,8 @@ impl Machines {
         })
     }
 
-    /// Marks the nodes that were stopped from outside the demo since the last call as down, and returns them with their sites.
+    /// Marks nodes stopped externally since the last call as down, and returns them with their
+    /// sites.
     pub fn take_manual_kills(&self) -> Vec<(u64, String)> {
         let mut down = lock(&self.down);
         let nodes = CITIES
@@ -107,7 +109,7 @@ impl Machines {
 
     fn kill(&self, city: &str) {
         let nodes = self.nodes_at(city);
-        // Marked first, so that the nodes do not count as crashed.
+        // Mark first, so that the nodes do not count as crashed.
         lock(&self.down).extend(&nodes);
         for node in nodes {
             self.cluster().kill(node);
@@ -125,7 +127,7 @@ impl Machines {
     }
 }
 
-/// Kills cities and starts them again, and has the story of each loss told.
+/// Kills and restarts sites, narrating each loss.
 #[derive(Clone)]
 pub(super) struct Killer {
     pub machines: Machines,
@@ -133,15 +135,15 @@ pub(super) struct Killer {
     pub board: watch::Receiver<Arc<Board>>,
     pub shared: Arc<SharedState>,
     pub phase: watch::Receiver<Phase>,
-    /// The story, for the console.
+    /// The narration shown in the console.
     pub story: watch::Sender<Option<Story>>,
     pub badges: Arc<Badges>,
     pub addresses: Vec<NodeAddress>,
-    /// The city that is cut off.
+    /// The currently partitioned site.
     pub cut_off: watch::Sender<Option<CutOff>>,
 }
 
-/// Has the console tell how a loss goes on. Of two losses, it tells the later one.
+/// Publishes a narration update to the console, unless a later loss is already being narrated.
 pub(super) fn tell_console(story: &watch::Sender<Option<Story>>, now: Story) {
     story.send_if_modified(|before| {
         let is_later = before.as_ref().is_some_and(|before| before.number > now.number);
@@ -155,13 +157,13 @@ pub(super) fn tell_console(story: &watch::Sender<Option<Story>>, now: Story) {
 }
 
 impl Killer {
-    /// Carries out the schedule until the demonstration closes.
+    /// Runs the schedule until the demo closes.
     pub async fn kill_on_schedule(
         mut self,
         deeds: Vec<(Duration, Deed, Target)>,
     ) -> Result<(), LocalError> {
         let began = Instant::now();
-        // The city of the last leader that was killed.
+        // The site of the most recently killed leader.
         let mut last_leader = None;
         let mut stories = JoinSet::new();
         for (at, deed, target) in deeds {
@@ -196,12 +198,12 @@ impl Killer {
                 }
             }
         }
-        // Each story ends when its city is back, or when the demonstration closes.
+        // Each narration ends when its site is back or the demo closes.
         while stories.join_next().await.is_some() {}
         Ok(())
     }
 
-    /// Loses the leader's city each time that somebody presses a key for it, and brings it back.
+    /// On each key press, kills or partitions the leader's site and then restores it.
     pub async fn lose_by_key(
         mut self,
         mut keys: mpsc::UnboundedReceiver<Mishap>,
@@ -216,15 +218,15 @@ impl Killer {
                 Some(Mishap::Killed) => self.kill_leader().await?,
                 Some(Mishap::CutOff) => self.cut(&Target::Leader).await,
             }
-            // Those that were pressed meanwhile.
+            // Discard keys pressed meanwhile.
             while keys.try_recv().is_ok() {}
         }
     }
 
-    /// Kills the leader's city while all nodes run, and starts it again.
+    /// Kills and later restarts the leader's site, provided all nodes are running.
     async fn kill_leader(&self) -> Result<(), LocalError> {
         while *self.phase.borrow() < Phase::Closing && self.machines.all_run() {
-            // A busy machine may have no leader for a while.
+            // A busy machine may be leaderless for a while.
             let Some(loss) = self.kill(&Target::Leader, true).await else {
                 sleep(LOOK_EVERY).await;
                 continue;
@@ -236,7 +238,7 @@ impl Killer {
         Ok(())
     }
 
-    /// Starts a city again after a while, once calls are routed without it.
+    /// Restarts a site after a delay, once calls have been routed without it.
     async fn bring_back(&self, city: String) -> Result<(), LocalError> {
         let mut phase = self.phase.clone();
         let due = async {
@@ -252,7 +254,8 @@ impl Killer {
         }
     }
 
-    /// Kills all nodes of a city. `by_key`: only if its story can be told. None: nothing was killed.
+    /// Kills all nodes of a site. With `by_key`, does so only if the loss can be narrated. Returns
+    /// `None` if nothing was killed.
     async fn kill(&self, target: &Target, by_key: bool) -> Option<Loss> {
         let (machines, shared) = (&self.machines, &self.shared);
         let leader = self.leader_city(*target == Target::Leader);
@@ -277,7 +280,7 @@ impl Killer {
         let look = Callers::look(&self.client);
         let callers = match by_key {
             true => Some(look.await.ok()?),
-            // Without a majority nobody can say who waits, and there is no story.
+            // Without a quorum the callers cannot be listed, so there is no narration.
             false => timeout(CALLERS_WITHIN, look).await.ok().and_then(Result::ok),
         };
         if *self.phase.borrow() >= Phase::Closing {
@@ -295,7 +298,7 @@ impl Killer {
         });
         shared.failovers.killed(&city, had_leader);
         let (machines, name) = (machines.clone(), city.clone());
-        // After a panic the nodes would still be running, which shows later.
+        // After a panic the nodes keep running, which is detected later.
         let _ = spawn_blocking(move || machines.kill(&name)).await;
         Some(Loss { city, callers })
     }
@@ -304,7 +307,7 @@ impl Killer {
         self.shared.tell(tr!("the nodes of {city} are started again", city));
         self.shared.failovers.restored(&city);
         let machines = self.machines.clone();
-        // After a panic the nodes would not run, which shows later.
+        // After a panic the nodes stay down, which is detected later.
         spawn_blocking(move || machines.start(&city)).await.unwrap_or(Ok(()))
     }
 
@@ -313,18 +316,19 @@ impl Killer {
         self.shared.tell(none.to_owned());
     }
 
-    /// The number of the next story.
+    /// Returns the number of the next narration.
     pub(super) fn next_story(&self) -> u64 {
         self.story.borrow().as_ref().map_or(1, |story| story.number + 1)
     }
 
-    /// The leader's city. If it is `needed`, a busy machine has its time to answer, or to elect one.
+    /// Returns the leader's site. If `needed`, allows a busy cluster time to respond or hold an
+    /// election.
     pub(super) async fn leader_city(&self, needed: bool) -> Option<String> {
         if !needed {
             let board = self.board.borrow();
             return board.site(board.leader()?.0);
         }
-        // Within the time limit of the client.
+        // Bounded by the client's timeout.
         let ask = api::GetClusterRequest { linearizable: true };
         let api::GetClusterResponse { freshness, cluster } = self.client.ask(ask).await.ok()?;
         let leader = freshness?.leader?;
@@ -333,14 +337,14 @@ impl Killer {
     }
 }
 
-/// A city that was killed, and who waited and talked just before. None: nobody could say so.
+/// A killed site and the callers present just before, if they could be listed.
 struct Loss {
     city: String,
     callers: Option<Callers>,
 }
 
 impl Loss {
-    /// Tells what becomes of the callers, until the city is back or the demonstration closes.
+    /// Narrates what happens to the callers until the site is back or the demo closes.
     async fn tell(self, killer: Killer) {
         let number = killer.next_story();
         let Killer { machines, client, board, shared, story, mut phase, .. } = killer;
@@ -366,16 +370,16 @@ impl Loss {
                 let state = board.state(&city);
                 let is_back = was_out && state == Some("active");
                 was_out |= state.is_some_and(|state| state != "active");
-                // After a short loss the cluster may not have noticed it.
+                // The cluster may not have noticed a brief loss.
                 let answers = |node: &u64| board.nodes.contains_key(node);
                 was_out |= shared.failovers.is_restored(&city)
                     && machines.nodes_at(&city).iter().all(answers);
                 was_lost |= state == Some("lost");
-                // Until a new leader is there, nobody can say more.
+                // No update is possible until a new leader is elected.
                 let Ok(facts) = callers.look_again(&client, &shared.ledger).await else { continue };
                 let words = facts.words();
                 tell(words.clone(), is_back);
-                // Before that, phones may still ring in the city.
+                // Until the site is declared lost, phones may still be ringing there.
                 if (was_lost || is_back) && told != words {
                     shared.tell(words.clone());
                     told = words;

@@ -1,12 +1,13 @@
-//! The ledger of the clients: which contacts the cluster acknowledged, which it closed, and which
-//! offers sessions had. It uses only messages to front ends and desktops, so it can show whether
-//! the cluster lost a contact, or gave one to two agents.
+//! The clients' ledger of acknowledged contacts, closed contacts and offers.
 //!
-//! **Double offer**: an agent has an offer from the first to the last log index at which a client
-//! was told so: the desktop by an event or an answer, the front end by an event. Two offers of one
-//! contact, with different tokens, that overlap at an index are an error. A session that takes over
-//! another one's offer has the same token, so that is one offer. A desktop that is cut off may
-//! still show an old offer. That does not count, because every command with its token is refused.
+//! It is built only from messages to ingresses and desktops, so it can show independently whether
+//! the cluster lost a contact or offered one to two agents.
+//!
+//! **Double offer**: an agent holds an offer from the first to the last log index at which a client
+//! observed it, whether the desktop through an event or response, or the ingress through an event.
+//! Two offers of one contact with different tokens must not overlap. A session that takes over an
+//! offer keeps its token, so that counts as one offer. A stale offer on a partitioned desktop does
+//! not count, because every command with its token is rejected.
 //!
 //! **Lost**: acknowledged, not closed, and unknown to the cluster at the end.
 
@@ -17,15 +18,15 @@ use std::time::Duration;
 use proto::stored::v1::Outcome;
 use tokio::time::Instant;
 
-/// Time for which a closed contact is kept: longer than any message about it may be on its way. At 10
-/// contacts a second that is 1,200 contacts of some 300 bytes.
+/// Retention of closed contacts, longer than any message about them can be in flight. At 10
+/// contacts a second, this is 1,200 contacts of about 300 bytes.
 const KEPT_FOR: Duration = Duration::from_secs(120);
 /// Interval at which expired contacts are removed.
 const TIDY_EVERY: Duration = Duration::from_secs(5);
-/// Offers kept for one contact; beyond that the oldest are dropped.
+/// Maximum offers kept per contact. The oldest are dropped first.
 const OFFERS_KEPT: usize = 32;
 
-/// An offer that an agent had, from the first to the last log index, both included.
+/// An offer held by an agent over an inclusive range of log indices.
 #[derive(Clone, Copy, Debug)]
 struct Had {
     token: u64,
@@ -34,8 +35,8 @@ struct Had {
 }
 
 impl Had {
-    /// Whether two offers were held at the same time. The first and last index do not count: there
-    /// one offer may have ended before the other began.
+    /// Returns whether two offers were held simultaneously. Sharing only an endpoint does not
+    /// count, since one offer may end before the other begins within a log entry.
     fn overlaps(&self, other: &Self) -> bool {
         let (from, to) = (self.first.max(other.first), self.last.min(other.last));
         let is_within = |had: &Self| had.first < from && from < had.last;
@@ -43,21 +44,21 @@ impl Had {
     }
 }
 
-/// The end of a contact.
+/// When and how a contact closed.
 #[derive(Clone, Copy, Debug)]
 struct Closed {
     at: Instant,
-    /// The outcome. None: it was missed.
+    /// `None` if the outcome was missed.
     outcome: Option<Outcome>,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Entry {
-    /// The site of its media.
+    /// The site of the contact's media.
     site: String,
     acknowledged: bool,
     answered: bool,
-    /// Whether an agent has an offer, and nobody has answered yet.
+    /// Whether the contact is ringing at an agent.
     rings: bool,
     closed: Option<Closed>,
     had: Vec<Had>,
@@ -68,26 +69,26 @@ struct Entry {
 struct Book {
     contacts: BTreeMap<String, Entry>,
     tidied: Instant,
-    /// Counts of the contacts that are no longer kept.
+    /// Counts for contacts that are no longer retained.
     past: Counts,
     twice: BTreeSet<String>,
 }
 
-/// Numbers of contacts.
+/// Contact counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Acknowledged: accepted or turned away.
+    /// Acknowledged, whether enqueued or rejected.
     pub offered: u64,
     /// Offered and answered.
     pub answered: u64,
-    /// Offered, and abandoned before an answer.
+    /// Offered and abandoned before being answered.
     pub abandoned: u64,
-    /// Offered, neither answered nor closed.
+    /// Offered, but neither answered nor closed.
     pub waiting: u64,
     pub talking: u64,
-    /// Closed without an answer in another way: turned away, or waited too long.
+    /// Closed unanswered for another reason: rejected, or waited too long.
     pub ended_otherwise: u64,
-    /// With two agents at the same time.
+    /// Held by two agents at once.
     pub double_offered: u64,
 }
 
@@ -106,24 +107,23 @@ impl Default for Ledger {
 
 impl Ledger {
     fn book(&self) -> MutexGuard<'_, Book> {
-        // Consistent after every statement, so also after a panic.
+        // Ignore poisoning: the data is consistent after every statement.
         self.book.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes a new customer, before the contact is put in. Its media is at this site.
+    /// Records a new customer with media at `site`, before the contact is enqueued.
     pub fn comes(&self, contact: &str, site: &str) {
         let mut book = self.book();
         book.tidy();
         book.contacts.entry(contact.to_owned()).or_default().site = site.to_owned();
     }
 
-    /// Notes that the cluster acknowledged the contact.
+    /// Records that the cluster acknowledged the contact.
     pub fn acknowledged(&self, contact: &str) {
         self.book().change(contact, |entry| entry.acknowledged = true);
     }
 
-    /// Notes that the cluster refused the contact, or that the outcome is not known: nothing was
-    /// promised.
+    /// Records that the enqueue was rejected or its outcome is unknown, so no guarantee applies.
     pub fn not_acknowledged(&self, contact: &str) {
         let mut book = self.book();
         if book.contacts.get(contact).is_some_and(|entry| !entry.acknowledged) {
@@ -131,27 +131,29 @@ impl Ledger {
         }
     }
 
-    /// Notes whether the phone of an agent rings for the contact.
+    /// Records whether the contact is ringing at an agent.
     pub fn rings(&self, contact: &str, rings: bool) {
         self.book().change(contact, |entry| entry.rings = rings);
     }
 
-    /// Notes that the front end was told of an answer.
+    /// Records that the ingress saw the contact answered.
     pub fn answered(&self, contact: &str) {
         self.book().change(contact, |entry| entry.answered = true);
     }
 
-    /// Notes that the front end was told of the end. `outcome` is missing if that was missed.
+    /// Records that the ingress saw the contact close. `outcome` is `None` if it was missed.
     pub fn closed(&self, contact: &str, outcome: Option<Outcome>) {
         self.book().change(contact, |entry| {
-            // A closed contact was in, even if the acknowledgement comes later or never.
+            // Closing implies that the contact was enqueued, even if the acknowledgement is late or
+            // lost.
             entry.acknowledged = true;
             let closed = entry.closed.get_or_insert(Closed { at: Instant::now(), outcome });
             closed.outcome = closed.outcome.or(outcome);
         });
     }
 
-    /// Notes that an agent has the contact by this offer at this log index. 0: that of another log, which says nothing here.
+    /// Records that an agent holds the contact under `token` at `index`. Index 0 denotes a
+    /// different log and is ignored.
     pub fn had(&self, contact: &str, token: u64, index: u64) {
         if index == 0 {
             return;
@@ -164,12 +166,12 @@ impl Ledger {
         }
     }
 
-    /// The site of a contact's media.
+    /// Returns the site of a contact's media.
     pub fn site(&self, contact: &str) -> Option<String> {
         self.book().contacts.get(contact).map(|entry| entry.site.clone())
     }
 
-    /// The present numbers.
+    /// Returns the current counts.
     pub fn counts(&self) -> Counts {
         let book = self.book();
         let mut counts = Counts { double_offered: book.twice.len() as u64, ..book.past };
@@ -177,7 +179,8 @@ impl Ledger {
         counts
     }
 
-    /// The number of customers of these cities whom no agent has, also of those who are not acknowledged yet.
+    /// Returns the number of customers at matching sites who are not with an agent, including
+    /// unacknowledged ones.
     pub fn in_line(&self, is_of: impl Fn(&str) -> bool) -> usize {
         let book = self.book();
         let waits = |entry: &&Entry| {
@@ -186,12 +189,12 @@ impl Ledger {
         book.contacts.values().filter(waits).count()
     }
 
-    /// The contacts that two agents had at the same time.
+    /// Returns the contacts that two agents held at once.
     pub fn twice(&self) -> Vec<String> {
         self.book().twice.iter().cloned().collect()
     }
 
-    /// Contacts that were acknowledged and not closed: the cluster must know them.
+    /// Returns the acknowledged, unclosed contacts, which the cluster must still know.
     pub fn open(&self) -> Vec<String> {
         let book = self.book();
         let open = book.contacts.iter().filter(|(_, e)| e.acknowledged && e.closed.is_none());
@@ -223,7 +226,7 @@ impl Book {
 }
 
 impl Entry {
-    /// Notes an offer. True if this makes the contact a double offer for the first time.
+    /// Records an offer. Returns `true` if this is the contact's first double offer.
     fn have(&mut self, token: u64, index: u64) -> bool {
         let at = self.had.iter().position(|had| had.token == token).unwrap_or_else(|| {
             if self.had.len() == OFFERS_KEPT {
@@ -272,7 +275,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn one_offer_after_the_other_is_no_double() {
+    async fn consecutive_offers_are_not_double() {
         let ledger = with(&["a"]);
         ledger.had("a", 1, 10);
         ledger.had("a", 1, 11);
@@ -280,7 +283,7 @@ mod tests {
         ledger.had("a", 2, 15);
         // A late message about the first offer.
         ledger.had("a", 1, 11);
-        // An offer withdrawn in the same entry that made it and the next one.
+        // An offer made and withdrawn in the same entry that makes the next one.
         ledger.had("a", 3, 16);
         ledger.had("a", 4, 16);
         ledger.had("a", 4, 17);
@@ -289,7 +292,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn two_offers_of_a_contact_at_one_index_are_one_too_many() {
+    async fn overlapping_offers_are_double() {
         let ledger = with(&["a", "b"]);
         ledger.had("a", 1, 10);
         ledger.had("a", 2, 12);
@@ -305,25 +308,25 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_session_that_takes_over_has_the_same_offer() {
+    async fn session_takeover_is_same_offer() {
         let ledger = with(&["a"]);
         ledger.had("a", 1, 10); // On one node …
-        ledger.had("a", 1, 30); // … and, after a new log-in, on another.
-        ledger.had("a", 1, 20); // What the first one was told arrives late.
+        ledger.had("a", 1, 30); // … then on another after a new login.
+        ledger.had("a", 1, 20); // The first session's message arrives late.
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
-    async fn an_agent_who_vanished_does_not_have_it_any_longer() {
+    async fn offer_to_vanished_agent_is_not_double() {
         let ledger = with(&["a"]);
-        ledger.had("a", 1, 10); // Then the city was gone, and nobody could say so.
+        ledger.had("a", 1, 10); // The site then dies without reporting.
         ledger.had("a", 2, 90);
         ledger.had("a", 2, 95);
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
-    async fn a_city_that_is_cut_off_has_a_line_and_a_log_of_its_own() {
+    async fn partitioned_site_has_own_queue_and_log() {
         let ledger = with(&["a", "b"]);
         ledger.comes("c", "lviv");
         let in_line = |city: &str| ledger.in_line(|site| site == city);
@@ -331,15 +334,15 @@ mod tests {
         ledger.had("a", 1, 10);
         ledger.had("a", 2, 0);
         ledger.had("a", 1, 20);
-        ledger.had("a", 2, 30); // The city is back.
+        ledger.had("a", 2, 30); // The site is back.
         ledger.had("a", 2, 40);
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
-    async fn what_was_acknowledged_is_open_until_it_is_closed() {
+    async fn acknowledged_contact_is_open_until_closed() {
         let ledger = with(&["waits", "talks", "served", "left", "turned-away", "left-too"]);
-        // The end is known before the outcome.
+        // The close is seen before the outcome.
         ledger.closed("left-too", None);
         ledger.closed("left-too", Some(Outcome::Abandoned));
         ledger.comes("on-its-way", "kyiv");
@@ -366,7 +369,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_closed_is_counted_and_forgotten_after_a_while() {
+    async fn closed_contacts_are_counted_and_expire() {
         let ledger = with(&["a"]);
         ledger.closed("a", Some(Outcome::Abandoned));
         tokio::time::advance(KEPT_FOR + TIDY_EVERY).await;

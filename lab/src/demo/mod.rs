@@ -1,21 +1,22 @@
-//! `quorumcall demo`: three cities on this machine, customers in line, and the loss of a city.
+//! `quorumcall demo`: three sites on this machine, with simulated customers and site failures.
 //!
 //! ```text
-//!  traffic (seed) → edges (a front end per city) ─┐            ┌─ node ─ node      kyiv
+//!  traffic (seed) → edges (an ingress per site) ──┐            ┌─ node ─ node      kyiv
 //!                   agents (60 desktops) ─────────┼─ streams ──┼─ node ─ node      lviv
 //!                                                 │            └─ node             dnipro
-//!  a person's phone → telephone (--asterisk) ─────┤              ▲
-//!  a person's browser → pages (the agent `you`) ──┤              │
-//!  board, cluster_events (what nodes say) ────────┘              │
-//!  kills (kill -9, start again) ────────── processes ────────────┤
-//!    └ story (who waited, and what becomes of them) → console    │
-//!  cuts (a city alone for a while) ─────── drills ───────────────┘
-//!    └ reach (which nodes its clients reach) → edges, agents
+//!  the user's phone → telephone (--asterisk) ─────┤              ▲
+//!  the user's browser → pages (agent `you`) ──────┤              │
+//!  board, cluster_events (node status) ───────────┘              │
+//!  kills (kill -9, restart) ────────────── processes ────────────┤
+//!    └ story (what happens to the callers) → console             │
+//!  cuts (temporary island mode) ────────── drills ───────────────┘
+//!    └ reach (nodes reachable by clients) → edges, agents
 //!
-//!  edges, agents → shared_state (ledger: who had what; failovers) → table, report
+//!  edges, agents → shared_state (ledger of offers; failovers) → table, report
 //! ```
-//! The nodes are real processes, really killed; no part of the cluster runs in this program. Lost
-//! and doubly offered contacts are counted by the clients.
+//!
+//! The nodes are real processes and are really killed; no part of the cluster runs in this process.
+//! The clients count lost and double-offered contacts.
 
 mod agent;
 mod args;
@@ -68,12 +69,12 @@ use progress::Progress;
 use run::Run;
 use telephone::Phones;
 
-/// Default duration without a terminal.
+/// Default duration in headless mode.
 const DURATION: Duration = Duration::from_secs(30);
 const DURATION_MAX: Duration = Duration::from_secs(24 * 3_600);
 
-/// Runs the command. Exit code 0: all went well; 1: a contact was lost or offered twice, or the
-/// nodes differ.
+/// Runs the command. Exits with 0 on success, or 1 if a contact was lost or double-offered or the
+/// nodes diverged.
 pub fn run(args: &DemoArgs, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     let runtime = match runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime,
@@ -83,7 +84,7 @@ pub fn run(args: &DemoArgs, out: &mut impl Write, err: &mut impl Write) -> ExitC
     };
     let done =
         runtime.block_on(demo(args, out, &mut Progress { err, quiet: args.quiet, console: None }));
-    // A blocking task may still run after a Ctrl-C; it is not waited for.
+    // Do not wait for blocking tasks that may still be running after Ctrl-C.
     runtime.shutdown_background();
     match done {
         Ok(true) => ExitCode::SUCCESS,
@@ -107,7 +108,7 @@ fn no_machine(why: String) -> Failure {
     )
 }
 
-/// Returns whether all went well.
+/// Runs the demo and returns whether all checks passed.
 async fn demo(
     args: &DemoArgs,
     out: &mut impl Write,
@@ -140,20 +141,20 @@ async fn demo(
     let run = Run { args, duration, is_headless, folder: &folder, phones: &phones, stop: &stop };
     let done = tokio::select! {
         done = run.run(&machines, &badges, places, deeds, out, progress) => done,
-        // The first Ctrl-C ends the run in order; the second ends it at once.
+        // The first Ctrl-C stops the run gracefully; the second stops it immediately.
         () = stop.told() => Err(interrupted()),
     };
-    // Dropping the last sender makes the console give the terminal back.
+    // Dropping the last sender makes the console release the terminal.
     progress.console = None;
     progress.say(tr!("stopping the nodes…"));
     let stopping = machines.clone();
     let stopped = spawn_blocking(move || {
-        // Phones go first, so that callers in a call hear that it ends.
+        // Stop the phones first, so that active calls are hung up properly.
         drop(phones);
         stopping.cluster().stop()
     });
     let stopped = stopped.await;
-    // If the task failed, no node was stopped: dropping the cluster kills them.
+    // If the task failed, no node was stopped; dropping the cluster kills them.
     let stopped = stopped.unwrap_or(Ok(())).map_err(|error| local(&error));
     let report = done
         .and_then(|report| stopped.map(|()| report))
@@ -164,7 +165,7 @@ async fn demo(
     Ok(report.is_good())
 }
 
-/// Starts an Asterisk, if the user wants one and the machine has it.
+/// Starts Asterisk if it was requested and is installed.
 async fn phones(
     args: &DemoArgs,
     folder: &Folder,

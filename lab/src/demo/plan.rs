@@ -1,4 +1,4 @@
-//! The contact centre of the demonstration: three cities, four queues, sixty agents.
+//! The demo's contact centre: three sites, four queues and sixty agents.
 
 use std::collections::BTreeMap;
 
@@ -13,21 +13,21 @@ use admin_tui::centre_file::{
     AgentEntry, CentreFile, CentreFileError, Instant, IslandAfter, Named, SettingsEntry, Text,
 };
 
-/// The cities, in the order of the traffic's numbers.
+/// The sites, in the order used by the traffic generator.
 pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Number of nodes in each city. No city has half of them.
+/// Number of nodes per site. Each site has fewer than half.
 pub const NODES: [usize; 3] = [2, 2, 1];
-/// The principal of the gateway for all desktops.
+/// The gateway principal for all desktops.
 pub const DESKTOPS: &str = "desktops";
-/// The agent who is played by nobody: whoever opens the agent's page.
+/// The one unsimulated agent, played by the user in the agent workspace.
 pub const YOU: &str = "you";
 
-/// After how long without a majority a city serves its own callers.
+/// Time without a quorum before a site enters island mode.
 const ALONE_AFTER: Millis = Millis::seconds(10);
 
-/// Everything but the agents who are played.
+/// The configuration, excluding the simulated agents.
 const CENTRE: &str = include_str!("centre.toml");
-/// The number of agents who can be played.
+/// Maximum number of simulated agents.
 pub const AGENTS_MAX: u8 = 60;
 const AGENTS: [&str; AGENTS_MAX as usize] = [
     "Alina",
@@ -91,18 +91,18 @@ const AGENTS: [&str; AGENTS_MAX as usize] = [
     "Yurii",
     "Zoia",
 ];
-/// The city of each agent of twelve: five, four and three agents.
+/// Home sites, repeating every twelve agents in the ratio 5:4:3.
 const HOMES: [usize; 12] = [0, 1, 2, 0, 1, 2, 0, 1, 0, 1, 2, 0];
-/// Queues and grades of each agent of four.
+/// Queues and grades, repeating every four agents.
 const QUEUES: [&[(&str, u32)]; 4] = [
     &[("sales", 1), ("billing", 2)],
     &[("support", 1), ("sales", 2)],
     &[("billing", 1), ("support", 2)],
     &[("web", 1), ("support", 2), ("sales", 3)],
 ];
-/// Technical skill level of each agent of four. 0: none.
+/// Technical skill levels, repeating every four agents. 0 means none.
 const TECH: [u32; 4] = [0, 8, 3, 6];
-/// English skill level of one agent of three.
+/// English skill level of every third agent.
 const ENGLISH: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,7 +111,7 @@ pub(super) struct Agent {
     pub city: usize,
 }
 
-/// The agents who are played: so many, or all there are.
+/// Returns up to `count` simulated agents.
 pub(super) fn agents(count: u8) -> Vec<Agent> {
     let agent = |(at, name): (usize, &&str)| Agent {
         id: name.to_ascii_lowercase(),
@@ -120,8 +120,8 @@ pub(super) fn agents(count: u8) -> Vec<Agent> {
     AGENTS.iter().take(count.into()).enumerate().map(agent).collect()
 }
 
-/// The centre with so many agents, made at `now`. Its reporting day begins at the same time, so the
-/// day's figures cover the whole demonstration, even over midnight.
+/// Returns the centre with `count` agents. The reporting day starts at `now`, so daily statistics
+/// cover the whole demo even across midnight.
 pub(super) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileError> {
     let mut file = CentreFile::parse(CENTRE)?;
     let settings = file.settings.unwrap_or_default();
@@ -133,15 +133,15 @@ pub(super) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileEr
     Ok(file)
 }
 
-/// The principal of a city's front end.
+/// Returns the principal of a site's ingress.
 pub(super) fn edge(city: &str) -> String {
     format!("edge-{city}")
 }
 
-/// The commands after which a city serves the callers of its front end while it is cut off, or does so no longer.
+/// Returns the commands that enable or disable island mode for a site and its ingress.
 ///
-/// Only connectors have such callers, and a connector also says when the phones of agents are free. A front end of the
-/// demonstration has no phones, so it is one only for that time.
+/// An island serves only the callers of connectors, but a connector must also report agents' phone
+/// state. The demo's ingress has no phones, so it acts as a connector only during the partition.
 pub(super) fn serve_alone(city: &str, serves: bool) -> Result<Vec<Command>, CentreFileError> {
     let CentreFile { mut sites, mut principals, .. } = CentreFile::parse(CENTRE)?;
     sites.retain(|site| site.id.0.as_str() == city);
@@ -154,12 +154,12 @@ pub(super) fn serve_alone(city: &str, serves: bool) -> Result<Vec<Command>, Cent
             front_end.roles.push(Named(Role::Gateway));
         }
     }
-    // It has no hours, so any time will do.
+    // The file has no opening hours, so any time will do.
     CentreFile { sites, principals, ..CentreFile::default() }.to_commands(LogTime(0))
 }
 
 fn entry(at: usize, agent: &Agent) -> Result<AgentEntry, Rejection> {
-    // Out of step with the cities, so that each city has agents of all kinds.
+    // Offset the rotation, so that every site gets agents of all kinds.
     let turn = at + at / HOMES.len();
     let mut queues = BTreeMap::new();
     for (queue, grade) in QUEUES[turn % QUEUES.len()] {
@@ -184,7 +184,7 @@ mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
     #[test]
-    fn the_centre_can_be_made_and_every_city_has_agents_of_all_kinds() {
+    fn centre_is_valid_and_every_site_has_all_agent_kinds() {
         let now = LogTime(1_800_000_000_000);
         let file = centre(AGENTS_MAX, now).expect("a centre");
         let commands = file.to_commands(now).expect("commands");
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_city_serves_its_own_callers_for_a_while_and_then_all_is_as_before() {
+    fn disabling_island_mode_restores_original_configuration() {
         let now = LogTime(1_800_000_000_000);
         let all = centre(AGENTS_MAX, now).and_then(|file| file.to_commands(now)).expect("a centre");
         for city in CITIES {
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn no_city_has_half_of_the_nodes() {
+    fn no_site_has_half_of_nodes() {
         let all: usize = NODES.iter().sum();
         assert!(NODES.iter().all(|nodes| 2 * nodes < all));
     }

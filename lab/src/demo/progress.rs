@@ -1,4 +1,4 @@
-//! Progress messages of a long command.
+//! Progress output for a long-running command.
 
 use std::io::{self, Write};
 
@@ -10,17 +10,17 @@ use tokio::sync::mpsc;
 pub(super) struct Progress<'a> {
     pub err: &'a mut dyn Write,
     pub quiet: bool,
-    /// The console, while it has the terminal.
+    /// The console, while it owns the terminal.
     pub console: Option<mpsc::UnboundedSender<String>>,
 }
 
 impl Progress<'_> {
     pub fn say(&mut self, what: &str) {
         if let Some(console) = &self.console {
-            // The user may just have left the console.
+            // The console may have just closed.
             let _ = console.send(what.to_owned());
         } else if !self.quiet {
-            // Progress is optional: standard error may be closed.
+            // Progress is best effort; standard error may be closed.
             let _ = writeln!(self.err, "{what}");
         }
     }

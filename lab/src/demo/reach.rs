@@ -1,36 +1,37 @@
-//! The nodes that the clients of a city reach: those of all cities. While it is cut off, they reach its own, and then its island.
+//! The nodes reachable by a site's clients: normally all, but during a partition only the site's
+//! own, and then its island.
 
 use std::future::pending;
 
 use client::Endpoint;
 use tokio::sync::watch;
 
-/// A city that is cut off from the others.
+/// A partitioned site.
 #[derive(Clone, Debug)]
 pub struct CutOff {
     pub city: String,
-    /// The way to its island. None: it does not serve its own callers yet.
+    /// The island's endpoints. `None` until island mode begins.
     pub island: Option<Vec<Endpoint>>,
 }
 
-/// What a client reaches.
+/// Tracks which nodes a client can reach.
 pub struct Reach {
-    /// The client's city.
+    /// The client's site.
     city: String,
     /// All nodes in order of preference.
     nodes: Vec<Endpoint>,
     news: watch::Receiver<Option<CutOff>>,
-    /// What cuts the client off, as far as it has gone over.
+    /// The partition that the client has switched to, if any.
     now: Option<CutOff>,
 }
 
 impl Reach {
-    /// All `nodes`, until there is news of this city.
+    /// Creates a tracker that reaches all `nodes` until `city` is partitioned.
     pub fn new(city: &str, nodes: Vec<Endpoint>, news: watch::Receiver<Option<CutOff>>) -> Self {
         Self { city: city.to_owned(), nodes, news, now: None }
     }
 
-    /// The nodes that it reaches.
+    /// Returns the reachable nodes.
     pub fn nodes(&self) -> Vec<Endpoint> {
         match &self.now {
             None => self.nodes.clone(),
@@ -41,7 +42,7 @@ impl Reach {
         }
     }
 
-    /// Waits until it is time to go over to other nodes. Cancel safe.
+    /// Waits until the client should switch nodes. Cancel safe.
     pub async fn changed(&mut self) {
         loop {
             if self.news.changed().await.is_err() {
@@ -53,7 +54,7 @@ impl Reach {
         }
     }
 
-    /// Goes over to those that it reaches now, and returns them.
+    /// Switches to the currently reachable nodes and returns them.
     pub fn go_over(&mut self) -> Vec<Endpoint> {
         self.now = self.latest();
         self.nodes()
@@ -63,22 +64,23 @@ impl Reach {
         self.news.borrow().clone().filter(|cut_off| cut_off.city == self.city)
     }
 
-    /// Whether it reaches nobody but its own city.
+    /// Returns whether the client can reach only its own site.
     pub fn is_cut_off(&self) -> bool {
         self.now.is_some()
     }
 
-    /// Whether it has gone over to an island.
+    /// Returns whether the client has switched to an island.
     pub fn is_island(&self) -> bool {
         self.now.as_ref().is_some_and(|cut_off| cut_off.island.is_some())
     }
 
-    /// An index in the log of the cluster, for the checks of the demonstration. 0: it is one in the log of an island.
+    /// Returns `index` for use in the demo's checks, or 0 if it belongs to an island's log.
     pub fn index(&self, index: u64) -> u64 {
         if self.is_island() { 0 } else { index }
     }
 
-    /// Whether callers of this city and of another one wait for the same agents.
+    /// Returns whether this site and `other` are on the same side of any partition, and so share
+    /// agents.
     pub fn is_with(&self, other: &str) -> bool {
         let cut_off = self.news.borrow();
         let is_out = |city: &str| cut_off.as_ref().is_some_and(|cut_off| cut_off.city == city);
@@ -96,7 +98,7 @@ mod tests {
     use super::*;
 
     fn node(site: &str, address: &str) -> Endpoint {
-        // It connects on first use: never.
+        // The channel is lazy and never used.
         let channel = transport::Endpoint::from_static("http://localhost").connect_lazy();
         Endpoint { site: site.to_owned(), address: address.to_owned(), channel }
     }
@@ -106,7 +108,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn clients_of_a_city_that_is_cut_off_reach_its_nodes_then_its_island_and_then_all() {
+    async fn partitioned_clients_reach_local_nodes_then_island_then_all() {
         let (line, news) = watch::channel(None);
         let all = vec![node("lviv", "3"), node("lviv", "4"), node("kyiv", "1")];
         let mut lviv = Reach::new("lviv", all.clone(), news.clone());

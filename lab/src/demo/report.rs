@@ -1,4 +1,4 @@
-//! The output of a demonstration at its end.
+//! The demo's final report.
 
 use std::fmt::Write;
 use std::time::Duration;
@@ -17,15 +17,15 @@ use super::table::today;
 use super::verify::Verified;
 use crate::decimal::{decimal, percent, seconds};
 
-/// The summary. Its JSON fields are stable; more may come.
+/// The summary. Its JSON fields are stable, though more may be added.
 #[derive(Clone, Debug, Serialize)]
 pub struct Report {
     pub seed: u64,
-    /// Time in which customers arrived.
+    /// How long customers kept arriving.
     pub duration_s: f64,
     /// Contacts, counted by the clients.
     pub contacts: Contacts,
-    /// Service levels over all queues; null: no data.
+    /// Service levels across all queues, null where there is no data.
     pub service_level: ServiceLevel,
     /// Average speed of answer.
     pub asa_s: Option<f64>,
@@ -35,21 +35,21 @@ pub struct Report {
     pub occupancy: Option<f64>,
     pub sites: Vec<Site>,
     pub raft: Raft,
-    /// Cities that were killed.
+    /// Sites that were killed.
     pub failover: Vec<Failover>,
-    /// Cities that were cut off.
+    /// Sites that were partitioned.
     pub cut_off: Vec<CutOff>,
     /// Whether all running nodes had the same state at one log index.
     pub state_hash_equal: bool,
-    /// The hash of that state. Null: they had none in common.
+    /// The hash of that state. Null if the nodes had none in common.
     pub state_hash: Option<String>,
     /// The ids of lost contacts, at most 20.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lost_contacts: Vec<String>,
-    /// The ids of contacts that were offered twice, at most 20.
+    /// The ids of double-offered contacts, at most 20.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub double_offered_contacts: Vec<String>,
-    /// Whether the losses of cities were told while they happened, so that the table leaves them out.
+    /// Whether site losses were already reported live, in which case the table omits them.
     #[serde(skip)]
     is_told: bool,
 }
@@ -61,94 +61,94 @@ pub struct Contacts {
     pub offered: u64,
     /// Answered, including those in conversation at the end.
     pub answered: u64,
-    /// Abandoned before an answer.
+    /// Abandoned before being answered.
     pub abandoned: u64,
     /// Neither answered nor closed at the end.
     pub waiting: u64,
     /// In conversation at the end.
     pub talking: u64,
-    /// Closed without an answer in another way.
+    /// Closed unanswered for another reason.
     pub ended_otherwise: u64,
     /// Acknowledged and never closed, but unknown to the cluster at the end.
     pub lost: u64,
-    /// With two agents at the same time.
+    /// Held by two agents at once.
     pub double_offered: u64,
 }
 
-/// The four usual service levels, between 0 and 1.
+/// The four common service level definitions, as ratios from 0 to 1.
 #[derive(Clone, Debug, Serialize)]
 pub struct ServiceLevel {
     /// Target time in seconds.
     pub target_s: f64,
     pub target_pct: u32,
-    /// Answered in time / (offered − abandoned in time).
+    /// Answered within target / (offered − abandoned within target).
     pub ignore: Option<f64>,
-    /// Answered in time / offered.
+    /// Answered within target / offered.
     pub negative: Option<f64>,
-    /// (Answered in time + abandoned in time) / offered.
+    /// (Answered within target + abandoned within target) / offered.
     pub positive: Option<f64>,
-    /// Answered in time / answered.
+    /// Answered within target / answered.
     pub answered: Option<f64>,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Site {
     pub id: String,
-    /// The state of the city as a word.
+    /// The label of the site's state.
     pub state: String,
-    /// Agents logged in at the city.
+    /// Agents logged in at the site.
     pub agents: u32,
-    /// Contacts answered in the city.
+    /// Contacts answered at the site.
     pub answered: u32,
-    /// Running processes of the city.
+    /// Number of running nodes at the site.
     pub nodes: usize,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Raft {
-    /// The leading node. Null: there is none.
+    /// The leader, or null if there is none.
     pub leader: Option<u64>,
     pub term: u64,
-    /// Number of terms that began while customers arrived.
+    /// Number of terms that began while customers were arriving.
     pub leader_changes: u64,
-    /// The last log index applied.
+    /// The last applied log index.
     pub last_applied: u64,
 }
 
-/// A city that was killed.
+/// A site that was killed.
 #[derive(Clone, Debug, Serialize)]
 pub struct Failover {
     pub site: String,
-    /// Time of the kill, in seconds since the first customers.
+    /// Time of the kill, in seconds since arrivals began.
     pub killed_at_s: f64,
-    /// Time from the kill to the first offer elsewhere. Null: there was none.
+    /// Time from the kill to the first offer at another site. Null if there was none.
     pub routed_again_ms: Option<u64>,
-    /// Whether the city had the leader.
+    /// Whether the site hosted the leader.
     pub had_leader: bool,
-    /// Time at which its processes were started again. Null: they were not.
+    /// Time at which the site was restarted. Null if it was not.
     pub restored_at_s: Option<f64>,
 }
 
-/// A city that was cut off.
+/// A site that was partitioned.
 #[derive(Clone, Debug, Serialize)]
 pub struct CutOff {
     pub site: String,
-    /// Time of the cut, in seconds since the first customers.
+    /// Start of the partition, in seconds since arrivals began.
     pub cut_off_at_s: f64,
-    /// Time from the cut until it served its own callers. Null: it did not.
+    /// Time from the partition until island mode began. Null if it never did.
     pub served_after_ms: Option<u64>,
-    /// What it gave back: contacts that were over.
+    /// Merged contacts that had closed.
     pub closed: u32,
-    /// The same: contacts that went on.
+    /// Merged contacts that were still live.
     pub live: u32,
 }
 
-/// The data of a report.
+/// The inputs to a report.
 pub(super) struct Material<'a> {
     pub seed: u64,
     pub duration: Duration,
     pub board: &'a Board,
-    /// Handling and available time of all agents: ms.
+    /// Total handling and available time of all agents, in milliseconds.
     pub occupancy: (u64, u64),
     pub counts: Counts,
     pub running: &'a [usize],
@@ -156,11 +156,11 @@ pub(super) struct Material<'a> {
     pub failovers: Vec<Measured>,
     pub alone: Vec<Alone>,
     pub verified: &'a Verified,
-    /// Whether the losses of cities were told while they happened.
+    /// Whether site losses were already reported live.
     pub is_told: bool,
 }
 
-/// Limit of contacts named in a report.
+/// Maximum number of contact ids listed in a report.
 const NAMED_MAX: usize = 20;
 
 impl Report {
@@ -218,7 +218,7 @@ impl Report {
         }
     }
 
-    /// Whether no contact was lost or offered twice, and all nodes are equal.
+    /// Returns whether no contact was lost or double-offered and all nodes agree.
     pub fn is_good(&self) -> bool {
         self.contacts.lost == 0 && self.contacts.double_offered == 0 && self.state_hash_equal
     }
@@ -302,7 +302,7 @@ impl Printed for Report {
     }
 }
 
-/// Sum of the day's counters over all queues.
+/// Returns today's counters summed over all queues.
 fn sum(board: &Board) -> QueueCounters {
     let mut sum = QueueCounters::default();
     for queue in &board.queues {
@@ -320,7 +320,7 @@ fn sum(board: &Board) -> QueueCounters {
     sum
 }
 
-/// Seconds and percentage of the service target, which is the same for all queues.
+/// Returns the service level target in seconds and percent, which all queues share.
 fn target(board: &Board) -> (f64, u32) {
     let target = board.queues.iter().find_map(|queue| queue.config.as_ref()?.target);
     target.map_or((0.0, 0), |target| (target.within_ms as f64 / 1e3, target.percent))
@@ -363,7 +363,7 @@ fn cut_off(alone: &Alone) -> CutOff {
     }
 }
 
-/// Seconds, rounded to the millisecond.
+/// Converts to seconds with millisecond precision.
 fn round(duration: Duration) -> f64 {
     duration.as_millis() as f64 / 1e3
 }
@@ -425,7 +425,7 @@ mod tests {
         })
     }
 
-    /// A city that was cut off when another one was killed.
+    /// Returns a partition that began at the time of `failover`.
     fn alone(failover: &Measured) -> Alone {
         Alone {
             site: "kyiv".into(),
@@ -510,7 +510,7 @@ mod tests {
     }
 
     #[test]
-    fn where_there_is_no_data_nothing_is_said() {
+    fn missing_data_is_reported_as_null() {
         let report = report(&board(Vec::new()), &equal(), Vec::new());
         let json = serde_json::to_value(&report).expect("JSON");
         for name in ["ignore", "negative", "positive", "answered"] {
@@ -521,7 +521,7 @@ mod tests {
     }
 
     #[test]
-    fn what_went_wrong_is_not_good_and_is_named() {
+    fn failed_checks_fail_report_and_name_contacts() {
         let lost = Verified { lost: vec!["kyiv-3".into()], ..equal() };
         let twice = Verified { twice: vec!["kyiv-4".into()], ..equal() };
         let differ = Verified { hash: None, ..equal() };

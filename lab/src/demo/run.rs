@@ -1,4 +1,4 @@
-//! Runs the demonstration, from a cluster whose nodes listen to the report.
+//! Runs the demo on a started cluster and produces the report.
 
 use std::io::{self, IsTerminal, Write};
 use std::sync::Arc;
@@ -30,17 +30,16 @@ use super::verify::{self, Verified};
 use crate::decimal::decimal;
 use crate::local::LocalError;
 
-/// Interval of health checks, and of lines where there is no console.
+/// Interval of health checks, and of status lines without a console.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// Further looks at the queues for the summary, if they are missing.
+/// Maximum retries if the queues are missing from the final poll.
 const LOOKS_MAX: usize = 10;
-/// Time limit for cities that were started again to be in service, if the run has no --duration.
+/// Timeout for restarted sites to return to service, when `--duration` is not given.
 const BACK_WITHIN: Duration = Duration::from_secs(60);
-/// Time limit for the nodes to reach the same state at the end: one that was just started again
-/// catches up first.
+/// Timeout for the nodes to converge at the end, since a restarted node must first catch up.
 const EQUAL_WITHIN: Duration = Duration::from_secs(30);
 
-/// The console, opened on the cluster of the demonstration.
+/// A console attached to the demo cluster.
 struct Open {
     notes: mpsc::UnboundedSender<String>,
     done: JoinHandle<Result<(), Failure>>,
@@ -56,14 +55,14 @@ impl Open {
 
     async fn close(self) {
         drop(self.notes);
-        // Its result no longer matters.
+        // The console's result no longer matters.
         let _ = self.done.await;
     }
 }
 
 pub(super) struct Run<'a> {
     pub args: &'a DemoArgs,
-    /// Time in which customers arrive. None: until the user ends the run.
+    /// How long customers keep arriving. `None` runs until the user stops the demo.
     pub duration: Option<Duration>,
     pub is_headless: bool,
     pub folder: &'a Folder,
@@ -82,7 +81,7 @@ impl Run<'_> {
         progress: &mut Progress<'_>,
     ) -> Result<Report, Failure> {
         let mut floor = Floor::new(badges, addresses).map_err(|error| not_open(&error))?;
-        // Both end with this function, later than the agents' conversations.
+        // The web app and connector live until this function returns, outlasting all conversations.
         let pages = tokio::select! {
             opened = self.open(&mut floor, badges, progress) => opened?,
             () = self.stop.asked() => return Err(interrupted()),
@@ -109,7 +108,7 @@ impl Run<'_> {
         };
         let mut killing = JoinSet::new();
         killing.spawn(killer.clone().kill_on_schedule(deeds));
-        // Separate, because it runs until the demo closes.
+        // A separate set, because this task runs until the demo closes.
         let mut watching = JoinSet::new();
         watching.spawn(killer.clone().watch_manual_kills());
         killing.spawn(killer.lose_by_key(keys));
@@ -126,7 +125,7 @@ impl Run<'_> {
         let failovers = floor.shared.failovers.measured();
         let are_restored = failovers.iter().all(|failover| failover.restored_at.is_some());
         if self.is_headless && self.args.duration.is_none() && are_restored {
-            // On a busy machine it takes longer until they are in service again.
+            // On a busy machine, restarted sites take longer to return to service.
             tokio::select! {
                 done = all_done(&mut killing) => done?,
                 () = sleep(BACK_WITHIN) => {}
@@ -140,11 +139,11 @@ impl Run<'_> {
             progress.say(tr!("it did not come back in time"));
         }
         self.say_news(&floor, began, out, progress)?;
-        // Measured when the arrivals have stopped.
+        // Take the measurements at the end of the arrival period.
         let duration = began.elapsed();
         let mut board = floor.readers.look().await;
         for _ in 0..LOOKS_MAX {
-            // A busy machine may be too late with them.
+            // The queue read may time out on a busy machine.
             if board.queues.is_empty() {
                 board = floor.readers.look().await;
             }
@@ -156,7 +155,7 @@ impl Run<'_> {
         if !floor.close().await {
             progress.say(tr!("some agents could not log out in time"));
         }
-        // The kills end with the phase; processes that they restarted keep running.
+        // The kill tasks end with the phase; restarted nodes keep running.
         all_done(&mut killing).await?;
         all_done(&mut watching).await?;
         if !floor.leave().await {
@@ -169,7 +168,7 @@ impl Run<'_> {
         let lost = verify::lost(&floor.client, open).await.map_err(silent)?;
         let running = machines.running();
         let (hash, last_applied) = verify::equal(&floor.readers, &running, EQUAL_WITHIN).await;
-        // A node that died meanwhile was not compared, or only in part.
+        // A node that died meanwhile was not fully compared.
         machines.intact().map_err(|error| local(&error))?;
         let twice = floor.shared.ledger.twice();
         let verified = Verified { lost, twice, hash, last_applied };
@@ -188,7 +187,7 @@ impl Run<'_> {
         }))
     }
 
-    /// Opens the contact centre to its customers, and to a browser.
+    /// Configures the contact centre, connects the clients and starts the web app.
     async fn open(
         &self,
         floor: &mut Floor,
@@ -228,12 +227,14 @@ impl Run<'_> {
         admin_tui::write(&format!("\n{}\n\n", lines.join("\n")), out)
     }
 
-    /// Whether what happens is told on standard output, above the summary. JSON has that to itself.
+    /// Returns whether events go to standard output ahead of the summary. JSON output must not be
+    /// mixed with them.
     fn tells_on_output(&self) -> bool {
         self.is_headless && self.args.output != Output::Json
     }
 
-    /// Reports phone calls, and without a console all other events. False: the reader has seen enough.
+    /// Reports real calls and, in headless mode, all other events. Returns `false` if the output
+    /// was closed.
     fn say_news(
         &self,
         floor: &Floor,
@@ -257,7 +258,7 @@ impl Run<'_> {
         Ok(true)
     }
 
-    /// Shows events until the run is over. Fails if a node crashes.
+    /// Shows events until the run ends. Fails if a node crashes.
     async fn watch(
         &self,
         floor: &Floor,
@@ -282,13 +283,13 @@ impl Run<'_> {
         };
         progress.console = None;
         if is_open {
-            // The terminal must be free before another line is written to it.
+            // The console must release the terminal before anything else is written.
             console.close().await;
         }
         over
     }
 
-    /// Writes a line of figures every second.
+    /// Writes a status line every second.
     async fn tell(
         &self,
         floor: &Floor,
@@ -321,12 +322,12 @@ impl Run<'_> {
     }
 }
 
-/// Whether the console can open.
+/// Returns whether the terminal supports the console.
 fn is_attended() -> bool {
     io::stdin().is_terminal() && io::stdout().is_terminal() && !admin_tui::is_dumb()
 }
 
-/// Waits until all kills are over, with their stories.
+/// Waits for all kill tasks and their narrations.
 async fn all_done(killing: &mut JoinSet<Result<(), LocalError>>) -> Result<(), Failure> {
     while let Some(killed) = killing.join_next().await {
         killed.unwrap_or(Ok(())).map_err(|error| local(&error))?;
@@ -334,7 +335,7 @@ async fn all_done(killing: &mut JoinSet<Result<(), LocalError>>) -> Result<(), F
     Ok(())
 }
 
-/// Writes a line at once. False: the reader has seen enough (`| head`).
+/// Writes and flushes a line. Returns `false` on a broken pipe, as with `| head`.
 fn write_line(line: &str, out: &mut impl Write) -> Result<bool, Failure> {
     match writeln!(out, "{line}").and_then(|()| out.flush()) {
         Ok(()) => Ok(true),

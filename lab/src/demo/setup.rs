@@ -1,4 +1,4 @@
-//! Sets up a cluster, until its nodes listen.
+//! Starts the demo cluster and waits for its nodes to listen.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,11 +20,12 @@ use super::telephone::Telephone;
 use super::timing;
 use crate::local::{LocalCluster, LocalError, LocalPlan};
 
-/// Time limit for a node to listen.
+/// Timeout for a node to start listening.
 const LISTEN_WITHIN: Duration = Duration::from_secs(30);
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
-/// Founds the cluster and starts its nodes. The cluster's name shows which number to call.
+/// Bootstraps the cluster and starts its nodes. The cluster's name includes the SIP address to
+/// call, if any.
 pub(super) async fn set_up(
     folder: &Folder,
     profile: Option<&'static str>,
@@ -78,7 +79,7 @@ pub(super) async fn set_up(
     Ok((machines, Arc::new(badges), addresses))
 }
 
-/// Runs a blocking task beside the others.
+/// Runs a closure on the blocking thread pool.
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Failure> {

@@ -1,4 +1,4 @@
-//! State that front ends, desktops and watches share: counts, news and the phase of the run.
+//! State shared by ingresses, desktops and watches: counts, messages and the run's phase.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -13,17 +13,17 @@ use super::cuts::Alone;
 use super::failover::Failovers;
 use super::ledger::Ledger;
 
-/// Limit of lines waiting to be read: more than come in a second.
+/// Maximum number of unread messages, more than a second's worth.
 const LINES_KEPT: usize = 64;
 
-/// State that front ends, desktops and watches share: counts, news and the phase of the run.
+/// State shared by ingresses, desktops and watches.
 #[derive(Default)]
 pub struct SharedState {
     /// Contacts and their offers.
     pub ledger: Ledger,
-    /// Killed cities, and the times until contacts were routed again.
+    /// Killed sites and their failover times.
     pub failovers: Failovers,
-    /// Calls that people make with their own phones.
+    /// Real calls from the user's phone.
     pub calls: Calls,
     alone: Mutex<Vec<Alone>>,
     news: Mutex<VecDeque<(Instant, String)>>,
@@ -34,7 +34,7 @@ pub struct SharedState {
 }
 
 impl SharedState {
-    /// Adds a line of news for the user.
+    /// Queues a message for the user.
     pub fn tell(&self, line: String) {
         let mut news = self.news.lock().unwrap_or_else(PoisonError::into_inner);
         if news.len() == LINES_KEPT {
@@ -43,27 +43,27 @@ impl SharedState {
         news.push_back((Instant::now(), line));
     }
 
-    /// Notes a city that was cut off.
+    /// Records a finished partition.
     pub fn was_alone(&self, city: Alone) {
         self.alone.lock().unwrap_or_else(PoisonError::into_inner).push(city);
     }
 
-    /// The cities that were cut off.
+    /// Returns the finished partitions.
     pub fn alone(&self) -> Vec<Alone> {
         self.alone.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Counts a front end or desktop, when it is connected for the first time.
+    /// Records the first connection of an ingress or desktop.
     pub fn is_present(&self) {
         self.present.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// The number of front ends and desktops so far.
+    /// Returns the number of ingresses and desktops that have connected.
     pub fn present(&self) -> usize {
         self.present.load(Ordering::Relaxed)
     }
 
-    /// Notes that a leader began its term with this log index. Two nodes may report the same one.
+    /// Records that a new term began at this log index. Duplicate reports are ignored.
     pub fn term_began(&self, index: u64) {
         if self.last_term.fetch_max(index, Ordering::Relaxed) < index {
             self.terms.fetch_add(1, Ordering::Relaxed);
@@ -71,22 +71,22 @@ impl SharedState {
         }
     }
 
-    /// The number of terms that began.
+    /// Returns the number of terms that have begun.
     pub fn terms(&self) -> u64 {
         self.terms.load(Ordering::Relaxed)
     }
 
-    /// Notes an error after which the client tries again.
+    /// Records a transient client error.
     pub fn trouble(&self, what: String) {
         *self.trouble.lock().unwrap_or_else(PoisonError::into_inner) = Some(what);
     }
 
-    /// The last of these errors.
+    /// Returns the latest transient error.
     pub fn last_trouble(&self) -> Option<String> {
         self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The news since the last call of this method, with their times.
+    /// Drains the queued messages, with their times.
     pub fn news(&self) -> Vec<(Instant, String)> {
         mem::take(&mut *self.news.lock().unwrap_or_else(PoisonError::into_inner)).into()
     }
@@ -94,19 +94,19 @@ impl SharedState {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// Clients connect.
+    /// Clients are connecting.
     Opening,
-    /// Customers arrive, agents answer.
+    /// Customers arrive and agents answer.
     Open,
-    /// The same, until a city that is cut off is back.
+    /// Like `Open`, while waiting for a partitioned site to return.
     Mending,
-    /// No more customers arrive; agents end their work and log out.
+    /// Arrivals have stopped; agents finish and log out.
     Closing,
-    /// Clients leave.
+    /// Clients disconnect.
     Over,
 }
 
-/// Waits until the run reaches this phase, or until its sender is gone.
+/// Waits until the run reaches `wanted` or the sender is dropped.
 pub(super) async fn reached(phase: &mut watch::Receiver<Phase>, wanted: Phase) {
     drop(phase.wait_for(|phase| *phase >= wanted).await);
 }
@@ -120,10 +120,10 @@ mod tests {
     }
 
     #[test]
-    fn every_line_is_news_once() {
+    fn each_message_is_drained_once() {
         let shared = SharedState::default();
         assert!(shared.news().is_empty());
-        // More lines than the kill of a city makes.
+        // More messages than a site kill produces.
         let told: Vec<_> = (0..20).map(|line| format!("line {line}")).collect();
         told.iter().for_each(|line| shared.tell(line.clone()));
         assert_eq!(words(shared.news()), told);
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn of_too_many_lines_the_last_are_kept() {
+    fn overflow_keeps_newest_messages() {
         let shared = SharedState::default();
         (0..LINES_KEPT + 3).for_each(|line| shared.tell(line.to_string()));
         let kept: Vec<_> = (3..LINES_KEPT + 3).map(|line| line.to_string()).collect();

@@ -1,12 +1,15 @@
-//! What becomes of callers when a city is lost, counted and told in a sentence.
+//! Tracks what happens to callers when a site is lost, and summarises it in a sentence.
 //!
-//! Just before the loss, the cluster says who waits, in which place, and who talks. After it, each of them is looked for
-//! again until the city is back. All answers are linearizable, so that they have everything that was acknowledged.
+//! Just before the loss, the cluster is queried for waiting contacts with their queue positions,
+//! and for conversations. Each is then rechecked until the site is back. All reads are
+//! linearizable, so they include everything acknowledged.
 //!
-//! - A **place** is the effective arrival of a contact, then its number. Steps of its queue may move it ahead, and nothing may
-//!   move it back. Whoever was answered or hung up meanwhile did not lose it.
-//! - A **conversation** goes on until one of the two ends it.
-//! - **Lost** is who was acknowledged and is unknown to the cluster, as in the summary at the end.
+//! - A **queue position** is a contact's effective arrival time, then its sequence number. Queue
+//!   steps may move it forward, but nothing may move it back. A contact that was answered or
+//!   abandoned meanwhile has not lost its position.
+//! - A **conversation** continues until either party ends it.
+//! - A contact is **lost** if it was acknowledged but is unknown to the cluster, as in the final
+//!   summary.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,13 +21,13 @@ use proto::stored::v1::Outcome;
 use super::ledger::Ledger;
 use super::verify;
 
-/// Contacts of one answer: more than this centre ever has.
+/// Page size, larger than this centre's number of live contacts.
 const CONTACTS_MAX: u32 = 1_000;
 
-/// The state of a contact that matters here.
+/// A contact's state, reduced to what the narration needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
-    /// Nobody has answered yet. `in_line`: no phone rings for it either.
+    /// Not yet answered. `in_line` is set if it is not ringing either.
     Waits {
         place: (i64, u64),
         in_line: bool,
@@ -33,11 +36,11 @@ enum Fate {
     Talks {
         transfers: u32,
     },
-    /// It ended as customers or agents wanted.
+    /// Ended normally by the customer or agent.
     Over,
-    /// It ended because the machines of one of the two were gone.
+    /// Dropped because either party's machines were lost.
     Cut,
-    /// The cluster does not know it.
+    /// Unknown to the cluster.
     Unknown,
 }
 
@@ -70,22 +73,22 @@ impl Fate {
     }
 }
 
-/// What has become of everybody. Numbers of contacts.
+/// Contact counts by what happened to them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Facts {
-    /// Stood in line at the loss: no phone rang for them.
+    /// Waiting and not ringing at the time of the loss.
     pub waited: usize,
-    /// Of them, and of those for whom a phone rang: lost their places.
+    /// Waiting or ringing contacts that lost their queue position.
     pub misplaced: usize,
     pub talked: usize,
-    /// Talked, and were cut off.
+    /// Conversations that were dropped.
     pub cut: usize,
-    /// Acknowledged, and unknown to the cluster.
+    /// Acknowledged but unknown to the cluster.
     pub lost: usize,
 }
 
 impl Facts {
-    /// The facts in a sentence.
+    /// Summarises the counts in a sentence.
     pub fn words(&self) -> String {
         let Self { waited, misplaced, talked, cut, lost } = *self;
         let waited = match misplaced {
@@ -108,31 +111,31 @@ impl Facts {
     }
 }
 
-/// Everybody who waited or talked just before a loss, and what has become of them since.
+/// The contacts waiting or talking just before a loss, and what has happened to them since.
 #[derive(Debug, Default)]
 pub(super) struct Callers {
     before: BTreeMap<String, Fate>,
-    /// Of them those whose end is known.
+    /// Contacts whose fate is final.
     settled: BTreeSet<String>,
     misplaced: BTreeSet<String>,
     cut: BTreeSet<String>,
 }
 
 impl Callers {
-    /// Looks who waits and who talks now.
+    /// Takes a snapshot of the contacts waiting and talking now.
     pub async fn look(client: &Client) -> Result<Self, ClientError> {
         let live = live(client).await?;
         let before = live.into_iter().filter(|(_, fate)| *fate != Fate::Over).collect();
         Ok(Self { before, ..Self::default() })
     }
 
-    /// Looks what has become of them.
+    /// Rechecks the contacts and returns the updated counts.
     pub async fn look_again(
         &mut self,
         client: &Client,
         ledger: &Ledger,
     ) -> Result<Facts, ClientError> {
-        // Before the cluster is asked, so that it must know all of them.
+        // Read the ledger before querying, so that the cluster must know all of these.
         let mut wanted: BTreeSet<String> = ledger.open().into_iter().collect();
         wanted.extend(self.before.keys().filter(|id| !self.settled.contains(*id)).cloned());
         let mut fates = live(client).await?;
@@ -156,7 +159,7 @@ impl Callers {
             (Fate::Waits { .. }, _) => _ = self.settled.insert(id),
             (Fate::Talks { .. }, Fate::Talks { .. }) => {}
             (_, Fate::Over) => _ = self.settled.insert(id),
-            // An agent has passed the customer on.
+            // The agent transferred the customer.
             (Fate::Talks { transfers }, Fate::Waits { transfers: now, .. }) if now > transfers => {
                 self.settled.insert(id);
             }
@@ -164,7 +167,7 @@ impl Callers {
         }
     }
 
-    /// The facts, except who is lost.
+    /// Returns the counts, except for lost contacts.
     pub fn facts(&self) -> Facts {
         let waits = |fate: &&Fate| matches!(fate, Fate::Waits { in_line: true, .. });
         let talks = |fate: &&Fate| matches!(fate, Fate::Talks { .. });
@@ -178,7 +181,7 @@ impl Callers {
     }
 }
 
-/// All live contacts.
+/// Returns all live contacts.
 async fn live(client: &Client) -> Result<BTreeMap<String, Fate>, ClientError> {
     let ask = api::ListContactsRequest {
         linearizable: true,
@@ -209,7 +212,7 @@ mod tests {
         Fate::found(Some(api::GetContactResponse { closed: Some(closed), ..Default::default() }))
     }
 
-    /// Six people before a loss: three in line, one for whom a phone rings, and two who talk.
+    /// Returns six callers before a loss: three waiting, one ringing and two talking.
     fn callers() -> Callers {
         let before = [
             ("first", waits(1_000, 1, "queued")),
@@ -229,14 +232,14 @@ mod tests {
     }
 
     #[test]
-    fn who_was_served_or_left_or_came_ahead_has_not_lost_the_place() {
+    fn served_abandoned_or_advanced_callers_keep_their_position() {
         let mut callers = callers();
         for (id, now) in [
             ("first", closed(Outcome::Abandoned)),
             ("second", talks()),
-            // A step of the queue moved it ahead.
+            // A queue step moved this contact forward.
             ("third", waits(1_500, 3, "queued")),
-            // The agent was in the lost city.
+            // The agent was at the lost site.
             ("rings", waits(500, 4, "queued")),
             ("talks", talks()),
             ("ends", closed(Outcome::Handled)),
@@ -245,13 +248,13 @@ mod tests {
             callers.judge(id, now);
         }
         assert_eq!(facts(&callers), (3, 0, 2, 0));
-        // An answered call that is cut off later was not cut off by the loss.
+        // An answered call that drops later is not attributed to the loss.
         callers.judge("second", closed(Outcome::Orphaned));
         assert_eq!(facts(&callers), (3, 0, 2, 0));
     }
 
     #[test]
-    fn who_is_behind_others_or_cut_off_is_counted_once() {
+    fn displaced_and_dropped_callers_are_counted_once() {
         let mut callers = callers();
         for _ in 0..2 {
             callers.judge("first", waits(1_000, 10, "queued"));
@@ -264,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn a_customer_who_is_passed_on_is_not_cut_off() {
+    fn transferred_customer_is_not_counted_as_dropped() {
         let mut callers = callers();
         let passed_on =
             api::ContactStatus { transfers: 1, stage: "queued".into(), ..Default::default() };
@@ -273,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sentence_says_what_went_wrong() {
+    fn summary_sentence_reports_problems() {
         let good = Facts { waited: 12, talked: 6, ..Facts::default() };
         for (facts, words) in [
             (good, "12 waited: all kept their places. 6 conversations go on. 0 lost."),

@@ -1,4 +1,4 @@
-//! The state of the run in one line, used without a console.
+//! The one-line status shown when there is no console.
 
 use language::{fixed, tr};
 use proto::api::v1::SiteStatus;
@@ -8,7 +8,7 @@ use super::board::{Board, word};
 use super::ledger::Counts;
 use super::shared_state::SharedState;
 
-/// The present state.
+/// Returns the current status line.
 pub(super) fn line(board: &Board, shared: &SharedState, began: Instant) -> String {
     let Counts { offered, answered, abandoned, waiting, double_offered, .. } =
         shared.ledger.counts();
@@ -32,7 +32,7 @@ pub(super) fn line(board: &Board, shared: &SharedState, began: Instant) -> Strin
     format!("{seconds:>4} {}  {counts}; {leader}; {}", tr!("s"), sites.join(", "))
 }
 
-/// Counters of the day.
+/// Returns today's counters.
 pub(super) fn today(
     metrics: Option<&proto::stored::v1::QueueMetrics>,
 ) -> proto::stored::v1::QueueCounters {

@@ -1,16 +1,18 @@
-//! The timing of the nodes by how busy this machine is: nodes that wait for a processor would take each other for lost.
+//! Chooses the nodes' timing profile from the machine's load, since CPU-starved nodes would declare
+//! each other lost.
 
 use std::fs;
 use std::num::NonZero;
 use std::thread::{self, available_parallelism};
 use std::time::{Duration, Instant};
 
-/// The time for which the machine is watched.
+/// Duration of the load probe.
 const WATCHED_FOR: Duration = Duration::from_millis(200);
-/// The part of that time for which a thread with work may wait for a processor. Beside a build it is a half.
+/// Maximum run-queue wait during the probe. Alongside a build, the wait is half the probe's
+/// duration.
 const WAITS_MAX: Duration = Duration::from_millis(50);
 
-/// The profile with which nodes on this machine keep their leader, and soon find the next one.
+/// Returns the fastest-failing-over profile that still keeps a stable leader on this machine.
 pub(super) fn profile() -> &'static str {
     let threads = available_parallelism().map_or(1, NonZero::get);
     let waited = thread::scope(|scope| {
@@ -23,7 +25,7 @@ pub(super) fn profile() -> &'static str {
     }
 }
 
-/// Works, and returns the time for which it has waited for a processor.
+/// Spins for the probe's duration and returns the time spent waiting for a CPU.
 fn waits() -> Duration {
     let (begun, before) = (Instant::now(), in_line());
     while begun.elapsed() < WATCHED_FOR {
@@ -32,8 +34,8 @@ fn waits() -> Duration {
     in_line().saturating_sub(before)
 }
 
-/// The time for which this thread has been in line for a processor so far: the second number there (Linux,
-/// `Documentation/scheduler/sched-stats.rst`). Zero where the system does not tell.
+/// Returns this thread's cumulative run-queue wait, or zero if unavailable. This is the second
+/// field of `schedstat` (Linux, `Documentation/scheduler/sched-stats.rst`).
 fn in_line() -> Duration {
     let told = fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
     let ns = told.split_whitespace().nth(1).and_then(|ns| ns.parse().ok());
@@ -48,7 +50,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn beside_a_build_nodes_give_each_other_more_time() {
+    fn busy_machine_selects_slower_profile() {
         let is_built = AtomicBool::new(false);
         let builds = || {
             while !is_built.load(Ordering::Relaxed) {

@@ -1,38 +1,38 @@
-//! The customers: their arrivals, purposes, patience and conversations.
+//! Generates customers: their arrivals, queues, patience and conversations.
 //!
-//! A pure function of the seed. Arrivals are a Poisson process; patience is exponential, as in the Erlang A model;
-//! handling times are lognormal, as measured in call centres (Brown et al. 2005). Only the scale is compressed: a call
-//! takes seconds, so that results show at once.
+//! The output is a pure function of the seed. Arrivals are a Poisson process, patience is
+//! exponential as in the Erlang A model, and handling times are log-normal as measured in call
+//! centres (Brown et al. 2005). Time is compressed so that a call takes seconds.
 //!
-//! More customers come than the agents can serve, so that somebody always waits, from the first seconds on. The front
-//! ends let them in: see [`LINE`](super::edge::LINE).
+//! Demand exceeds agent capacity, so there is a queue from the first seconds. The ingresses
+//! throttle arrivals; see [`LINE`](super::edge::LINE).
 
 use std::time::Duration;
 
 use super::dice::Dice;
 
-/// Customers per second in all cities. Sixty agents serve about 6.
+/// Arrivals per second across all sites. Sixty agents can serve about 6.
 pub(super) const MEAN_PER_S: f64 = 20.0;
 const SHARES: [f64; 3] = [0.42, 0.34, 0.24];
 
 /// Standard deviation of the logarithm of handling times.
 const SIGMA: f64 = 0.6;
-/// Share of customers with gold status.
+/// Fraction of customers with gold status.
 const GOLD: f64 = 0.08;
-/// Share of customers who want English.
+/// Fraction of customers who require English.
 const ENGLISH: f64 = 0.06;
-/// Share of conversations that the customer ends.
+/// Fraction of conversations ended by the customer.
 const CUSTOMER_ENDS: f64 = 0.5;
-/// Share of conversations that are put on hold in the middle.
+/// Fraction of conversations put on hold midway.
 const ON_HOLD: f64 = 0.08;
-/// Share of customers who ask for a callback instead of leaving, if their queue offers it.
+/// Fraction of customers who request a callback instead of abandoning, if their queue offers one.
 const CALLED_BACK: f64 = 0.4;
 
-/// The purpose of a contact.
+/// A contact type and its traffic parameters.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Kind {
     pub queue: &'static str,
-    /// Whether the customers write instead of calling.
+    /// Whether the contact is a chat rather than a call.
     pub chat: bool,
     /// Whether the queue offers callbacks.
     pub calls_back: bool,
@@ -83,29 +83,29 @@ const KINDS: [Kind; 4] = [
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Customer {
-    /// Arrival, since the beginning.
+    /// Arrival time, relative to the start of the run.
     pub at: Duration,
-    /// Serial number within the city.
+    /// Serial number within the site.
     pub number: u64,
-    /// Purpose of the contact.
+    /// The contact type.
     pub kind: Kind,
     pub gold: bool,
     pub english: bool,
-    /// Time for which the customer waits.
+    /// How long the customer is willing to wait.
     pub patience: Duration,
-    /// Whether the customer then asks for a callback instead of leaving.
+    /// Whether the customer then requests a callback instead of abandoning.
     pub called_back: bool,
-    /// Length of the conversation.
+    /// Talk time.
     pub talk: Duration,
-    /// Whether the agent puts the customer on hold in the middle.
+    /// Whether the agent puts the customer on hold midway.
     pub hold: bool,
-    /// Whether the customer ends the conversation; otherwise the agent does.
+    /// Whether the customer, rather than the agent, ends the conversation.
     pub customer_ends: bool,
-    /// Length of the wrap-up.
+    /// Wrap-up time.
     pub wrap_up: Duration,
 }
 
-/// The customers of one city in the order of their arrivals.
+/// One site's customers, in arrival order.
 #[derive(Clone, Debug)]
 pub struct Arrivals {
     dice: Dice,
@@ -115,7 +115,7 @@ pub struct Arrivals {
 }
 
 impl Arrivals {
-    /// The arrivals of the city with this number, from 0.
+    /// Creates the arrivals for the site with zero-based index `city`.
     pub fn new(seed: u64, city: usize) -> Self {
         let share = SHARES.get(city).copied().unwrap_or(0.0);
         Self { dice: Dice::new(seed, city as u64), rate: MEAN_PER_S * share, at_s: 0.0, number: 0 }
@@ -171,14 +171,14 @@ mod tests {
     }
 
     #[test]
-    fn the_same_seed_makes_the_same_customers_and_another_one_others() {
+    fn arrivals_are_determined_by_seed_and_site() {
         assert_eq!(come(7, 0), come(7, 0));
         assert_ne!(come(7, 0)[..50], come(8, 0)[..50]);
         assert_ne!(come(7, 0)[..50], come(7, 1)[..50]);
     }
 
     #[test]
-    fn customers_come_as_often_as_they_should_in_each_minute() {
+    fn arrival_rate_matches_mean_every_minute() {
         let all: Vec<_> = (0..3).flat_map(|city| come(7, city)).collect();
         let expected = MEAN_PER_S * 60.0;
         for minute in 0..10 {
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn cities_and_queues_have_their_shares() {
+    fn sites_and_queues_get_configured_shares() {
         let counts = [0, 1, 2].map(|city| come(7, city).len() as f64);
         let all: f64 = counts.iter().sum();
         for (count, share) in counts.iter().zip(SHARES) {
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn the_shares_add_up() {
+    fn shares_sum_to_one() {
         assert!((SHARES.iter().sum::<f64>() - 1.0).abs() < 1e-9);
         assert!((KINDS.iter().map(|kind| kind.share).sum::<f64>() - 1.0).abs() < 1e-9);
         assert_eq!(Arrivals::new(7, 3).next(), None, "there are three cities");

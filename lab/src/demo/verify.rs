@@ -1,5 +1,5 @@
-//! Checks at the end, when all clients have left: whether the cluster knows every contact that it
-//! acknowledged, and whether its nodes are equal.
+//! Final checks after all clients have left: the cluster knows every contact it acknowledged, and
+//! all nodes have the same state.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,26 +11,26 @@ use tokio::time::{Instant, sleep};
 
 use super::board::Readers;
 
-/// Questions in flight.
+/// Queries in flight.
 const AT_ONCE: usize = 8;
 /// Interval at which the nodes are compared.
 const COMPARE_EVERY: Duration = Duration::from_millis(50);
-/// Log indexes whose hashes are kept.
+/// Number of log indices whose hashes are retained.
 const INDEXES_KEPT: usize = 1_024;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Verified {
-    /// Contacts that were acknowledged, but are unknown to the cluster.
+    /// Contacts that were acknowledged but are unknown to the cluster.
     pub lost: Vec<String>,
-    /// Contacts that two agents had at the same time.
+    /// Contacts that two agents held at once.
     pub twice: Vec<String>,
-    /// The hash of the state that all nodes had in common. None: there was none.
+    /// The state hash common to all nodes, if any.
     pub hash: Option<String>,
-    /// The log index of that state, or the last one that was seen.
+    /// The log index of that state, or else the last index seen.
     pub last_applied: u64,
 }
 
-/// Those of `contacts` that the cluster does not know, neither as live nor as closed.
+/// Returns the `contacts` that the cluster knows neither as live nor as closed.
 pub(super) async fn lost(
     client: &Client,
     contacts: Vec<String>,
@@ -39,7 +39,7 @@ pub(super) async fn lost(
     Ok(found.filter_map(|(contact, answer)| answer.is_none().then_some(contact)).collect())
 }
 
-/// What the cluster knows of each contact. None: it does not know it.
+/// Looks up each contact, yielding `None` for unknown ones.
 pub(super) async fn find(
     client: &Client,
     contacts: Vec<String>,
@@ -69,8 +69,10 @@ async fn find_one(
     }
 }
 
-/// The hash that all these nodes had at one log index, not necessarily at the same time. None: they
-/// differ, or no common index was seen within the time limit.
+/// Returns the state hash that all `nodes` had at one log index, not necessarily at the same time,
+/// and that index.
+///
+/// The hash is `None` if the nodes differ or no common index is seen within the timeout.
 pub(super) async fn equal(
     readers: &Readers,
     nodes: &[u64],
@@ -95,7 +97,7 @@ pub(super) async fn equal(
     }
 }
 
-/// The hash of each node, by log index.
+/// Each node's hash, by log index.
 #[derive(Default)]
 struct Seen(BTreeMap<u64, BTreeMap<u64, String>>);
 
@@ -111,7 +113,7 @@ impl Seen {
         self.0.last_key_value().map_or(0, |(index, _)| *index)
     }
 
-    /// The last index at which all nodes were seen, and their hash if it is the same.
+    /// Returns the last index observed on all nodes, with their hash if they agree.
     fn judge(&self, nodes: &[u64]) -> Option<(u64, Option<String>)> {
         let all = |hashes: &BTreeMap<u64, String>| nodes.iter().all(|n| hashes.contains_key(n));
         let (index, hashes) = self.0.iter().rev().find(|(_, hashes)| all(hashes))?;
@@ -126,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nodes_are_compared_where_all_of_them_were() {
+    fn nodes_are_compared_at_common_index() {
         let mut seen = Seen::default();
         seen.note(1, 10, "a");
         seen.note(2, 11, "b");

@@ -1,9 +1,8 @@
-//! A cluster of real processes on this machine, for demonstrations, replays and benchmarks.
+//! A cluster of real processes on this machine, for demos, replays and benchmarks.
 //!
-//! Each node is a process with its own folder, log file and port on loopback. Its standard input is
-//! a pipe that this program holds: if this program dies in any way, the nodes stop by themselves.
-//! They have a process group of their own, so that a Ctrl-C at the terminal reaches only this
-//! program, which then ends them in order.
+//! Each node has its own directory, log file and loopback port. Its standard input is a pipe held
+//! by this process, so the nodes stop if this process dies for any reason. They run in a separate
+//! process group, so Ctrl-C reaches only this process, which then stops them gracefully.
 
 mod ports;
 
@@ -22,45 +21,45 @@ use client::{Identity, IdentityError};
 use language::{received, tr};
 pub(crate) use ports::{Port, bind_any};
 
-/// The principal of the first operator in a local cluster.
+/// The initial operator principal of a local cluster.
 pub const OPERATOR: &str = "operator";
-/// Time limit for a node to listen, and to stop. Both take a moment; a busy machine may need longer.
+/// Timeout for a node to start listening or to stop, generous for busy machines.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// Interval of checks.
+/// Polling interval.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// Lines of a node's log shown when it does not start.
+/// Number of log lines shown when a node fails to start.
 const LOG_LINES_SHOWN: usize = 10;
 
-/// The reason why a local cluster does not run.
+/// An error running a local cluster.
 #[derive(Debug, thiserror::Error)]
 pub enum LocalError {
-    /// This program cannot start itself again.
+    /// The current executable could not be located.
     #[error("{}", tr!("this program cannot be found: {error}", error = .0))]
     Myself(io::Error),
     #[error("{path}: {error}")]
     File {
         path: String,
-        /// The system's error.
+        /// The I/O error.
         error: io::Error,
     },
-    /// The daemon refused a request.
+    /// A daemon subcommand failed.
     #[error("{what}: {said}")]
     Refused {
-        /// The request.
+        /// The failed operation.
         what: String,
         said: String,
     },
-    /// A node does not start, or does not stop.
+    /// A node failed to start or stop.
     #[error("{}\n{end}", tr!("node {node} {what}; its log {log} ends with:", node, what, log))]
     Node {
         node: u64,
-        /// The step that it does not take.
+        /// What the node failed to do.
         what: &'static str,
         log: String,
-        /// The last lines of its log.
+        /// The last lines of the node's log.
         end: String,
     },
-    /// An identity that was just made cannot be read.
+    /// A newly issued identity could not be read.
     #[error("{path}: {}", received(&.error.to_string()))]
     Identity { path: String, error: IdentityError },
 }
@@ -71,15 +70,15 @@ pub struct LocalPlan {
     pub name: String,
     /// The site of each node; at most five.
     pub nodes: Vec<SiteId>,
-    /// The timing profile for the distance between nodes: city, metro or wan.
+    /// The timing profile: `city`, `metro` or `wan`.
     pub profile: &'static str,
     /// Whether clients control log time.
     pub replay: bool,
-    /// Lines added to each node.toml.
+    /// Lines appended to each node.toml.
     pub settings: String,
 }
 
-/// A cluster of real processes. Dropping it kills them; [`stop`](Self::stop) ends them in order.
+/// A cluster of real processes. Dropping it kills them; [`stop`](Self::stop) stops them gracefully.
 pub struct LocalCluster {
     daemon: Daemon,
     folder: PathBuf,
@@ -87,12 +86,12 @@ pub struct LocalCluster {
     endpoints: Vec<String>,
     _ports: Vec<Port>,
     processes: Vec<Option<Child>>,
-    /// Exit statuses of the nodes that ended without this cluster stopping them, until they are restarted.
+    /// Exit statuses of nodes that exited on their own, kept until they are restarted.
     exits: BTreeMap<u64, ExitStatus>,
 }
 
 impl LocalCluster {
-    /// Founds a cluster in a folder, which must be empty or not exist yet. No node runs yet.
+    /// Bootstraps a cluster in `folder`, which must be empty or absent. Does not start any node.
     pub fn found(daemon: Daemon, folder: &Path, plan: &LocalPlan) -> Result<Self, LocalError> {
         let failed = |path: &Path, error| LocalError::File { path: shown(path), error };
         fs::DirBuilder::new()
@@ -140,7 +139,7 @@ impl LocalCluster {
         1..=self.endpoints.len() as u64
     }
 
-    /// The numbers of a site's nodes.
+    /// Returns the ids of a site's nodes.
     pub fn nodes_at(&self, site: &SiteId) -> Vec<u64> {
         self.nodes().filter(|node| self.site(*node) == Some(site)).collect()
     }
@@ -149,7 +148,7 @@ impl LocalCluster {
         self.sites.get(index(node)?)
     }
 
-    /// The address of a node: host:port.
+    /// Returns a node's `host:port` address.
     pub fn endpoint(&self, node: u64) -> Option<&str> {
         self.endpoints.get(index(node)?).map(String::as_str)
     }
@@ -162,12 +161,12 @@ impl LocalCluster {
         self.folder.join(format!("cluster/node-{node}"))
     }
 
-    /// The log file of a node, which all its runs append to.
+    /// Returns the path of a node's log file, which persists across restarts.
     pub fn log_path(&self, node: u64) -> PathBuf {
         self.folder.join(format!("node-{node}.log"))
     }
 
-    /// The operator's identity file.
+    /// Returns the path of the operator's identity file.
     pub fn operator_path(&self) -> PathBuf {
         self.folder.join("cluster/operator.identity")
     }
@@ -176,12 +175,12 @@ impl LocalCluster {
         load(&self.operator_path())
     }
 
-    /// The path of a principal's identity file, once it is made.
+    /// Returns the path of a principal's identity file, which may not exist yet.
     pub fn identity_path(&self, principal: &PrincipalId) -> PathBuf {
         self.folder.join(format!("cluster/{principal}.identity"))
     }
 
-    /// The identity of a principal, made on first use.
+    /// Returns a principal's identity, issuing it on first use.
     pub fn identity(&self, principal: &PrincipalId) -> Result<Identity, LocalError> {
         let path = self.identity_path(principal);
         if !path.exists() {
@@ -196,7 +195,7 @@ impl LocalCluster {
         load(&path)
     }
 
-    /// Starts a node without waiting. Does nothing if it runs.
+    /// Starts a node without waiting for it. Does nothing if it is running.
     pub fn start(&mut self, node: u64) -> Result<(), LocalError> {
         if self.is_running(node) {
             return Ok(());
@@ -218,7 +217,7 @@ impl LocalCluster {
         Ok(())
     }
 
-    /// Starts all nodes, and waits until each of them listens.
+    /// Starts all nodes and waits until they are listening.
     pub fn start_all(&mut self) -> Result<(), LocalError> {
         for node in self.nodes() {
             self.start(node)?;
@@ -235,7 +234,7 @@ impl LocalCluster {
         Ok(())
     }
 
-    /// Whether a started node listens. An error if it has ended.
+    /// Returns whether a started node is listening. Fails if it has exited.
     pub fn is_up(&mut self, node: u64) -> Result<bool, LocalError> {
         let endpoint = self.endpoint(node).unwrap_or_default();
         if std::net::TcpStream::connect(endpoint).is_ok() {
@@ -247,11 +246,11 @@ impl LocalCluster {
         }
     }
 
-    /// Whether the process of a node runs.
+    /// Returns whether a node's process is running.
     pub fn is_running(&mut self, node: u64) -> bool {
         let Some(place) = self.process(node) else { return false };
         match place.as_mut().map(Child::try_wait) {
-            // If the system cannot say, the process is taken as running.
+            // If the status is unavailable, assume that the process is running.
             Some(Ok(None) | Err(_)) => true,
             Some(Ok(Some(status))) => {
                 *place = None;
@@ -262,7 +261,8 @@ impl LocalCluster {
         }
     }
 
-    /// Returns whether the node ended because of a signal from elsewhere, such as `kill`, rather than a crash.
+    /// Returns whether the node exited because of an external signal, such as `kill`, rather than a
+    /// crash.
     pub fn was_stopped_externally(&mut self, node: u64) -> bool {
         const SIGINT: i32 = 2;
         const SIGKILL: i32 = 9;
@@ -274,22 +274,22 @@ impl LocalCluster {
             })
     }
 
-    /// The processes of all started nodes that have not been found ended.
+    /// Returns the process ids of all started nodes not known to have exited.
     pub fn pids(&self) -> Vec<u32> {
         self.processes.iter().flatten().map(Child::id).collect()
     }
 
-    /// Kills a node as a power cut would: with SIGKILL, without a clean stop.
+    /// Kills a node with SIGKILL, simulating a power cut.
     pub fn kill(&mut self, node: u64) {
         if let Some(mut child) = self.process(node).and_then(Option::take) {
-            // It may have ended by itself.
+            // The node may have exited already.
             let _ = child.kill();
             let _ = child.wait();
         }
     }
 
-    /// Stops all nodes cleanly: each stops when its input closes. Returns when all have ended;
-    /// kills those that take too long.
+    /// Stops all nodes gracefully by closing their input, and waits for them. Kills any that time
+    /// out.
     pub fn stop(&mut self) -> Result<(), LocalError> {
         for child in self.processes.iter_mut().flatten() {
             drop(child.stdin.take());
@@ -308,7 +308,7 @@ impl LocalCluster {
         late.map_or(Ok(()), |node| Err(self.stuck(node, tr!("did not stop"))))
     }
 
-    /// Removes all files but the logs.
+    /// Removes all files except the logs.
     pub fn remove_data(&self) -> io::Result<()> {
         fs::remove_dir_all(self.folder.join("cluster"))
     }
@@ -317,7 +317,7 @@ impl LocalCluster {
         self.processes.get_mut(index(node)?)
     }
 
-    /// The error for a node that is stuck, with the end of its log.
+    /// Returns the error for a stuck node, including the tail of its log.
     pub fn stuck(&self, node: u64, what: &'static str) -> LocalError {
         let log = self.log_path(node);
         let text = fs::read_to_string(&log).unwrap_or_default();

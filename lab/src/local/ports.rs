@@ -1,4 +1,4 @@
-//! Ports of loopback for programs that this one starts.
+//! Loopback port allocation for child processes.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -6,17 +6,17 @@ use std::ops::Range;
 
 use tokio::net::TcpSocket;
 
-/// Ports below those that Linux gives to outgoing connections.
+/// Ports below Linux's ephemeral range.
 const PORTS: Range<u16> = 20_000..32_768;
 const PORTS_TRIED_MAX: usize = 32;
 
-/// Tries ports at random until `bind` gets one.
+/// Tries random ports until `bind` succeeds.
 pub(crate) fn bind_any<T>(bind: impl Fn(u16) -> io::Result<T>) -> io::Result<T> {
     let mut tried = (0..PORTS_TRIED_MAX).map(|_| bind(rand::random_range(PORTS)));
     tried.find(Result::is_ok).unwrap_or_else(|| bind(0))
 }
 
-/// A port that nobody but one program gets until this is dropped, also while the program is down.
+/// A port reserved for one process until dropped, even while that process is down.
 pub(crate) struct Port {
     pub address: SocketAddr,
     _held: Option<TcpSocket>,
@@ -30,8 +30,9 @@ impl Port {
             Ok(socket)
         })?;
         let address = socket.local_addr()?;
-        // Linux lets the program listen beside this socket, which does not listen itself, if both
-        // allow it, as servers do. Other systems do not: there the port is free at once.
+        // On Linux, a server can listen alongside this non-listening socket if both set
+        // `SO_REUSEADDR`, as servers do. Other systems do not allow this, so there the port is
+        // released immediately.
         socket.set_reuseaddr(true)?;
         Ok(Self { address, _held: cfg!(target_os = "linux").then_some(socket) })
     }
@@ -44,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_is_kept_for_its_program_also_while_that_is_down() {
+    fn port_stays_reserved_while_process_is_down() {
         let port = Port::take().expect("a free port");
         for _ in 0..2 {
             let other = TcpSocket::new_v4().expect("a socket");

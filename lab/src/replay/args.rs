@@ -1,4 +1,4 @@
-//! `quorumcall replay`.
+//! Arguments of `quorumcall replay`.
 
 use std::fmt;
 use std::num::NonZeroU32;
@@ -56,18 +56,18 @@ pub struct ReplayArgs {
 }
 
 impl ReplayArgs {
-    /// Whether the calls go through a cluster that runs already.
+    /// Returns whether the replay targets an existing cluster.
     pub fn loads_a_running_cluster(&self) -> bool {
         !self.local && !self.print_centre && self.testbed.identity.is_some()
     }
 }
 
-/// How fast a replay goes.
+/// The replay speed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Speed {
-    /// As fast as it can.
+    /// As fast as possible.
     Max,
-    /// This many times as fast as it happened.
+    /// A multiple of real time.
     Times(NonZeroU32),
 }
 
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replay_has_three_cities_and_full_speed_unless_told() {
+    fn defaults_to_three_sites_and_maximum_speed() {
         let args = replay(&["calls.tsv"]).expect("a file is enough");
         let cities: Vec<_> = args.cities.iter().map(SiteId::as_str).collect();
         assert_eq!(cities, ["kyiv", "lviv", "dnipro"]);

@@ -1,13 +1,13 @@
-//! The contact centre made from a call log.
+//! Derives a contact centre from a call log.
 //!
-//! - The queues of the log: 80 % in 20 s, voice only, no wrap-up (the log's service time is the
-//!   agent's whole time). Where calls have the bank's priorities, priority 2 has a head start of 90
-//!   s, as the bank gave it.
-//! - An agent for each server. The log has no cities: agents are sorted by id and dealt to the
-//!   cities in turn, so the same log makes the same centre.
-//! - An agent serves the queues whose calls the agent ever answered. All agents serve a queue whose
-//!   calls no named agent answered.
-//! - For each city an ingress `edge-CITY`, and one gateway `desktops` for all agents.
+//! - The log's queues are voice only, with a target of 80 % in 20 s and no wrap-up, since the
+//!   logged service time covers all of the agent's work. With the bank's priorities, priority 2
+//!   gets the bank's 90 s head start.
+//! - Each server becomes an agent. The log has no sites, so agents are sorted by id and assigned
+//!   round-robin, which is deterministic.
+//! - An agent serves every queue from which they answered a call. A queue with no named answering
+//!   agent is served by all.
+//! - Each site gets an ingress `edge-CITY`, and all agents share the gateway `desktops`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,26 +27,26 @@ use language::{rejection, tr};
 use super::calls::{Call, CallLog, Ending};
 use super::outcome::TARGET;
 
-/// The principal of the gateway for all desktops.
+/// The gateway principal for all desktops.
 pub const DESKTOPS: &str = "desktops";
 
-/// Percentage of calls that should be answered in time.
+/// Service level target, in percent.
 const TARGET_PERCENT: u8 = 80;
 /// The priority of the bank's best customers.
 const HIGH_PRIORITY: u32 = 2;
-/// The waiting credit that [`HIGH_PRIORITY`] starts with.
+/// The head start given to [`HIGH_PRIORITY`] calls.
 const HIGH_PRIORITY_HEAD_START: Millis = Millis::seconds(90);
-/// Every agent has the same grade in all queues: the log has no preference.
+/// The grade of every agent in every queue, since the log shows no preference.
 const GRADE: u32 = 1;
 
-/// The reason why a log makes no centre.
+/// An error deriving a centre from a log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CentreError {
     #[error("{}", tr!("no answered call names its server, so there are no agents"))]
     NoAgents,
     #[error("{}", tr!("there is no city"))]
     NoCities,
-    /// The contact centre refuses a name.
+    /// A name is invalid.
     #[error("{}", rejection(.0))]
     Refused(#[from] Rejection),
 }
@@ -99,7 +99,7 @@ pub fn ingress(city: &SiteId) -> Result<PrincipalId, Rejection> {
     PrincipalId::new(&format!("edge-{city}"))
 }
 
-/// The queues each agent answers, by id of the agent.
+/// Returns the queues that each agent serves.
 fn queues_by_agent<'a>(
     calls: &'a [Call],
     queues: &'a [(QueueId, Label)],
@@ -141,7 +141,7 @@ fn queue(id: &QueueId, name: &Label, has_priorities: bool) -> Result<QueueEntry,
     })
 }
 
-/// An id as a name: `kyiv` is Kyiv.
+/// Capitalises an id for display: `kyiv` becomes `Kyiv`.
 fn display_name(id: &str) -> Result<Label, Rejection> {
     let mut rest = id.chars();
     let first = rest.next().map(|c| c.to_ascii_uppercase());
@@ -165,14 +165,14 @@ mod tests {
     }
 
     #[test]
-    fn without_agents_or_cities_there_is_no_centre() {
+    fn centre_requires_agents_and_sites() {
         let nobody = CallLog::default();
         assert_eq!(centre_of(&nobody, &cities(&["kyiv"])), Err(CentreError::NoAgents));
         assert_eq!(centre_of(&nobody, &[]), Err(CentreError::NoCities));
     }
 
     #[test]
-    fn agents_are_dealt_to_the_cities_and_serve_what_they_answered() {
+    fn agents_are_spread_over_sites_and_serve_answered_queues() {
         let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
         let file = centre(&log, &cities(&["kyiv", "lviv", "dnipro"]));
         assert_eq!((file.queues.len(), file.agents.len(), file.sites.len()), (6, 8, 3));
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_always_makes_the_same_centre_and_it_can_be_written() {
+    fn centre_is_deterministic_and_round_trips_through_toml() {
         let log = CallLog::read(any_call_log().as_slice()).expect("a call log");
         let cities = cities(&["kyiv", "lviv", "dnipro"]);
         let file = centre(&log, &cities);
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_queue_nobody_answered_is_served_by_all() {
+    fn unanswered_queue_is_served_by_all_agents() {
         let mut log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
         let trading = QueueId::new("ne").expect("a slug");
         for call in log.calls.iter_mut().filter(|call| call.queue == trading) {

@@ -1,8 +1,7 @@
-//! Reads files into one log. Their kind is recognised by their content, not by their names.
+//! Reads files into one log, detecting their format by content rather than by name.
 //!
-//! An Asterisk's queue log may be in many files: rotated every week, compressed, or one from each
-//! city. They are read in the order of their first times, so lines are counted as if all were one
-//! file.
+//! An Asterisk queue log may span many files: rotated, compressed, or one per site. They are read
+//! in order of their first timestamps, and lines are numbered as if they were one file.
 
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
@@ -15,12 +14,12 @@ use language::tr;
 use super::calls::queue_log::{Form, QueueLog};
 use super::calls::{CallLog, CallLogError};
 
-/// Limit of files in one log: one a day for a year fits. All are open at once, and a process may
-/// open 1,024.
+/// Maximum files per log, enough for a year of daily files. All are open at once, within the usual
+/// limit of 1,024 descriptors.
 const FILES_MAX: usize = 500;
-/// Bytes at the beginning of a file by which its kind is recognised.
+/// Number of leading bytes used to detect a file's format.
 const HEAD_BYTES: u64 = 1 << 16;
-/// The first bytes of a gzip file.
+/// The gzip magic number.
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
 struct LogFile<'a> {
@@ -31,12 +30,12 @@ struct LogFile<'a> {
     form: Option<Form>,
 }
 
-/// The names of files, for messages.
+/// Lists file names for messages.
 pub(super) fn listed(paths: &[PathBuf]) -> String {
     paths.iter().map(|path| path.display().to_string()).collect::<Vec<_>>().join(", ")
 }
 
-/// Reads a log that has calls.
+/// Reads a log, failing if it contains no calls.
 pub(super) fn read_log(
     paths: &[PathBuf],
     encoding: Option<&'static Encoding>,
@@ -76,7 +75,7 @@ fn read(
     mut files: Vec<LogFile<'_>>,
     encoding: Option<&'static Encoding>,
 ) -> Result<CallLog, Failure> {
-    // A file that was just rotated is empty.
+    // A freshly rotated file is empty.
     if files.iter().any(|file| file.form.is_some()) {
         files.retain(|file| !file.head.is_empty());
     }
@@ -146,7 +145,7 @@ fn unreadable(path: &Path, error: &io::Error) -> Failure {
     use io::ErrorKind as Kind;
     let failure = Failure::unreadable(path, error);
     match error.kind() {
-        // What the decoder of gzip says.
+        // These errors come from the gzip decoder.
         Kind::InvalidInput | Kind::InvalidData | Kind::UnexpectedEof => Failure {
             why: tr!("it is compressed with gzip, and damaged or cut off ({error})", error),
             remedy: tr!("copy it again, or read what is left of it with `zcat`").into(),
@@ -176,7 +175,7 @@ mod tests {
         encoder.finish().expect("written to memory")
     }
 
-    /// Reads files with these contents, in a folder of their own.
+    /// Writes these files to a temporary directory and reads them as one log.
     fn read(files: &[&[u8]]) -> Result<CallLog, Failure> {
         let folder = TempDir::new().expect("a folder");
         let paths: Vec<_> = (0..files.len()).map(|n| folder.path().join(n.to_string())).collect();
@@ -187,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn rotated_and_compressed_files_are_one_log() {
+    fn rotated_and_compressed_files_form_one_log() {
         let whole = read(&[LOG.as_bytes()]).expect("a queue log");
         let third = LOG.len() / 3;
         let at = |from: usize| from + LOG[from..].find('\n').expect("a line") + 1;
@@ -195,13 +194,13 @@ mod tests {
         let (second, last) = rest.split_at(at(2 * third) - first.len());
         let parts = [last.as_bytes(), b"", &gzip(second), &gzip(first)];
         assert_eq!(read(&parts).expect("a queue log"), whole);
-        // Several gzip parts in one file, as `cat` joins them.
+        // Several gzip members in one file, as produced by `cat`.
         let joined = [gzip(first), gzip(second), gzip(last)].concat();
         assert_eq!(read(&[&joined]).expect("a queue log"), whole);
     }
 
     #[test]
-    fn a_call_log_may_be_compressed_but_is_read_alone() {
+    fn call_log_may_be_compressed_but_not_combined() {
         let whole = read(&[CALL_LOG.as_bytes()]).expect("a call log");
         assert_eq!(read(&[&gzip(CALL_LOG)]).expect("a call log"), whole);
         for other in [LOG, CALL_LOG] {
@@ -212,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_is_named() {
+    fn unreadable_files_are_described() {
         let whole = gzip(LOG);
         let failure = read(&[&whole[..whole.len() / 2]]).expect_err("cut off");
         assert_eq!(failure.code, ErrorCode::FileUnreadable);

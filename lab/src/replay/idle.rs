@@ -1,5 +1,5 @@
-//! The share of all waiting time during which, by the log itself, an agent who takes such calls was
-//! on shift and not talking.
+//! Computes the fraction of waiting time during which, according to the log, a suitable agent was
+//! on shift and idle.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,12 +9,13 @@ use acd::time::LogTime;
 use super::calls::{Call, Ending};
 use super::shifts::Shift;
 
-/// From, up to.
+/// A half-open time interval.
 type Interval = (LogTime, LogTime);
 
-/// The share, 0 to 1. None: no caller waited. `shifts` are in order of their start.
+/// Returns the fraction from 0 to 1, or `None` if no caller waited. `shifts` must be sorted by
+/// start.
 ///
-/// Cost: for each call a look at the shifts of about a day.
+/// Each call examines about one day's shifts.
 pub fn idle_while_waiting(calls: &[Call], shifts: &[Shift]) -> Option<f64> {
     let mut talks: BTreeMap<&AgentId, Vec<Interval>> = BTreeMap::new();
     let mut takes: BTreeMap<&AgentId, BTreeSet<&QueueId>> = BTreeMap::new();
@@ -59,7 +60,7 @@ fn overlap(a: Interval, b: Interval) -> Option<Interval> {
     (common.0 < common.1).then_some(common)
 }
 
-/// The parts of `whole` between sorted `talks`, in order.
+/// Returns the parts of `whole` not covered by the sorted `talks`, in order.
 fn gaps(whole: Interval, talks: &[Interval]) -> Vec<Interval> {
     let mut gaps = Vec::new();
     let mut from = whole.0;
@@ -75,7 +76,7 @@ fn gaps(whole: Interval, talks: &[Interval]) -> Vec<Interval> {
     gaps
 }
 
-/// The total length of the intervals in ms; overlaps count once.
+/// Returns the length of the union of the intervals, in milliseconds.
 fn union(mut intervals: Vec<Interval>) -> u64 {
     intervals.sort_unstable();
     let mut covered = 0;
@@ -96,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shift_without_its_conversations_is_idle_time() {
+    fn idle_time_is_shift_minus_conversations() {
         let shift = (LogTime(10), LogTime(100));
         assert_eq!(
             gaps(shift, &at(&[(0, 5), (10, 20), (30, 50), (40, 60)])),
@@ -106,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn time_that_several_are_idle_counts_once() {
+    fn overlapping_idle_time_counts_once() {
         assert_eq!(union(at(&[(0, 10), (5, 15), (20, 30), (21, 22)])), 25);
     }
 }

@@ -1,5 +1,5 @@
-//! A ledger of all contacts, kept only from acknowledgements and events, never from the state. It
-//! shows contacts that the centre lost, and those offered to two agents.
+//! A ledger of all contacts, built only from acknowledgements and events and never from the state.
+//! It detects lost and double-offered contacts.
 
 use std::collections::HashMap;
 
@@ -10,36 +10,36 @@ use acd::time::Millis;
 
 use super::outcome::{Outcome, Tally};
 
-/// The last known place of a contact.
+/// The last known state of a contact.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Entry {
-    /// Its arrival was acknowledged.
+    /// Whether the enqueue was acknowledged.
     acknowledged: bool,
-    /// Its last known place is a queue.
+    /// Whether the contact was last seen in a queue.
     waits: bool,
-    /// The agent who has the contact, offered or accepted.
+    /// The agent to whom the contact is offered or assigned.
     with: Option<AgentId>,
-    /// Its end was reported.
+    /// Whether the contact was reported closed.
     closed: bool,
 }
 
 #[derive(Default)]
 pub struct Ledger {
     contacts: HashMap<ContactId, Entry>,
-    /// The number of calls of each agent.
+    /// Each agent's current number of calls.
     busy: HashMap<AgentId, u32>,
     tally: Tally,
     double_offered: u64,
     closed_twice: u64,
-    /// The longest waits that ended with an answer, longest first.
+    /// The longest waits of answered calls, longest first.
     longest: Vec<(Millis, ContactId)>,
 }
 
-/// Number of longest waits that are kept.
+/// Number of longest waits to keep.
 const LONGEST_KEPT: usize = 5;
 
 impl Ledger {
-    /// Notes that the contact centre accepted a contact.
+    /// Records that the centre accepted a contact.
     pub fn acknowledge(&mut self, contact: &ContactId) {
         self.contacts.entry(contact.clone()).or_default().acknowledged = true;
     }
@@ -56,7 +56,7 @@ impl Ledger {
             }
             ContactEvent::Queued { .. } => entry.waits = true,
             ContactEvent::Offered { agent, .. } => {
-                // A contact offered to two agents, or an agent with two contacts.
+                // Detect a contact offered to two agents, or an agent with two contacts.
                 let calls = self.busy.entry(agent.clone()).or_default();
                 *calls += 1;
                 if entry.with.is_some() || *calls > 1 || entry.closed {
@@ -86,29 +86,28 @@ impl Ledger {
         }
     }
 
-    /// The figures of the contact centre.
+    /// Returns the centre's statistics.
     pub fn outcome(&self) -> Outcome {
         self.tally.outcome()
     }
 
-    /// The answered contacts that waited longest, longest first.
+    /// Returns the answered contacts that waited longest, longest first.
     pub fn longest_waits(&self) -> &[(Millis, ContactId)] {
         &self.longest
     }
 
-    /// Number of offers of a contact that another agent already had, and of second calls to one
-    /// agent.
+    /// Returns the number of offers of an already assigned contact or to an already busy agent.
     pub fn double_offered(&self) -> u64 {
         self.double_offered
     }
 
-    /// Contacts whose last known place is a queue.
+    /// Returns the number of contacts last seen in a queue.
     pub fn waiting(&self) -> u64 {
         self.contacts.values().filter(|entry| entry.waits).count() as u64
     }
 
-    /// Contacts that were acknowledged but neither ended nor wait anywhere, and those that ended
-    /// twice. Valid once all agents have logged out.
+    /// Returns the number of acknowledged contacts that are neither closed nor waiting, plus those
+    /// closed twice. Valid once all agents have logged out.
     pub fn lost(&self) -> u64 {
         let nowhere = |entry: &&Entry| entry.acknowledged && !entry.closed && !entry.waits;
         self.contacts.values().filter(nowhere).count() as u64 + self.closed_twice
@@ -174,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_offer_counts_unless_the_first_has_ended() {
+    fn second_offer_is_double_unless_first_ended() {
         let mut ledger = Ledger::default();
         ledger.enter(&offered("a", "anna"));
         ledger.enter(&ended("a", "anna"));
@@ -187,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_acknowledged_and_is_nowhere_is_lost() {
+    fn acknowledged_but_missing_contact_is_lost() {
         let mut ledger = Ledger::default();
         for contact in ["nowhere", "waits", "with-an-agent"] {
             ledger.acknowledge(&id(contact));

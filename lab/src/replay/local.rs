@@ -1,5 +1,5 @@
-//! Replays the call log through the state machine in this process: no network, no disk, and no
-//! clock but that of the log.
+//! Replays a call log through an in-process state machine, with no network, disk or clock other
+//! than the log's.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ use super::world::World;
 use super::{Replayed, Script};
 use crate::replay::Speed;
 
-/// Replays calls through a centre of this process, which these commands make.
+/// Replays calls through an in-process centre configured by `commands`.
 pub(super) fn replay(
     script: &Script<'_>,
     commands: Vec<Command>,
@@ -29,7 +29,7 @@ pub(super) fn replay(
     let nodes = process.configure(script.cities, commands)?;
     let mut world = World::new(script.calls, &script.shifts, script.cities, &script.homes, &nodes)?;
     let pace = Pace::new(speed, script.start);
-    // Only the pace of the replay ever waits.
+    // The runtime is needed only for pacing.
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build();
     let runtime = runtime.map_err(|_| Rejection::LimitReached { what: "threads", max: 0 })?;
     let played = runtime.block_on(play(&mut process, &mut world, pace, explain, |_, _| {}))?;
@@ -44,7 +44,7 @@ struct InProcess {
 }
 
 impl InProcess {
-    /// Applies a command in an entry of its own.
+    /// Applies a command as its own log entry.
     fn apply(&mut self, submission: Submission) -> (Result<Reply, Rejection>, Vec<Event>) {
         self.index += 1;
         let mut events = Vec::new();
@@ -52,7 +52,7 @@ impl InProcess {
         (outcome, events)
     }
 
-    /// Makes the centre: one node in each city, and what the commands of the log say.
+    /// Configures the centre with `commands` and one node per site.
     fn configure(
         &mut self,
         cities: &[SiteId],

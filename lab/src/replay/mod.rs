@@ -1,11 +1,11 @@
-//! `quorumcall replay`: plays a call log, or an Asterisk's queue log, through the contact centre.
+//! `quorumcall replay`: plays a call log or Asterisk queue log through the contact centre.
 //!
 //! ```text
-//! files → calls ┬→ centre (who serves what, where) → commands
-//!               ├→ shifts (who is there when)
-//!               └→ what really happened
+//! files → calls ┬→ centre (agents, queues and sites) → commands
+//!               ├→ shifts (agent login times)
+//!               └→ observed outcome
 //!
-//! play: people of the log ⇄ a centre of this process, or a cluster
+//! play: callers and agents of the log ⇄ an in-process centre or a cluster
 //! ```
 
 mod args;
@@ -43,27 +43,27 @@ pub use args::{ReplayArgs, Speed};
 
 use crate::testbed::Judged;
 
-/// Time for the centre to be configured before the first call.
+/// Time allowed for configuring the centre before the first call.
 const LEAD: Millis = Millis::seconds(1);
 
-/// The input of a replay: the calls, and the centre and people made from them.
+/// The input to a replay: the calls, and the centre and shifts derived from them.
 struct Script<'a> {
     calls: &'a [Call],
     cities: &'a [SiteId],
     centre: &'a CentreFile,
     shifts: Vec<Shift>,
-    /// The city of each agent.
+    /// Each agent's home site.
     homes: BTreeMap<AgentId, SiteId>,
-    /// Log time at which the centre is made.
+    /// Log time at which the centre is configured.
     start: LogTime,
 }
 
 /// The results of a replay.
 struct Replayed {
     played: Played,
-    /// Hash of the state at the end, in hexadecimal.
+    /// The final state hash, in hexadecimal.
     state_hash: String,
-    /// Whether all nodes of the cluster had this hash. None without a cluster.
+    /// Whether all nodes had this hash. `None` without a cluster.
     state_hash_equal: Option<bool>,
 }
 
@@ -127,7 +127,7 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
     Ok(Answer { text, failure })
 }
 
-/// The centre refused a command that it must accept.
+/// Returns the failure for an unexpected rejection.
 fn stopped(why: &Rejection) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
@@ -149,7 +149,7 @@ impl<'a> Script<'a> {
     }
 }
 
-/// The arrival of the first call, at which the centre is made.
+/// Returns the arrival time of the first call, at which the centre is compiled.
 fn log_start(calls: &[Call]) -> LogTime {
     calls.iter().map(Call::arrival).min().unwrap_or_default()
 }
@@ -172,7 +172,7 @@ fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
     Err(Failure::new(ErrorCode::BadCities, what, why, remedy))
 }
 
-/// The comment above a printed centre. It has no line ends, even if the path has some.
+/// Returns the header comment of a printed centre, with control characters in the path replaced.
 fn centre_comment(from: &str) -> String {
     let from: String = from.chars().map(|c| if c.is_control() { '?' } else { c }).collect();
     format!(
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn everybody_in_a_queue_log_is_replayed() {
+    fn every_queue_log_caller_is_replayed() {
         let result: Value = serde_json::from_str(&replay(&["-o", "json"])).expect("JSON");
         let truth = include_str!("calls/queue_log/examples/truth-queue_log.json");
         let truth: Value = serde_json::from_str(truth).expect("JSON");
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replay_is_told_in_the_language_of_the_reader() {
+    fn replay_output_is_localised() {
         let text = Language::Ukrainian.within(|| replay(&["--explain", "pbx1-1792889438.4-2"]));
         for part in ["середній час до відповіді", "хеш стану", "отримали відповідь: 5", ".10.2026 "]
         {
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_queue_log_has_the_options_of_other_logs() {
+    fn queue_log_supports_explain_and_print_centre() {
         let text = replay(&["--explain", "pbx1-1792889438.4-2"]);
         assert!(text.contains("\ncontact pbx1-1792889438.4-2\n"), "{text}");
         assert!(

@@ -1,10 +1,10 @@
-//! The real outcome, as the log has it.
+//! The outcome recorded in the log.
 
 use super::calls::{Call, Ending};
 use super::outcome::{Outcome, Tally};
 
-/// Counts the calls of a log. An answered call waited as long as it was queued; one that was never
-/// queued did not wait.
+/// Computes statistics from a log's calls. A call's wait is its time in the queue, or zero if it
+/// was never queued.
 pub fn observed_outcome(calls: &[Call]) -> Outcome {
     let mut tally = Tally::default();
     for call in calls {
@@ -25,7 +25,7 @@ mod tests {
     use crate::replay::calls::CallLog;
 
     #[test]
-    fn the_log_has_its_own_figures() {
+    fn observed_statistics_match_log() {
         let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
         let outcome = observed_outcome(&log.calls);
         assert_eq!((outcome.offered, outcome.answered, outcome.abandoned), (207, 154, 53));

@@ -1,23 +1,23 @@
-//! Figures of a contact centre, to compare a replay with reality. Both are counted here, so both
-//! have the same definitions.
+//! Contact centre statistics, shared by the replay and the original log so that both use the same
+//! definitions.
 
 use acd::time::Millis;
 use serde::Serialize;
 
-/// The figures. A ratio without data is absent.
+/// The statistics. Ratios without data are `None`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Outcome {
-    /// Calls that asked for an agent.
+    /// Calls that requested an agent.
     pub offered: u64,
     /// Calls that an agent answered.
     pub answered: u64,
-    /// Calls whose caller hung up first.
+    /// Calls abandoned before being answered.
     pub abandoned: u64,
-    /// Average speed of answer, in seconds: sum of the waits of answered calls / answered.
-    /// Rounded to two decimals.
+    /// Average speed of answer in seconds: the mean wait of answered calls, rounded to two
+    /// decimals.
     pub asa_s: Option<f64>,
-    /// Answered within [`TARGET`] / offered: every abandon counts against the centre. Rounded to
-    /// four decimals.
+    /// Answered within [`TARGET`] / offered, so that every abandoned call counts as a miss. Rounded
+    /// to four decimals.
     pub service_level_negative: Option<f64>,
     /// Abandoned / offered, rounded to four decimals.
     pub abandon_rate: Option<f64>,
@@ -25,7 +25,7 @@ pub struct Outcome {
     pub wait_max_s: Option<f64>,
 }
 
-/// Target of the service level.
+/// The service level threshold.
 pub const TARGET: Millis = Millis::seconds(20);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,12 +39,12 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// A call asked for an agent.
+    /// Records an offered call.
     pub fn offer(&mut self) {
         self.offered += 1;
     }
 
-    /// An agent answered it after `waited`.
+    /// Records a call answered after `waited`.
     pub fn answer(&mut self, waited: Millis) {
         self.answered += 1;
         self.answered_in_target += u64::from(waited <= TARGET);
@@ -52,7 +52,7 @@ impl Tally {
         self.wait_max = self.wait_max.max(Some(waited));
     }
 
-    /// Its caller hung up after `waited`.
+    /// Records a call abandoned after `waited`.
     pub fn abandon(&mut self, waited: Millis) {
         self.abandoned += 1;
         self.wait_max = self.wait_max.max(Some(waited));
@@ -72,12 +72,12 @@ impl Tally {
     }
 }
 
-/// None if the divisor is 0.
+/// Returns `part / whole`, or `None` if `whole` is 0.
 fn ratio(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }
 
-/// Rounds to this many decimals.
+/// Rounds to `decimals` decimal places.
 pub(super) fn round(value: f64, decimals: i32) -> f64 {
     let scale = 10_f64.powi(decimals);
     (value * scale).round() / scale
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_at_the_target_is_in_it() {
+    fn answer_exactly_at_threshold_meets_target() {
         let mut tally = Tally::default();
         for waited in [Millis::ZERO, Millis::seconds(20), Millis(20_001)] {
             tally.offer();

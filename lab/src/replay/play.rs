@@ -1,14 +1,14 @@
-//! Plays the people of a call log against a contact centre, turn by turn.
+//! Plays the callers and agents of a log against a contact centre, turn by turn.
 //!
 //! ```text
 //! until nothing is left to do:
-//!   time moves to the next action of a person, or the next deadline of the centre
-//!   deadline:  it fires; people learn the events
-//!   otherwise: one person acts → the centre answers → people learn the events → …
+//!   advance time to the next action or the centre's next deadline
+//!   deadline:  fire it → deliver the events
+//!   otherwise: one person acts → the centre responds → deliver the events → …
 //! ```
 //!
-//! Only one command runs at a time, and all people learn its events before the next one. So the
-//! result depends only on the log, whether the centre is in this process or a cluster.
+//! Only one command runs at a time, and its events are delivered before the next. The result
+//! therefore depends only on the log, whether the centre is in process or a cluster.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -23,33 +23,33 @@ use super::timeline::Timeline;
 use super::world::World;
 use crate::replay::Speed;
 
-/// Refusals of people who come too late: the caller is gone, or the offer is over. Nothing has
-/// changed.
+/// Harmless rejections of actions that come too late, because the caller has gone or the offer has
+/// ended.
 const TOO_LATE: [&str; 3] = ["stale-token", "wrong-state", "stale-session"];
 
-/// The centre's answer to a command.
+/// The centre's response to a command.
 pub(super) struct Turn {
-    /// The code of the refusal. None: the command was carried out.
+    /// The rejection code, or `None` if the command was applied.
     pub(super) refused: Option<String>,
     /// The events, in order.
     pub(super) events: Vec<Event>,
 }
 
-/// A contact centre whose log time the replay controls.
+/// A contact centre whose log time is controlled by the replay.
 pub(super) trait Venue {
-    /// The error that ends a replay.
+    /// The error that aborts a replay.
     type Error;
 
-    /// The next deadline, as of now.
+    /// Returns the next deadline.
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Self::Error>;
 
-    /// Moves time to `now`, and fires the deadlines due by then.
+    /// Advances time to `now` and fires the deadlines due by then.
     async fn let_pass(&mut self, now: LogTime) -> Result<Vec<Event>, Self::Error>;
 
-    /// Moves time to `now` and has a command carried out.
+    /// Advances time to `now` and applies a command.
     async fn ask(&mut self, now: LogTime, submission: Submission) -> Result<Turn, Self::Error>;
 
-    /// The reason why a contact waits: the number of agents by the first rule that excludes them.
+    /// Returns why a contact is waiting, as agent counts by the first rule that excludes them.
     async fn why_it_waits(
         &mut self,
         contact: &ContactId,
@@ -60,13 +60,13 @@ pub(super) trait Venue {
 pub(super) struct Played {
     /// The ledger of acknowledgements and events.
     pub(super) ledger: Ledger,
-    /// Refused commands by code, without those that came too late.
+    /// Rejected commands by code, excluding those that came too late.
     pub(super) refused: BTreeMap<String, u64>,
-    /// The contact of `--explain`.
+    /// The timeline requested with `--explain`.
     pub(super) timeline: Option<Timeline>,
 }
 
-/// Ties log time to the wall clock.
+/// Paces log time against the wall clock.
 pub(super) struct Pace {
     speed: Speed,
     from: LogTime,
@@ -79,7 +79,7 @@ impl Pace {
         Self { speed, from, since: Instant::now() }
     }
 
-    /// Waits until log time `to`.
+    /// Waits until log time `to` is due.
     async fn wait_for(&self, to: LogTime) {
         let Speed::Times(times) = self.speed else {
             return;
@@ -89,8 +89,8 @@ impl Pace {
     }
 }
 
-/// Runs actions and deadlines in the order of time until none is left. `progress` gets the time and
-/// the number of calls so far.
+/// Runs all actions and deadlines in time order. `progress` receives the time and the number of
+/// calls so far.
 pub(super) async fn play<V: Venue>(
     venue: &mut V,
     world: &mut World<'_>,
@@ -162,7 +162,7 @@ mod tests {
     use acd::rejection::{ContactNow, Rejection};
 
     #[test]
-    fn codes_of_coming_too_late_are_codes_of_refusals() {
+    fn too_late_codes_match_rejection_codes() {
         let contact = || ContactId::new("call-1").expect("an id");
         for late in [
             Rejection::StaleToken { contact: contact(), now: ContactNow::Closed },

@@ -24,64 +24,64 @@ use crate::replay::ReplayArgs;
 /// The result of a replay; its JSON fields are stable.
 #[derive(Debug, Serialize)]
 pub(super) struct Report {
-    /// The call log; several files with commas between them.
+    /// The log's file names, comma-separated.
     file: String,
     speed: String,
     /// Lines after the header.
     data_lines: u64,
     /// Lines that are calls.
     parsed: u64,
-    /// Lines that are not calls, by reason.
+    /// Skipped lines, by reason.
     skipped: BTreeMap<SkipReason, u64>,
-    /// The first line with each of these reasons; the first line of the file is 1.
+    /// One-based number of the first line skipped for each reason.
     first_skipped: BTreeMap<SkipReason, u64>,
-    /// Figures of an Asterisk's queue log, by visit. Absent for other logs.
+    /// Per-visit statistics of an Asterisk queue log. Absent for other logs.
     #[serde(skip_serializing_if = "Option::is_none")]
     log: Option<Summary>,
-    /// The real outcome.
+    /// The outcome recorded in the log.
     real: RealOutcome,
     replayed: ReplayedOutcome,
-    /// Whether all nodes of the cluster ended with this state. Absent with `--local`.
+    /// Whether all nodes ended in the same state. Absent with `--local`.
     #[serde(skip_serializing_if = "Option::is_none")]
     state_hash_equal: Option<bool>,
-    /// The contact of `--explain`.
+    /// The timeline requested with `--explain`.
     #[serde(skip_serializing_if = "Option::is_none")]
     explained: Option<Timeline>,
 }
 
-/// Figures of reality.
+/// Statistics of the original log.
 #[derive(Debug, Serialize)]
 struct RealOutcome {
     #[serde(flatten)]
     outcome: Outcome,
-    /// Share of all waiting time during which an agent who takes such calls was on shift and not
-    /// talking, rounded to four decimals.
+    /// Fraction of waiting time during which a suitable agent was on shift and idle, rounded to
+    /// four decimals.
     idle_while_waiting: Option<f64>,
 }
 
-/// Figures of a replay.
+/// Statistics of the replay.
 #[derive(Debug, Serialize)]
 struct ReplayedOutcome {
     #[serde(flatten)]
     outcome: Outcome,
-    /// Calls without a limit of patience that still wait when the last shift is over.
+    /// Calls with unlimited patience that are still waiting after the last shift.
     waiting: u64,
-    /// Acknowledged contacts that neither ended nor wait, or that ended twice.
+    /// Acknowledged contacts that are neither closed nor waiting, or that closed twice.
     lost: u64,
-    /// Offers of a contact that another agent already had, and of second calls to one agent.
+    /// Offers of an already assigned contact or to an already busy agent.
     double_offered: u64,
-    /// Refused commands by code, without those that came too late.
+    /// Rejected commands by code, excluding those that came too late.
     refused: BTreeMap<String, u64>,
     /// The answered calls that waited longest, for use with `--explain`.
     longest_waits: Vec<LongWait>,
-    /// Hash of the state at the end, in hexadecimal.
+    /// The final state hash, in hexadecimal.
     state_hash: String,
-    /// The same value as in the report, for readers of this part alone.
+    /// A copy of the top-level field, for consumers of this object alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     state_hash_equal: Option<bool>,
 }
 
-/// A call that waited long.
+/// A call with a long wait.
 #[derive(Debug, Serialize)]
 struct LongWait {
     contact: String,
@@ -199,10 +199,10 @@ fn long_wait((waited, contact): &(Millis, ContactId)) -> LongWait {
     LongWait { contact: contact.as_str().into(), waited_s: waited.0 as f64 / 1_000.0 }
 }
 
-/// Width of the names of figures. Other languages may need more.
+/// Minimum width of the label column. Other languages may need more.
 const NAME_WIDTH: usize = 24;
 
-/// Writes outcomes side by side, each in a column.
+/// Writes outcomes side by side, one per column.
 fn write_columns(text: &mut String, columns: &[(&str, &Outcome)]) -> std::fmt::Result {
     type Cell = fn(&Outcome) -> String;
     let rows: [(&str, Cell); 7] = [

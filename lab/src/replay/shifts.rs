@@ -1,5 +1,5 @@
-//! Shifts of the agents. The log does not have them, so an agent counts as logged in from the first
-//! to the last call of a working day.
+//! Infers agent shifts. The log has none, so an agent counts as logged in from the first to the
+//! last call of a working day.
 
 use std::collections::BTreeMap;
 
@@ -9,20 +9,19 @@ use jiff::civil::Date;
 
 use super::calls::{Call, Ending};
 
-/// The time in which an agent is logged in.
+/// A period during which an agent is logged in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shift {
     pub agent: AgentId,
     /// The working day.
     pub date: Date,
-    /// Start: that of the first conversation, or the moment at which that caller was put through,
-    /// whichever is earlier.
+    /// The start of the first conversation or the end of that caller's wait, whichever is earlier.
     pub from: LogTime,
-    /// End: that of the last conversation. May be past midnight.
+    /// The end of the last conversation, possibly after midnight.
     pub to: LogTime,
 }
 
-/// The shifts of all agents, in order of their start. Working days begin at `day_begins` (UTC).
+/// Returns all shifts, sorted by start. Working days begin at `day_begins` (UTC).
 pub fn shifts(calls: &[Call], day_begins: Millis) -> Vec<Shift> {
     let mut days: BTreeMap<(Date, &AgentId), (LogTime, LogTime)> = BTreeMap::new();
     for call in calls {
@@ -42,11 +41,11 @@ pub fn shifts(calls: &[Call], day_begins: Millis) -> Vec<Shift> {
     shifts
 }
 
-/// The working day an instant belongs to.
+/// Returns the working day that contains an instant.
 fn working_day(at: LogTime, day_begins: Millis) -> Date {
     let since_epoch = Millis(at.0.saturating_sub(day_begins.0));
     let days = i32::try_from(since_epoch.0 / Millis::days(1).0).unwrap_or(i32::MAX);
-    // Dates of the log have two digits for the year, so the sum stays within the range.
+    // Log dates have two-digit years, so the sum stays in range.
     jiff::civil::date(1970, 1, 1).saturating_add(jiff::Span::new().days(days))
 }
 
@@ -61,7 +60,7 @@ mod tests {
                           vru_exit\tq_start\tq_exit\tq_time\toutcome\tser_start\tser_exit\t\
                           ser_time\tserver";
 
-    /// Answered at once, date and times given; served by one agent.
+    /// Returns calls answered immediately by a single agent at the given dates and times.
     fn calls(lines: &[(&str, &str, &str, &str, u32)]) -> Vec<Call> {
         let mut text = HEADER.to_owned();
         for (at, (date, asked, start, exit, seconds)) in lines.iter().enumerate() {
@@ -76,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shift_lasts_from_the_first_to_the_last_call_of_a_working_day() {
+    fn shift_spans_first_to_last_call_of_day() {
         let calls = calls(&[
             ("990201", "9:00:01", "9:00:00", "9:05:00", 300),
             ("990201", "16:00:00", "16:00:00", "16:10:00", 600),
@@ -90,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_after_midnight_belongs_to_the_evening_before() {
+    fn call_after_midnight_belongs_to_previous_day() {
         let shifts = shifts(
             &calls(&[
                 ("990201", "16:00:00", "16:00:00", "16:01:00", 60),
@@ -104,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_works_around_the_clock() {
+    fn no_shift_lasts_full_day() {
         let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
         assert_eq!(shifts(&log.calls, DAY_BEGINS).len(), 22);
         let log = CallLog::read(any_call_log().as_slice()).expect("a call log");

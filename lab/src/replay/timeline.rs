@@ -1,4 +1,4 @@
-//! The timeline of one contact: its events, and the reason each time it began to wait.
+//! The timeline of one contact: its events, with the reason each time it began to wait.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -23,33 +23,33 @@ pub struct Timeline {
     chapters: Vec<Chapter>,
 }
 
-/// An event.
+/// One event in the timeline.
 #[derive(Clone, Debug, Serialize)]
 struct Chapter {
-    /// Its time, as the log writes it.
+    /// The time, formatted as in the log.
     at: String,
     what: String,
-    /// The keys that decided for this agent.
+    /// The routing keys that selected this agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     why_this_agent: Option<String>,
-    /// The reason why no agent was chosen: the number of agents by the first rule that excludes
-    /// them.
+    /// Why no agent was selected, as agent counts by the first rule that excludes them.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     why_it_waits: BTreeMap<String, u32>,
 }
 
 impl Timeline {
-    /// A timeline without chapters.
+    /// Creates an empty timeline.
     pub fn new(contact: ContactId) -> Self {
         Self { contact: contact.as_str().into(), chapters: Vec::new() }
     }
 
-    /// Whether the contact is unknown.
+    /// Returns whether the contact has no events.
     pub fn is_empty(&self) -> bool {
         self.chapters.is_empty()
     }
 
-    /// Returns the contact if this event makes it wait: then the reason must be asked for.
+    /// Returns the contact if this event starts a wait, in which case the caller must query the
+    /// reason.
     pub fn asks_why<'a>(&self, event: &'a Event) -> Option<&'a ContactId> {
         match event {
             Event::Contact {
@@ -60,7 +60,7 @@ impl Timeline {
         }
     }
 
-    /// Adds an event. `why_it_waits` has the number of agents by the first rule that excludes them.
+    /// Adds an event. `why_it_waits` holds agent counts by the first rule that excludes them.
     pub fn hear(&mut self, now: LogTime, event: &Event, why_it_waits: BTreeMap<String, u32>) {
         let Event::Contact { contact, what } = event else {
             return;
@@ -103,7 +103,7 @@ impl Timeline {
     }
 }
 
-/// The number of agents by the first rule that excludes them.
+/// Returns agent counts by the first rule that excludes them.
 pub(super) fn by_rule(explanation: &Explanation) -> BTreeMap<String, u32> {
     let mut rules = BTreeMap::new();
     for (rule, count) in &explanation.excluded {
@@ -209,7 +209,7 @@ fn describe(what: &ContactEvent) -> String {
     }
 }
 
-/// Steps are counted from 0 in the state machine, and from 1 for people.
+/// Converts a zero-based step to its one-based display number.
 fn number_of(step: u8) -> u32 {
     u32::from(step) + 1
 }
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happened_is_told_in_words() {
+    fn events_have_readable_descriptions() {
         let agent = AgentId::new("anna").expect("a slug");
         let ended = ContactEvent::OfferEnded { token: OfferToken(7), agent, end: OfferEnd::Rona };
         assert_eq!(describe(&ended), "no longer with anna: rang in vain");

@@ -1,8 +1,10 @@
-//! Callers and agents of a call log. Callers arrive, hang up and talk as they did in the log.
-//! Agents come and go with their shifts, and answer at once.
+//! The callers and agents of a call log.
 //!
-//! This module has no clock and no contact centre: it takes events and returns the people's next
-//! actions. So the same people can face a contact centre in this process or a cluster.
+//! Callers arrive, abandon and talk as they did in the log. Agents follow their shifts and answer
+//! immediately.
+//!
+//! This module has no clock or contact centre: it consumes events and yields the next actions, so
+//! it works with both an in-process centre and a cluster.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap, VecDeque};
@@ -21,43 +23,42 @@ use super::calls::Call;
 use super::centre::{DESKTOPS, ingress};
 use super::shifts::Shift;
 
-/// A planned action.
+/// A scheduled action.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Act {
     /// A shift begins.
     Come(usize),
     /// A call arrives.
     Call(usize),
-    /// A conversation is over.
+    /// A conversation ends.
     Finish(usize, OfferToken),
-    /// A caller's patience ends.
+    /// A caller runs out of patience.
     GiveUp(usize),
     /// A shift ends.
     Leave(usize),
 }
 
-/// The people of a call log.
+/// The simulated callers and agents.
 pub struct World<'a> {
     calls: &'a [Call],
     shifts: &'a [Shift],
-    /// The ingress principal of each city. Calls use them in turn.
+    /// Each site's ingress principal. Calls use them round-robin.
     ingresses: Vec<PrincipalId>,
     desktops: PrincipalId,
     nodes: BTreeMap<AgentId, NodeId>,
     by_contact: HashMap<ContactId, usize>,
-    /// Conversation length for callers who hung up in the log.
+    /// Talk time for callers who abandoned in the log.
     typical_talk: BTreeMap<QueueId, Millis>,
     sessions: BTreeMap<AgentId, SessionEpoch>,
     shift_over: Label,
-    /// Planned actions, the earliest first; at the same time in the order of [`Act`], then as
-    /// planned.
+    /// Scheduled actions, earliest first. Ties follow the order of [`Act`].
     agenda: BinaryHeap<Reverse<(LogTime, Act)>>,
-    /// Actions that are due at once.
+    /// Actions that are due immediately.
     now: VecDeque<Submission>,
 }
 
 impl<'a> World<'a> {
-    /// `homes` has the city of each agent, `nodes` the node of each city.
+    /// Creates the world. `homes` maps agents to sites, and `nodes` maps sites to nodes.
     pub fn new(
         calls: &'a [Call],
         shifts: &'a [Shift],
@@ -90,12 +91,12 @@ impl<'a> World<'a> {
         })
     }
 
-    /// The time of the next planned action.
+    /// Returns the time of the next scheduled action.
     pub fn next_time(&self) -> Option<LogTime> {
         self.agenda.peek().map(|Reverse((at, _))| *at)
     }
 
-    /// The next action that is due by `now`.
+    /// Returns the next action due by `now`.
     pub fn next_submission(&mut self, now: LogTime) -> Option<Submission> {
         loop {
             if let Some(submission) = self.now.pop_front() {
@@ -132,7 +133,7 @@ impl<'a> World<'a> {
                 self.at_edge(number, ContactCommand::Enqueue(enqueue(call)));
             }
             Act::GiveUp(number) => {
-                // A caller who is being served does not hang up.
+                // A caller who has been answered does not abandon.
                 if self.by_contact.contains_key(&self.calls[number].id) {
                     let contact = self.calls[number].id.clone();
                     self.at_edge(number, ContactCommand::HangUp { contact });
@@ -159,7 +160,7 @@ impl<'a> World<'a> {
         self.now.push_back(Submission::new(ingress, command.into()));
     }
 
-    /// Takes an event, and plans the people's reactions.
+    /// Processes an event and schedules the reactions.
     pub fn learn(&mut self, now: LogTime, event: &Event) {
         match event {
             Event::Contact { contact, what } => self.learn_of_contact(now, contact, what),
@@ -168,7 +169,7 @@ impl<'a> World<'a> {
                     self.sessions.insert(agent.clone(), *epoch);
                     self.at_desk(AgentCommand::Ready { agent: agent.clone(), epoch: *epoch });
                 }
-                // The shift ended during the conversation: the agent logs out now.
+                // The shift has ended and any conversation is over, so log out.
                 AgentEvent::NotReady { .. } => {
                     if let Some(epoch) = self.sessions.remove(agent) {
                         self.at_desk(AgentCommand::LogOut { agent: agent.clone(), epoch });
@@ -207,7 +208,7 @@ impl<'a> World<'a> {
     }
 }
 
-/// A call as it is put in.
+/// Returns the enqueue command for a call.
 fn enqueue(call: &Call) -> Enqueue {
     Enqueue {
         priority: call.priority,
@@ -215,7 +216,7 @@ fn enqueue(call: &Call) -> Enqueue {
     }
 }
 
-/// The median conversation of each queue, used for callers who hung up.
+/// Returns each queue's median talk time, used for callers who abandoned in the log.
 fn typical_talk(calls: &[Call]) -> BTreeMap<QueueId, Millis> {
     let mut talks: BTreeMap<&QueueId, Vec<Millis>> = BTreeMap::new();
     for call in calls {

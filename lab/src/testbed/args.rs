@@ -1,4 +1,4 @@
-//! Which cluster a replay or a benchmark runs on.
+//! Options that select the cluster for a replay or benchmark.
 
 use std::path::PathBuf;
 
@@ -20,11 +20,11 @@ pub struct TestbedArgs {
     pub folder: Option<PathBuf>,
 }
 
-/// The timing of the nodes of a cluster that is founded.
+/// Parses the timing profile for a local cluster.
 ///
 /// # Errors
 ///
-/// There is no such profile.
+/// Fails if the profile is unknown.
 pub fn profile(text: &str) -> Result<&'static str, String> {
     let known = ["city", "metro", "wan"].into_iter().find(|known| *known == text);
     known.ok_or_else(|| tr!("write city, metro or wan").into())

@@ -1,4 +1,4 @@
-//! Failures in words, for when there is no cluster to work on.
+//! Failures to reach or start a cluster.
 
 use std::io;
 use std::path::Path;
@@ -11,7 +11,7 @@ use language::{received, tr};
 
 use crate::local::LocalError;
 
-/// The cluster cannot be reached, or refuses.
+/// Returns the failure for an unreachable cluster or a rejected request.
 pub fn no_cluster(error: &ClientError) -> Failure {
     let why = received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
@@ -53,7 +53,7 @@ pub fn no_cluster(error: &ClientError) -> Failure {
     Failure::new(code, what, why, remedy)
 }
 
-/// The file is not an identity.
+/// Returns the failure for an unusable identity file.
 pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
     let remedy = match error {
         IdentityError::File { error } if error.kind() == io::ErrorKind::NotFound => {
@@ -146,7 +146,7 @@ pub(super) fn no_runtime(error: &io::Error) -> Failure {
     )
 }
 
-/// Adds the place of the nodes' logs to a failure.
+/// Adds the location of the nodes' logs to a failure.
 pub(super) fn with_logs(failure: Failure, folder: &Path) -> Failure {
     if !folder.is_dir() {
         return failure;

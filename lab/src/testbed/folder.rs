@@ -1,4 +1,4 @@
-//! The folder of a cluster that is founded for one command.
+//! The directory of a cluster started for a single command.
 
 use std::fs;
 use std::io;
@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 
 pub struct Folder {
     path: PathBuf,
-    /// Whether the user named the folder: then it stays as it is.
+    /// Whether the user chose the directory, in which case it is never cleaned up.
     stays: bool,
 }
 
 impl Folder {
-    /// The folder that the user named, or an unused name among the system's temporary files. The
-    /// founding of the cluster makes the folder.
+    /// Uses the user's directory or picks an unused temporary path. Bootstrapping creates the
+    /// directory.
     pub fn choose(purpose: &str, asked: Option<&Path>) -> Self {
         match asked {
             Some(path) => Self { path: path.to_owned(), stays: true },
@@ -28,7 +28,7 @@ impl Folder {
         &self.path
     }
 
-    /// Whether the folder exists and is not empty: then it belongs to someone else.
+    /// Returns whether the directory exists and is not empty.
     pub fn is_taken(&self) -> io::Result<bool> {
         match fs::read_dir(&self.path) {
             Ok(mut entries) => Ok(entries.next().is_some()),
@@ -37,12 +37,12 @@ impl Folder {
         }
     }
 
-    /// Removes the folder after success, unless it is to stay.
+    /// Removes a temporary directory after success.
     pub fn remove(&self) -> io::Result<()> {
         if self.stays { Ok(()) } else { fs::remove_dir_all(&self.path) }
     }
 
-    /// Removes everything but the logs after a failure, unless the folder is to stay.
+    /// Removes everything except the logs from a temporary directory after a failure.
     pub fn leave_logs(&self) -> io::Result<()> {
         if self.stays { Ok(()) } else { fs::remove_dir_all(self.path.join("cluster")) }
     }
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_chosen_folder_is_new_and_leaves_nothing_or_the_logs() {
+    fn temporary_directory_is_removed_or_keeps_only_logs() {
         let folder = Folder::choose("test", None);
         assert!(!folder.is_taken().expect("readable"));
         fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary folder");
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_was_asked_for_stays() {
+    fn user_chosen_directory_is_kept() {
         let path = Folder::choose("asked", None).path().to_owned();
         fs::create_dir_all(path.join("cluster")).expect("a temporary folder");
         let folder = Folder::choose("asked", Some(&path));

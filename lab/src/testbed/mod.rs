@@ -1,13 +1,13 @@
-//! The cluster for a replay or a benchmark: founded on this machine for one command, or a running
-//! one that the user names.
+//! The cluster for a replay or benchmark: either started locally for one command, or an existing
+//! one named by the user.
 //!
 //! ```text
-//! on_testbed ─ no --identity ─▶ found, start, wait ─▶ work ─▶ stop, remove
-//!            └ --identity ────▶ look               ─▶ work
+//! on_testbed ─ no --identity ─▶ bootstrap, start, wait ─▶ work ─▶ stop, remove
+//!            └ --identity ────▶ discover               ─▶ work
 //! ```
 //!
-//! Ctrl-C or SIGTERM ends the work, and then all processes that were started. The logs of the nodes
-//! stay, and the message names their folder.
+//! Ctrl-C or SIGTERM cancels the work and stops all started processes. The nodes' logs are kept,
+//! and the error message names their directory.
 
 mod args;
 mod failures;
@@ -37,31 +37,31 @@ use admin_tui::{ErrorCode, Failure};
 use client::{Client, ClientError, Identity};
 use folder::Folder;
 
-/// Time limit of one call, including a change of leader.
+/// Deadline for one call, allowing for a leader change.
 pub const CALL_DEADLINE: Duration = Duration::from_secs(30);
-/// Time limit for founding a cluster.
+/// Timeout for bootstrapping a cluster.
 const FOUNDED_WITHIN: Duration = Duration::from_secs(60);
-/// Interval of checks.
+/// Polling interval.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// The plan of the cluster that is founded if the user names none.
+/// The local cluster to start if the user names none.
 pub struct TestbedPlan {
-    /// The purpose in a word, used in the folder's name.
+    /// A one-word purpose, used in the directory name.
     pub purpose: &'static str,
-    /// The program whose nodes are started. None: this one.
+    /// The binary that runs the nodes. `None` for the current executable.
     pub program: Option<PathBuf>,
     pub local: LocalPlan,
 }
 
-/// The result of work on a cluster.
+/// A result that can be checked against the cluster's guarantees.
 pub trait Judged {
-    /// The promises that the cluster broke, in words. None: all went well.
+    /// Describes the violated guarantees, or returns `None` if there are none.
     fn broken_promises(&self) -> Option<String>;
 }
 
-/// A cluster to work on.
+/// A cluster to run against.
 pub struct Testbed {
-    /// The node with the lowest number at each site.
+    /// The lowest-numbered node at each site.
     pub nodes: Vec<(SiteId, NodeId)>,
     operator: Identity,
     endpoints: Vec<String>,
@@ -69,18 +69,18 @@ pub struct Testbed {
 }
 
 enum Origin {
-    /// Processes of this program.
+    /// A local cluster of child processes.
     Own(LocalCluster),
-    /// A running cluster; this folder has the identities.
+    /// An existing cluster, whose identities are in this directory.
     Given(PathBuf),
 }
 
 impl Testbed {
-    /// The operator's client.
+    /// Returns a client for the operator.
     ///
     /// # Errors
     ///
-    /// As for [`client`](Self::client).
+    /// See [`client`](Self::client).
     pub fn operator(&self) -> Result<Client, Failure> {
         let client = Client::new(&self.operator, &self.endpoints, CALL_DEADLINE);
         client.map_err(|error| no_cluster(&error))
@@ -90,11 +90,11 @@ impl Testbed {
         &self.operator.principal
     }
 
-    /// The client of a principal.
+    /// Returns a client for a principal.
     ///
     /// # Errors
     ///
-    /// There is no identity for this principal, or it cannot be used.
+    /// Fails if the principal's identity is missing or unusable.
     pub fn client(&self, principal: &PrincipalId) -> Result<Client, Failure> {
         let identity = self.identity(principal)?;
         self.connect(&identity)
@@ -116,22 +116,22 @@ impl Testbed {
         }
     }
 
-    /// A new client, with connections of its own.
+    /// Creates a client with its own connections.
     pub fn connect(&self, identity: &Identity) -> Result<Client, Failure> {
         let client = Client::new(identity, &self.endpoints, CALL_DEADLINE);
         client.map_err(|error| no_cluster(&error))
     }
 
-    /// Waits until every node serves.
+    /// Waits until every node is serving.
     ///
     /// # Errors
     ///
-    /// A node does not serve within a minute.
+    /// Fails if a node is not serving within a minute.
     pub async fn serving(&self) -> Result<(), Failure> {
         serving(&self.operator()?, true).await
     }
 
-    /// The cluster of this program; none if the user named a running one.
+    /// Returns the local cluster, or `None` if the user named an existing one.
     pub fn own(&mut self) -> Option<&mut LocalCluster> {
         match &mut self.origin {
             Origin::Own(cluster) => Some(cluster),
@@ -140,12 +140,13 @@ impl Testbed {
     }
 }
 
-/// Runs `work` on the cluster that the user names, or on one founded for it. If the cluster broke a
-/// promise, that is reported too, and its files stay.
+/// Runs `work` on the user's cluster or on a new local one.
+///
+/// A violated guarantee is returned alongside the result, and the cluster's files are then kept.
 ///
 /// # Errors
 ///
-/// There is no such cluster, it cannot be founded, Ctrl-C, or the error of the work.
+/// Fails if the cluster cannot be reached or started, on Ctrl-C, or if `work` fails.
 pub fn on_testbed<T: Judged>(
     args: &TestbedArgs,
     plan: TestbedPlan,
@@ -163,7 +164,7 @@ pub fn on_testbed<T: Judged>(
             None => on_own(plan, args.folder.as_deref(), &mut progress, work).await,
         }
     });
-    // A blocking task may still run after a Ctrl-C; it is not waited for.
+    // Do not wait for blocking tasks that may still be running after Ctrl-C.
     runtime.shutdown_background();
     done
 }
@@ -208,8 +209,7 @@ async fn on_own<T: Judged>(
         let mut testbed = start(&folder, plan, progress).await?;
         let done = work(&mut testbed, progress).await;
         if let Origin::Own(mut cluster) = testbed.origin {
-            // The nodes end before the command does, so that the next command has the machine to
-            // itself.
+            // Wait for the nodes to exit, so that the next command has the machine to itself.
             let stopped = blocking(move || cluster.stop()).await?;
             if let (Ok(_), Err(error)) = (&done, &stopped) {
                 progress.say(&tr!("a node had to be killed: {error}", error));
@@ -221,7 +221,7 @@ async fn on_own<T: Judged>(
     settle(worked, &folder, progress)
 }
 
-/// Keeps the useful part of a folder: nothing, the logs, or all of it.
+/// Cleans up the directory according to the result, keeping nothing, the logs or everything.
 fn settle<T: Judged>(
     worked: Result<T, Failure>,
     folder: &Folder,
@@ -230,7 +230,7 @@ fn settle<T: Judged>(
     match worked {
         Ok(done) => {
             if let Some(why) = done.broken_promises() {
-                // All files are evidence.
+                // Keep all files as evidence.
                 let failure = failures::with_logs(Failure::not_as_expected(why), folder.path());
                 return Ok((done, Some(failure)));
             }
@@ -241,8 +241,8 @@ fn settle<T: Judged>(
             Ok((done, None))
         }
         Err(failure) => {
-            // The nodes have ended, as their owner is dropped. If there is nothing to remove, the
-            // cluster was never founded.
+            // The nodes were stopped when their owner was dropped. If there is nothing to remove,
+            // the cluster was never bootstrapped.
             let _ = folder.leave_logs();
             Err(failures::with_logs(failure, folder.path()))
         }
@@ -280,13 +280,14 @@ async fn start(
     Ok(testbed)
 }
 
-/// Waits until every node serves, or with `all: false` every node that can be asked. A node that has
-/// just started first ends the sessions of its last run, and with them any that somebody begins there
-/// meanwhile.
+/// Waits until every node is serving or, if `all` is false, every reachable node.
+///
+/// A restarted node first ends its previous run's sessions, along with any opened there in the
+/// meantime.
 ///
 /// # Errors
 ///
-/// A node does not serve within a minute.
+/// Fails if a node is not serving within a minute.
 pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
     let until = Instant::now() + FOUNDED_WITHIN;
     for at in 0..operator.nodes().count() {
@@ -310,8 +311,8 @@ pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The first node of each site of a cluster. If the cluster was just started, waits until it knows
-/// this many nodes.
+/// Returns the first node of each site. For a newly started cluster, first waits until it has
+/// `started` nodes.
 async fn founded(
     operator: &Client,
     started: Option<usize>,
@@ -332,7 +333,7 @@ async fn founded(
                 }
                 tr!("{found} of {expected} nodes are written down", found, expected)
             }
-            // The operator gets its rights only by the founding.
+            // The operator has no permissions until bootstrap completes.
             Err(ClientError::NotPermitted { message }) if started.is_some() => {
                 received(&message).into_owned()
             }
@@ -348,14 +349,14 @@ async fn founded(
     }
 }
 
-/// Runs a blocking task beside the others.
+/// Runs a closure on the blocking thread pool.
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Failure> {
     tokio::task::spawn_blocking(work).await.map_err(|error| failures::no_runtime(&error.into()))
 }
 
-/// Ends the work on an interrupt. Everything that it started ends when it is dropped.
+/// Runs `work` until interrupted. Dropping it stops everything it started.
 async fn until_interrupted<T>(
     work: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {
@@ -394,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_cluster_wrote_stays_if_it_broke_a_promise() {
+    fn cluster_files_are_kept_after_violated_guarantee() {
         let mut told = Vec::new();
         let mut progress = Progress::new(&mut told);
         let folder = run_in();
@@ -405,7 +406,7 @@ mod tests {
         assert_eq!(failure.why, "2 contacts were lost");
         assert!(failure.remedy.contains(&folder.path().display().to_string()), "{failure}");
         assert!(folder.path().join("cluster/node-1").exists());
-        // The logs of unfinished work stay.
+        // Failed work keeps only the logs.
         let stopped = Err::<Work, _>(failures::not_founded(FOUNDED_WITHIN, "silence"));
         assert!(settle(stopped, &folder, &mut progress).is_err());
         assert!(!folder.path().join("cluster").exists());

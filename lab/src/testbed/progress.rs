@@ -1,45 +1,46 @@
-//! Progress messages of a long command.
+//! Progress output for a long-running command.
 
 use std::io::{self, IsTerminal, Write};
 use std::time::{Duration, Instant};
 
 use admin_tui::is_dumb;
 
-/// Interval of updates on a terminal. Other outputs get only milestones.
+/// Update interval on a terminal. Other outputs receive only milestones.
 const TELL_EVERY: Duration = Duration::from_millis(500);
 
 /// Writes progress to standard error.
 pub struct Progress<'a> {
     to: &'a mut dyn Write,
-    /// Whether the next line overwrites the last one.
+    /// Whether lines can be overwritten in place.
     in_place: bool,
-    /// Whether the current line has no end yet.
+    /// Whether the current line is unterminated.
     open: bool,
     told: Option<Instant>,
 }
 
 impl<'a> Progress<'a> {
-    /// Writes to `to` as standard error.
+    /// Creates a writer for `to`, which is assumed to be standard error.
     pub fn new(to: &'a mut dyn Write) -> Self {
         Self { to, in_place: io::stderr().is_terminal() && !is_dumb(), open: false, told: None }
     }
 
-    /// Writes a line that stays.
+    /// Writes a permanent line.
     pub fn say(&mut self, words: &str) {
         let start = if self.open { "\r\x1b[K" } else { "" };
-        // Progress is optional: standard error may be closed.
+        // Progress is best effort; standard error may be closed.
         let _ = writeln!(self.to, "{start}{words}");
         let _ = self.to.flush();
         self.open = false;
     }
 
-    /// Writes a line that the next one replaces. Does nothing where lines cannot be replaced.
+    /// Writes a transient line that the next one replaces. Does nothing if lines cannot be
+    /// overwritten.
     pub fn show(&mut self, words: impl FnOnce() -> String) {
         if !self.in_place || self.told.is_some_and(|told| told.elapsed() < TELL_EVERY) {
             return;
         }
         self.told = Some(Instant::now());
-        // As above.
+        // Best effort.
         let _ = write!(self.to, "\r\x1b[K{}", words());
         let _ = self.to.flush();
         self.open = true;
@@ -49,7 +50,7 @@ impl<'a> Progress<'a> {
 impl Drop for Progress<'_> {
     fn drop(&mut self) {
         if self.open {
-            // As above.
+            // Best effort.
             let _ = write!(self.to, "\r\x1b[K");
         }
     }

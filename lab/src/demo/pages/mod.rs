@@ -1,8 +1,8 @@
-//! The agent's page and the wallboard, for whoever watches the demonstration: they are the agent `you`.
+//! Serves the agent workspace and wallboard to the demo's user, who acts as agent `you`.
 //!
 //! ```text
-//!  browser ── the address on the first screen ──▶ [proxy] ── signs `you` in
-//!          ── everything else ──────────────────▶ [proxy] ──▶ quorumcall gateway run ──▶ cluster
+//!  browser ── address shown in the console ──▶ [proxy] ── signs in as `you`
+//!          ── everything else ───────────────▶ [proxy] ──▶ quorumcall gateway run ──▶ cluster
 //! ```
 
 mod sign_in_proxy;
@@ -28,13 +28,13 @@ use super::plan::{CITIES, YOU};
 use crate::local::Port;
 use sign_in_proxy::SignInProxy;
 
-/// Time limit for the gateway to start. It takes a moment; a busy machine may need longer.
+/// Gateway startup timeout, generous for busy machines.
 const START_WITHIN: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// The pages. Dropping this value ends them.
+/// The web app, stopped on drop.
 pub(super) struct Pages {
-    /// Their addresses, or the reason why there are none.
+    /// Lines giving its addresses, or why it is unavailable.
     pub words: Vec<String>,
     _serving: Option<Serving>,
 }
@@ -46,7 +46,7 @@ struct Serving {
 }
 
 impl Pages {
-    /// Opens the pages, with a gateway of this identity. `client` is an administrator's.
+    /// Starts the web app on a gateway with `identity`. `client` must have the admin role.
     pub async fn open(folder: &Path, identity: &Path, client: &Client, now: LogTime) -> Self {
         match serve(folder, identity, client, now).await {
             Ok((address, serving)) => {
@@ -65,7 +65,7 @@ impl Pages {
     }
 }
 
-/// Starts everything. Returns the address that signs `you` in, too.
+/// Starts the gateway and proxy. Also returns the address that signs in as `you`.
 async fn serve(
     folder: &Path,
     identity: &Path,
@@ -95,7 +95,7 @@ async fn serve(
     Ok((address, Serving { _proxy: proxies, _gateway: process, _port: port }))
 }
 
-/// Invites `you` to choose a password, as administrators do.
+/// Invites `you` to choose a password, as an administrator would.
 async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
     let principal = PrincipalId::new(YOU).map_err(|why| io::Error::other(why.to_string()))?;
     let invitation = Invitation::draw();
@@ -110,7 +110,7 @@ async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
     }
 }
 
-/// The gateway's configuration. Browsers know it by the address of the proxy.
+/// Returns the gateway's configuration, whose public address is the proxy's.
 fn config(identity: &Path, gateway: SocketAddr, address: &str) -> String {
     let site = CITIES[0];
     format!(
@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_gateway_can_read_what_it_is_told() {
+    fn gateway_parses_generated_config() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("pages.toml");
         let listen = "127.0.0.1:40123".parse().expect("an address");

@@ -1,8 +1,8 @@
-//! A proxy in front of the demo's gateway. It signs in a browser that opens the secret address of the first screen, and
-//! forwards all other requests unchanged.
+//! A proxy in front of the demo's gateway. It signs in a browser that opens the secret address
+//! shown in the console, and forwards all other requests.
 //!
-//! The proxy signs in over the gateway's own API with an invitation, as a person would. So the gateway needs no special
-//! access for the demo.
+//! The proxy signs in through the gateway's normal API with an invitation, so the gateway needs no
+//! special access for the demo.
 
 use std::io;
 use std::net::SocketAddr;
@@ -16,18 +16,18 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-/// Longer heads of requests are refused, as by the gateway.
+/// Maximum request head size, the same as the gateway's.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// Pause after the system refused to take a connection.
+/// Back-off after a failed `accept`.
 const PAUSE: Duration = Duration::from_millis(100);
 
 pub(super) struct SignInProxy {
-    /// As browsers write it.
+    /// The proxy's origin, as sent by browsers.
     address: String,
     gateway: SocketAddr,
-    /// The path that signs in. Others who use this machine cannot guess it.
+    /// The sign-in path, which other users of this machine cannot guess.
     ticket: String,
-    /// What `/seat/welcome` takes: the invitation, and a password. The same ones are good again and again.
+    /// The reusable `/seat/welcome` request body: the invitation and a password.
     welcome: String,
 }
 
@@ -45,24 +45,24 @@ impl SignInProxy {
         }
     }
 
-    /// The address of the pages for everybody.
+    /// Returns the public address of the web app.
     pub fn address(&self) -> &str {
         &self.address
     }
 
-    /// The address that signs in. The wallboard is at `/wall` below it.
+    /// Returns the sign-in address. Append `/wall` for the wallboard.
     pub fn way_in(&self) -> String {
         format!("{}{}", self.address, self.ticket)
     }
 
-    /// Whether the gateway answers.
+    /// Returns whether the gateway responds.
     pub async fn has_gateway(&self) -> bool {
         self.ask("GET /seat/me", "", "").await.is_ok()
     }
 
-    /// Lets browsers in, for ever.
+    /// Accepts browser connections forever.
     pub async fn open(self: Arc<Self>, listener: TcpListener) {
-        // Dropping the set ends them.
+        // Dropping the set aborts all connections.
         let mut connections = JoinSet::new();
         loop {
             let Ok((browser, _)) = listener.accept().await else {
@@ -72,7 +72,7 @@ impl SignInProxy {
             while connections.try_join_next().is_some() {}
             let proxy = self.clone();
             connections.spawn(async move {
-                // Browsers also open connections that they do not use, and close them when they like.
+                // Ignore errors: browsers open speculative connections and close them at will.
                 let _ = proxy.serve(browser).await;
             });
         }
@@ -95,14 +95,15 @@ impl SignInProxy {
             return browser.write_all(answer.as_bytes()).await;
         }
         let mut gateway = TcpStream::connect(self.gateway).await?;
-        // Events are small, and must not wait for more.
+        // Events are small and must not be delayed.
         browser.set_nodelay(true)?;
         gateway.set_nodelay(true)?;
         gateway.write_all(&[alone(&head).as_bytes(), rest].concat()).await?;
         copy_bidirectional(&mut browser, &mut gateway).await.map(drop)
     }
 
-    /// The page that a request with the ticket asks for. None: it is one for the gateway.
+    /// Returns the page requested through the sign-in path, or `None` if the request is for the
+    /// gateway.
     fn wanted(&self, head: &str) -> Option<&'static str> {
         let path = head.strip_prefix("GET ")?.split(' ').next()?;
         match path.strip_prefix(&self.ticket)? {
@@ -112,7 +113,8 @@ impl SignInProxy {
         }
     }
 
-    /// Sends a browser on to a page, with a session unless it has one: the pages share it.
+    /// Redirects the browser to `page`, creating a session unless it already has one. All pages
+    /// share the session.
     async fn sign_in(&self, head: &str, page: &str) -> io::Result<String> {
         let cookie = header(head, "cookie").unwrap_or_default();
         let known = self.ask("GET /seat/me", &format!("Cookie: {cookie}\r\n"), "").await?;
@@ -121,7 +123,7 @@ impl SignInProxy {
             let answer = self.ask("POST /seat/welcome", "", &self.welcome).await?;
             match header(&answer, "set-cookie") {
                 Some(cookie) => session = format!("Set-Cookie: {cookie}\r\n"),
-                // It says why not: no majority of the nodes may be there.
+                // Relay the error; there may be no quorum.
                 None => return Ok(answer),
             }
         }
@@ -131,7 +133,7 @@ impl SignInProxy {
         ))
     }
 
-    /// Asks the gateway as a page does, and returns the whole answer.
+    /// Sends a request to the gateway as the web app would, and returns the whole response.
     async fn ask(&self, request: &str, headers: &str, body: &str) -> io::Result<String> {
         let Self { address, gateway, .. } = self;
         let length = body.len();
@@ -149,15 +151,15 @@ impl SignInProxy {
     }
 }
 
-/// The head of a request that is the only one on its connection. The browser's next one may be for the proxy, which looks at
-/// the first one only.
+/// Rewrites a request head with `Connection: close`, because the proxy inspects only the first
+/// request on a connection.
 fn alone(head: &str) -> String {
     let lines = head.split_inclusive("\r\n");
     let others = lines.filter(|line| !line.to_ascii_lowercase().starts_with("connection:"));
     others.chain(["Connection: close\r\n"]).collect()
 }
 
-/// A header of a request or an answer.
+/// Returns the value of a request or response header.
 fn header<'a>(head: &'a str, name: &str) -> Option<&'a str> {
     let mut lines = head.split("\r\n").take_while(|line| !line.is_empty());
     lines.find_map(|line| {
@@ -174,7 +176,7 @@ mod tests {
 
     const SESSION: &str = "set-cookie: qc_session=qs_a; Path=/\r\n";
 
-    /// A gateway that knows one session, gives it to whoever is invited, and has one page.
+    /// A fake gateway with one page and one session, which it grants for any invitation.
     async fn gateway(listener: TcpListener) {
         loop {
             let (mut stream, _) = listener.accept().await.expect("a connection");
@@ -199,14 +201,14 @@ mod tests {
     }
 
     #[test]
-    fn a_browser_comes_with_its_next_request_to_the_door_again() {
+    fn forwarded_request_disables_keep_alive() {
         let head = "GET / HTTP/1.1\r\nconnection: keep-alive\r\nCookie: a=\"connection: b\"\r\n";
         let asked = "GET / HTTP/1.1\r\nCookie: a=\"connection: b\"\r\nConnection: close\r\n";
         assert_eq!(alone(head), asked);
     }
 
     #[tokio::test]
-    async fn whoever_has_the_ticket_is_signed_in_once_and_all_others_meet_the_gateway() {
+    async fn ticket_signs_in_once_and_other_requests_are_forwarded() {
         let bound = async || TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
         let (listener, behind) = (bound().await, bound().await);
         let own = listener.local_addr().expect("bound");

@@ -1,4 +1,4 @@
-//! The configuration of the demonstration's Asterisk and connector.
+//! Configuration files for the demo's Asterisk and connector.
 
 use std::fs::{self, DirBuilder};
 use std::io;
@@ -10,7 +10,7 @@ use super::tune;
 use crate::demo::calls::PREFIX;
 use crate::demo::plan::CITIES;
 
-/// The files in `etc/`. Words in braces are [filled in](fill).
+/// Templates for the files in `etc/`. Placeholders in braces are [filled in](fill).
 const ETC: [(&str, &str); 9] = [
     ("ari.conf", include_str!("etc/ari.conf")),
     ("asterisk.conf", include_str!("etc/asterisk.conf")),
@@ -23,18 +23,18 @@ const ETC: [(&str, &str); 9] = [
     ("rtp.conf", include_str!("etc/rtp.conf")),
 ];
 
-/// The addresses of both programs, and the password of the connector.
+/// Asterisk's listen addresses and the connector's password.
 #[derive(Clone, Debug)]
 pub(super) struct Access {
-    /// Address for phones.
+    /// The SIP address for phones.
     pub sip: SocketAddr,
-    /// Address for the connector.
+    /// The ARI address for the connector.
     pub ari: SocketAddr,
     /// The connector's password.
     pub password: String,
 }
 
-/// Writes all files for Asterisk into a new folder, which only this user can read.
+/// Writes Asterisk's files into a new directory that only this user can read.
 pub(super) fn write(folder: &Path, access: &Access) -> io::Result<()> {
     DirBuilder::new().mode(0o700).create(folder)?;
     for name in ["etc", "lib", "log", "music", "run"] {
@@ -47,7 +47,7 @@ pub(super) fn write(folder: &Path, access: &Access) -> io::Result<()> {
 }
 
 fn fill(text: &str, folder: &Path, access: &Access) -> String {
-    // A semicolon begins a comment in these files.
+    // A semicolon starts a comment in these files.
     let folder = folder.display().to_string().replace(';', "\\;");
     text.replace("{folder}", &folder)
         .replace("{prefix}", PREFIX)
@@ -57,7 +57,7 @@ fn fill(text: &str, folder: &Path, access: &Access) -> String {
         .replace("{password}", &access.password)
 }
 
-/// The connector's configuration. All agents have their phones here, whatever city they work in.
+/// Returns the connector's configuration. This Asterisk hosts the phones of agents at all sites.
 pub(super) fn gateway(identity: &Path, access: &Access) -> String {
     let Access { ari, password, .. } = access;
     let mut text = format!(
@@ -84,10 +84,10 @@ mod tests {
     }
 
     #[test]
-    fn every_word_in_braces_is_filled_in() {
+    fn all_placeholders_are_filled_in() {
         for (name, text) in ETC {
             let filled = fill(text, Path::new("/tmp/a;b"), &access());
-            // `${EXTEN}` is Asterisk's own.
+            // `${EXTEN}` is Asterisk syntax.
             let left = filled.match_indices('{').find(|(at, _)| !filled[..*at].ends_with('$'));
             assert_eq!(left, None, "{name}");
         }
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn the_connector_can_read_what_it_is_told() {
+    fn connector_parses_generated_config() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("gateway.toml");
         let identity = Path::new("/tmp/a \"b\"/pbx.identity");

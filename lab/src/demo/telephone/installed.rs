@@ -1,4 +1,4 @@
-//! Finds the Asterisk of this machine.
+//! Locates the locally installed Asterisk.
 
 use std::io;
 use std::path::PathBuf;
@@ -6,12 +6,12 @@ use std::process::{Command, Stdio};
 
 use language::tr;
 
-/// The oldest release that the connector works with (docs/asterisk.md).
+/// The oldest release that the connector supports (docs/asterisk.md).
 const OLDEST: (u32, u32) = (22, 10);
-/// Paths of the program. Not every PATH includes these folders.
+/// Candidate paths for the binary, since `PATH` may omit the `sbin` directories.
 const PROGRAMS: [&str; 3] = ["asterisk", "/usr/sbin/asterisk", "/usr/local/sbin/asterisk"];
 
-/// The program, or the reason why there is no usable one.
+/// Returns the binary's path, or why no usable one exists.
 pub(super) fn find() -> Result<PathBuf, String> {
     find_among(&PROGRAMS)
 }
@@ -35,12 +35,12 @@ fn is_usable(said: &str) -> Result<(), String> {
         Some(version) if version < OLDEST => {
             Err(tr!("{version} is too old", version = said.trim()))
         }
-        // Builds from a branch have no version.
+        // Branch builds have no version number.
         _ => Ok(()),
     }
 }
 
-/// Advice if there is none.
+/// Returns installation advice.
 pub(super) fn remedy() -> String {
     let (major, minor) = OLDEST;
     tr!(
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn without_one_it_is_said() {
+    fn missing_asterisk_is_reported() {
         let found = find_among(&["/nowhere/asterisk", "/nowhere/else/asterisk"]);
         assert_eq!(found, Err("there is no Asterisk on this machine".to_owned()));
         // A program that prints no version is accepted.
@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_is_too_old_is_named() {
+    fn outdated_version_is_reported() {
         for good in
             ["Asterisk 22.10.1+dfsg+~cs6.17\n", "Asterisk 23.0.0", "Asterisk GIT-master-1a2b"]
         {

@@ -1,12 +1,13 @@
-//! Phones for the demonstration: an Asterisk of its own, and the connector beside it.
+//! Telephony for the demo: a private Asterisk instance and its connector.
 //!
 //! ```text
 //!  any SIP phone ── sip:600@… ──▶ Asterisk ◀── ARI ──▶ quorumcall gateway run ◀── streams ──▶ cluster
 //!                                    └─ the agents' phones: an extension that talks
 //! ```
-//! Asterisk is the installed one, started once more by this user with its own files. An Asterisk
-//! that runs already is not touched, and its ports are not used. Both programs are
-//! [guarded](super::guard): they end with this one.
+//!
+//! The installed Asterisk is started as the current user with its own files. Any instance already
+//! running, and its ports, are left alone. Both processes are [guarded](super::guard), so they exit
+//! with the demo.
 
 mod files;
 mod installed;
@@ -27,38 +28,38 @@ use super::guard::Guarded;
 use crate::local::{Port, bind_any};
 use files::Access;
 
-/// The principal of the connector, as in centre.toml.
+/// The connector's principal, as in centre.toml.
 pub(super) const PRINCIPAL: &str = "pbx";
-/// The files of both programs, in the demonstration's folder; their logs are beside it.
+/// Subdirectory for the Asterisk and connector files. Their logs are stored next to it.
 pub(super) const FOLDER: &str = "asterisk";
 /// The number to call, as in extensions.conf.
 const NUMBER: &str = "600";
-/// Preferred port for phones, so that an entry in a phone's list of calls works the next time, too.
+/// Preferred SIP port, so that redialling works across runs.
 const SIP_PORT: u16 = 15_060;
-/// Time limit for Asterisk to start. It takes a second; a busy machine may need longer.
+/// Asterisk startup timeout, generous for busy machines.
 const BOOT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// Whether phones can call.
+/// Whether telephony is available.
 pub(super) enum Phones {
-    /// The user did not ask for it.
+    /// Not requested.
     Unwanted,
-    /// Not possible on this machine, with the reason.
+    /// Unavailable on this machine, for the given reason.
     Missing(String),
-    /// Phones can call.
+    /// Ready for calls.
     Ready(Telephone),
 }
 
-/// An Asterisk that takes calls. Dropping this value ends it.
+/// A running Asterisk, stopped on drop.
 pub(super) struct Telephone {
-    /// The folder of the demonstration.
+    /// The demo's directory.
     home: PathBuf,
     access: Access,
     asterisk: Guarded,
 }
 
 impl Phones {
-    /// Starts an Asterisk that listens at this address, if the machine has one.
+    /// Starts Asterisk on `host`, if it is installed.
     pub async fn prepare(folder: &Path, host: Option<IpAddr>) -> Result<Self, Failure> {
         let program = match installed::find() {
             Ok(program) => program,
@@ -69,7 +70,7 @@ impl Phones {
         started.map(Self::Ready).map_err(|error| failure(&error, folder))
     }
 
-    /// Instructions for callers. None: the user did not ask for phones.
+    /// Returns instructions for callers, or `None` if telephony was not requested.
     pub fn words(&self) -> Option<String> {
         match self {
             Self::Unwanted => None,
@@ -114,12 +115,12 @@ impl Telephone {
         Ok(telephone)
     }
 
-    /// The address to call.
+    /// Returns the SIP URI to call.
     pub fn uri(&self) -> String {
         format!("sip:{NUMBER}@{}", self.access.sip)
     }
 
-    /// Starts the connector, as this program and under this identity. From then on agents answer.
+    /// Starts this binary as the connector with `identity`, after which agents answer calls.
     pub fn connect(&self, identity: &Path) -> Result<Guarded, Failure> {
         let start = || {
             let config = self.home.join(FOLDER).join("gateway.toml");
@@ -131,7 +132,7 @@ impl Telephone {
     }
 }
 
-/// Free ports and a new password.
+/// Picks free ports and a new password.
 fn access(host: IpAddr) -> io::Result<Access> {
     let free = |port| {
         let udp = std::net::UdpSocket::bind((host, port))?;
@@ -144,7 +145,7 @@ fn access(host: IpAddr) -> io::Result<Access> {
     Ok(Access { sip, ari, password: format!("{:032x}", rand::random::<u128>()) })
 }
 
-/// Whether a SIP server answers at this address.
+/// Returns whether a SIP server responds at this address.
 async fn answers(sip: SocketAddr) -> bool {
     let ask = async {
         let socket = UdpSocket::bind((sip.ip(), 0)).await?;
@@ -157,7 +158,7 @@ async fn answers(sip: SocketAddr) -> bool {
             number = rand::random::<u64>()
         );
         socket.send(question.as_bytes()).await?;
-        // Any answer will do.
+        // Any response will do.
         socket.recv(&mut [0; 16]).await
     };
     matches!(timeout(LOOK_EVERY, ask).await, Ok(Ok(_)))
@@ -181,7 +182,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_port_is_free_until_somebody_answers_there() {
+    async fn sip_probe_detects_server_on_allocated_port() {
         let host = IpAddr::from(Ipv4Addr::LOCALHOST);
         let first = access(host).expect("free ports");
         assert!(!answers(first.sip).await);
@@ -194,7 +195,7 @@ mod tests {
                 phone.send_to(b"SIP/2.0 404 Not Found\r\n\r\n", from).await.expect("sent");
             }
         });
-        // On a busy machine an answer may come too late.
+        // On a busy machine, a response may arrive too late.
         while !answers(first.sip).await {}
     }
 }

@@ -1,4 +1,4 @@
-//! Music for waiting callers: not all packages of Asterisk include any.
+//! Generates music on hold, which not all Asterisk packages include.
 
 use std::f32::consts::TAU;
 
@@ -6,22 +6,22 @@ use std::f32::consts::TAU;
 const RATE: usize = 8_000;
 /// Samples per note.
 const BEAT: usize = RATE * 2 / 5;
-/// Peak of one note, out of 32,767. Up to four notes sound at once.
+/// Peak amplitude of one note, out of 32,767. Up to four notes overlap.
 const AMPLITUDE: f32 = 5_000.0;
-/// Semitones above C4, in a pentatonic scale, whose notes all fit together.
+/// Semitones above C4, in a pentatonic scale so that overlapping notes harmonise.
 const NOTES: [i8; 32] = [
     0, 7, 12, 16, 14, 12, 9, 7, 4, 7, 9, 12, 9, 7, 4, 2, //
     0, 4, 7, 12, 9, 16, 14, 12, 7, 9, 7, 4, 2, 4, 2, 0,
 ];
 
-/// The tune in Asterisk's format `.sln`: 16 bits, little-endian. It loops without a gap.
+/// Returns the tune in Asterisk's `.sln` format (16-bit little-endian). It loops seamlessly.
 pub(super) fn file() -> Vec<u8> {
     let mut sound = vec![0.0; BEAT * NOTES.len()];
     for (at, note) in NOTES.into_iter().enumerate() {
         let hz = 261.63 * 2_f32.powf(f32::from(note) / 12.0);
         for sample in 0..4 * BEAT {
             let seconds = sample as f32 / RATE as f32;
-            // A plucked string, with a little of its octave.
+            // A plucked string with a faint octave overtone.
             let wave = (TAU * hz * seconds).sin() + 0.3 * (TAU * 2.0 * hz * seconds).sin();
             let fades = (seconds * 200.0).min(1.0) * (-4.0 * seconds).exp();
             let place = (at * BEAT + sample) % sound.len();
@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_tune_is_heard_from_beginning_to_end_and_never_cut_off() {
+    fn tune_is_audible_throughout_and_never_clips() {
         let sound = file();
         let levels: Vec<i16> =
             sound.chunks_exact(2).map(|two| i16::from_le_bytes([two[0], two[1]])).collect();

@@ -1,6 +1,6 @@
-//! Agents and call types, made from the names in a log.
+//! Derives agents and call types from the names in a log.
 //!
-//! Names that [look the same](language::fold) or differ only in spaces are one.
+//! Names that [look the same](language::fold) or differ only in whitespace are merged.
 
 use std::collections::HashMap;
 
@@ -8,7 +8,7 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use admin_tui::names;
 
-/// A name before all names are known: its place in a [`NameTable`].
+/// An index into a [`NameTable`], used until all names are known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NameKey(pub(super) usize);
 
@@ -16,12 +16,12 @@ pub(super) struct NameKey(pub(super) usize);
 #[derive(Debug, Default)]
 pub(super) struct NameTable {
     keys: HashMap<String, NameKey>,
-    /// By key: the folded name, and as people should see it.
+    /// The folded name and the display name, by key.
     names: Vec<(String, Label)>,
 }
 
 impl NameTable {
-    /// The key of a name. `None` if it is no valid name, or would be more than `max` names.
+    /// Interns a name. Returns `None` if it is invalid or the table already holds `max` names.
     pub(super) fn key(&mut self, name: &str, max: usize) -> Option<NameKey> {
         let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
         let folded = language::fold(&name);
@@ -38,24 +38,24 @@ impl NameTable {
         Some(key)
     }
 
-    /// Whether a name has letters beyond ASCII.
+    /// Returns whether any name contains non-ASCII characters.
     pub(super) fn has_other_letters(&self) -> bool {
         self.names.iter().any(|(name, _)| !name.is_ascii())
     }
 
-    /// An id for each key. Depends only on the names, not on their order in the log.
+    /// Returns an id for each key, independent of the order of names in the log.
     pub(super) fn ids<T>(&self, kind: &str, parse: fn(&str) -> Result<T, Rejection>) -> Vec<T> {
         let ids = names::ids(kind, self.names.iter().map(|(name, _)| name.as_str()));
         ids.iter().filter_map(|id| parse(id).ok()).collect()
     }
 
-    /// The names, by key.
+    /// Returns the display names in key order.
     pub(super) fn into_names(self) -> impl Iterator<Item = Label> {
         self.names.into_iter().map(|(_, label)| label)
     }
 }
 
-/// Some logs write names in capitals: `ANAT` becomes Anat. A name with both cases stays as it is.
+/// Capitalises a single-case name, so that `ANAT` becomes `Anat`. Mixed-case names are unchanged.
 fn display_name(name: &str) -> String {
     if name.chars().any(char::is_lowercase) && name.chars().any(char::is_uppercase) {
         return name.to_owned();
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn every_name_is_a_person() {
+    fn distinct_names_get_distinct_ids() {
         assert_eq!(ids(&["MÜLLER", "MÖLLER"]), ["muller", "moller"]);
         assert_eq!(ids(&["MÜLLER", "MULLER", "MÙLLER"]), ["muller-3", "muller", "muller-2"]);
         assert_eq!(ids(&["Олена", "ОЛЕНА", "Олена  Щербань"]), ["olena", "olena-shcherban"]);
@@ -100,13 +100,13 @@ mod tests {
     }
 
     #[test]
-    fn spellings_that_look_the_same_are_one_agent() {
+    fn lookalike_spellings_are_one_agent() {
         let names = ["Мар'яна", "Мар’яна", "Марʼяна", "Андрій", "Андріи\u{306}"];
         assert_eq!(ids(&names).len(), 2);
     }
 
     #[test]
-    fn ids_do_not_depend_on_the_order_of_names() {
+    fn ids_are_independent_of_name_order() {
         let sorted = |names: &[&str]| {
             let mut people = people(names);
             people.sort();
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn long_names_have_ids_too() {
+    fn long_names_get_distinct_bounded_ids() {
         let long = "ы".repeat(90);
         let longer = "ы".repeat(95);
         let ids = ids(&[&long, &longer]);
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn people_are_shown_their_names() {
+    fn display_names_are_capitalised() {
         let names = ["ANAT", "dorit", "ОЛЕНА ЩЕРБАНЬ", "Ihor McDonald", "JO-ANN"];
         let shown: Vec<_> = people(&names).into_iter().map(|(_, name)| name).collect();
         assert_eq!(shown, ["Anat", "Dorit", "Олена Щербань", "Ihor McDonald", "Jo-ann"]);

@@ -1,52 +1,52 @@
-//! Lines of bounded length, so that a file without line ends cannot fill the memory.
+//! Reads lines of bounded length, so that a file without line breaks cannot exhaust memory.
 //!
-//! A line ends with `\n` or `\r\n`; in files without any `\n`, as old programs for the Mac write them,
-//! with `\r`.
+//! Lines end in `\n` or `\r\n`, or in `\r` for files without any `\n`, as written by old Mac
+//! software.
 
 use std::io::{self, BufRead, Read};
 
 use super::CallLogError;
 
-/// Longest line in bytes. The longest of the bank has 140.
+/// Maximum line length in bytes. The longest line in the bank's log has 140.
 pub(super) const LINE_BYTES_MAX: usize = 4_096;
 
-/// One line without its end.
+/// A line without its terminator.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum RawLine<'a> {
-    /// Its bytes, which may be no UTF-8.
+    /// The line's bytes, which may not be valid UTF-8.
     Bytes(&'a [u8]),
-    /// More than [`LINE_BYTES_MAX`] bytes, which were skipped.
+    /// A skipped line longer than [`LINE_BYTES_MAX`].
     TooLong,
 }
 
 pub(super) struct Lines<R> {
     input: R,
     line: Vec<u8>,
-    /// Number of the last line read; the first is 1.
+    /// One-based number of the last line read.
     number: u64,
-    /// The last byte of a line end.
+    /// The last byte of the line terminator.
     end: u8,
 }
 
 impl<R: BufRead> Lines<R> {
-    /// Lines that end as [`line_end`] says.
+    /// Creates a reader for lines ending in `end`, as detected by [`line_end`].
     pub(super) fn new(input: R, end: u8) -> Self {
         Self { input, line: Vec::new(), number: 0, end }
     }
 
-    /// Number of the line read last.
+    /// Returns the number of the last line read.
     pub(super) fn number(&self) -> u64 {
         self.number
     }
 
-    /// The next line; none at the end of the file.
+    /// Returns the next line, or `None` at the end of the file.
     pub(super) fn next(&mut self) -> Result<Option<RawLine<'_>>, CallLogError> {
         self.number += 1;
         let number = self.number;
         let failed = |source| CallLogError::Io { line: number, source };
         self.line.clear();
         let end = self.end;
-        // Room for the longest line with an end of two bytes.
+        // Allow for the longest line plus a two-byte terminator.
         let bound = LINE_BYTES_MAX as u64 + 2;
         self.input.by_ref().take(bound).read_until(end, &mut self.line).map_err(failed)?;
         if self.line.is_empty() {
@@ -67,14 +67,14 @@ impl<R: BufRead> Lines<R> {
     }
 }
 
-/// The last byte of the line ends in a text, judged by its beginning.
+/// Detects the last byte of the line terminator from the start of a file.
 pub(super) fn line_end(beginning: &[u8]) -> u8 {
-    // The last byte may be half of `\r\n`.
+    // The last byte may be the first half of `\r\n`.
     let has_lone_cr = beginning.windows(2).any(|pair| pair[0] == b'\r');
     if has_lone_cr && !beginning.contains(&b'\n') { b'\r' } else { b'\n' }
 }
 
-/// Skips the rest of a line, buffer by buffer.
+/// Discards the rest of a line without buffering it.
 fn pass_over_line(input: &mut impl BufRead, end: u8) -> io::Result<()> {
     loop {
         let (used, found) = match input.fill_buf() {
@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     fn all(input: &[u8]) -> Vec<String> {
-        // A small buffer, so that a line spans several.
+        // Use a small buffer so that lines span several fills.
         let mut lines = Lines::new(io::BufReader::with_capacity(7, input), line_end(input));
         let mut found = Vec::new();
         while let Some(line) = lines.next().expect("reads from memory") {
@@ -110,13 +110,13 @@ mod tests {
     }
 
     #[test]
-    fn a_line_ends_with_lf_or_crlf_or_the_file() {
+    fn line_ends_at_lf_crlf_or_eof() {
         assert_eq!(all(b"one\ntwo2\r\n\r\nthree"), ["3 bytes", "4 bytes", "0 bytes", "5 bytes"]);
         assert_eq!(all(b""), [""; 0]);
     }
 
     #[test]
-    fn a_line_beyond_the_bound_is_passed_over_and_the_next_one_read() {
+    fn overlong_line_is_skipped() {
         let fits = "x".repeat(LINE_BYTES_MAX);
         for (end, extra) in [("\r\n", 0), ("\n", 1), ("\r\n", 1), ("\n", 2), ("\n", 100_000)] {
             let input = format!("{fits}{}{end}next", "x".repeat(extra));
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn without_any_lf_a_line_ends_with_cr() {
+    fn cr_ends_lines_in_files_without_lf() {
         assert_eq!(all(b"one\rtwo2\r\rthree"), ["3 bytes", "4 bytes", "0 bytes", "5 bytes"]);
         assert_eq!(all(b"o\ne\rtwo2"), ["1 bytes", "6 bytes"], "not if there is one");
     }

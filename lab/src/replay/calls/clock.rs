@@ -1,13 +1,13 @@
-//! Times of day, converted to instants.
+//! Converts times of day to instants.
 //!
-//! The log gives the date on which a call began. For everything after, it gives only times of day
-//! `h:mm:ss`, without a date or a time zone. Two rules settle both:
+//! The log gives the date on which a call began, but only `h:mm:ss` times of day after that, with
+//! no time zone. Two rules apply:
 //!
-//! - Times are taken as UTC. A replay needs durations and an order; shifting every call by the
-//!   same offset changes neither, and the days of the log have no change of summer time.
-//! - A time of day means the one nearest to the time before it in the same call: `0:00:26` after
-//!   `23:59:29` is the next day, and `23:59:59` after `0:00:00` is the day before. Hours of 24 and
-//!   more, which other exports of such logs use for the same, are understood as well.
+//! - Times are treated as UTC. A replay needs only durations and order, which a constant offset
+//!   does not change, and the log spans no daylight saving transition.
+//! - A time of day resolves to the instant nearest the call's previous time: `0:00:26` after
+//!   `23:59:29` is the next day, and `23:59:59` after `0:00:00` is the previous day. Hours of 24
+//!   and above, used by some exports, are accepted too.
 
 use acd::time::LogTime;
 use jiff::civil::Date;
@@ -18,14 +18,14 @@ use super::SkipReason;
 
 const DAY_MS: u64 = 86_400_000;
 
-/// Midnight (UTC) at the beginning of `date`.
+/// Returns midnight UTC at the start of `date`.
 pub(super) fn midnight(date: Date) -> Result<LogTime, SkipReason> {
     let zoned = date.to_zoned(TimeZone::UTC).map_err(|_| SkipReason::BadDate)?;
     let ms = zoned.timestamp().as_millisecond();
     u64::try_from(ms).map(LogTime).map_err(|_| SkipReason::BadDate)
 }
 
-/// An instant for people: date and time of day. In English it is written as in the log.
+/// Formats an instant as a date and time of day. In English, this matches the log's format.
 pub fn clock_time(at: LogTime) -> String {
     let timestamp =
         i64::try_from(at.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
@@ -36,7 +36,7 @@ pub fn clock_time(at: LogTime) -> String {
     timestamp.map_or_else(|| format!("{} {}", at.0, tr!("ms")), words)
 }
 
-/// Milliseconds since midnight of a time written `h:mm:ss`, up to two days, or `h:mm:ss AM`.
+/// Parses `h:mm:ss` (up to two days) or `h:mm:ss AM` into milliseconds since midnight.
 pub(super) fn parse_time_of_day(text: &str) -> Result<u64, SkipReason> {
     let bad = || SkipReason::BadTime;
     let (text, half) = match text.rsplit_once(char::is_whitespace) {
@@ -47,7 +47,7 @@ pub(super) fn parse_time_of_day(text: &str) -> Result<u64, SkipReason> {
     let (noon, one) = (DAY_MS / 2, DAY_MS / 24);
     match half {
         None => Ok(at),
-        // 12 o'clock comes before 1 o'clock.
+        // On a 12-hour clock, 12 comes before 1.
         Some(half) if (one..noon + one).contains(&at) => match half {
             "AM" | "am" => Ok(at % noon),
             "PM" | "pm" => Ok(at % noon + noon),
@@ -71,7 +71,7 @@ fn parse_24_hours(text: &str) -> Option<u64> {
     }
 }
 
-/// The instant with this time of day that is nearest to `before`.
+/// Returns the instant with this time of day that is nearest to `before`.
 pub(super) fn nearest(midnight: LogTime, time_of_day: u64, before: LogTime) -> LogTime {
     let half = DAY_MS / 2;
     let mut at = midnight.0 + time_of_day;
@@ -93,13 +93,13 @@ mod tests {
     }
 
     #[test]
-    fn the_first_of_february_1999_is_this_many_ms_after_the_epoch() {
+    fn midnight_is_converted_to_epoch_ms() {
         assert_eq!(midnight(jiff::civil::date(1999, 2, 1)), Ok(LogTime(917_827_200_000)));
         assert_eq!(midnight(jiff::civil::date(1969, 12, 31)), Err(SkipReason::BadDate));
     }
 
     #[test]
-    fn a_time_has_hours_minutes_and_seconds() {
+    fn time_requires_hours_minutes_and_seconds() {
         assert_eq!(parse_time_of_day("0:00:00"), Ok(0));
         assert_eq!(parse_time_of_day("7:02:47"), Ok(25_367_000));
         assert_eq!(parse_time_of_day("24:00:01"), Ok(DAY_MS + 1_000));
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_spreadsheet_may_count_twelve_hours_twice() {
+    fn twelve_hour_times_are_accepted() {
         for (text, same) in [
             ("12:00:10 AM", "0:00:10"),
             ("7:02:47 AM", "7:02:47"),
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_is_the_nearest_to_the_one_before() {
+    fn time_resolves_nearest_to_previous() {
         let midnight = LogTime(10 * DAY_MS);
         let time = |text| parse_time_of_day(text).expect("a time");
         let cases = [

@@ -1,8 +1,8 @@
-//! Columns, found by their names in the header, in any order.
+//! Locates columns by their header names, in any order.
 //!
-//! The header is the first line that names all columns, with any of the separators; lines above it
-//! are a title. R writes `vru+line` as `vru.line`, and databases change the letter case, so names
-//! are also compared by their letters and digits alone.
+//! The header is the first line that names all columns, using any supported separator; earlier
+//! lines are a title. R writes `vru+line` as `vru.line` and databases change case, so names are
+//! also compared by their letters and digits alone.
 
 use std::io::BufRead;
 
@@ -10,13 +10,13 @@ use super::bounded_lines::{LINE_BYTES_MAX, Lines, RawLine};
 use super::fields::{Fields, Splitter};
 use super::{CallLogError, SkipReason};
 
-/// Separators of fields, the most usual first.
+/// Field separators, most common first.
 const SEPARATORS: [u8; 5] = [b'\t', b';', b',', b'|', b' '];
-/// The header must be among this many first lines.
+/// The header must appear within this many lines.
 pub(super) const HEADER_LINES_MAX: u64 = 20;
 
-/// Names of the columns that are read, in the order of [`Fields`]. Others are ignored; of the
-/// bank's, that is `vru_time`, which follows from entry and exit.
+/// The columns that are read, in the order of `Row`. Others are ignored, including the bank's
+/// `vru_time`, which follows from the entry and exit times.
 const NAMES: [&str; COUNT] = [
     "vru+line",
     "call_id",
@@ -37,7 +37,7 @@ const NAMES: [&str; COUNT] = [
 ];
 const COUNT: usize = 16;
 
-/// The fields of one line that are read.
+/// The fields read from one line.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Row<'a> {
     pub vru_line: &'a str,
@@ -62,20 +62,20 @@ pub(super) struct Row<'a> {
 
 #[derive(Debug)]
 pub(super) struct Columns {
-    /// For each position in a line: its index in [`NAMES`], if it is read.
+    /// For each field position, its index in [`NAMES`] if it is read.
     roles: Vec<Option<usize>>,
 }
 
 impl Columns {
-    /// Reads lines up to the header. Also returns the splitter for the lines after it, and whether
-    /// the header's last name continues in them.
+    /// Reads up to and including the header. Also returns the splitter for the remaining lines, and
+    /// whether the header's last name continues on them.
     pub(super) fn find(
         lines: &mut Lines<impl BufRead>,
     ) -> Result<(Self, Splitter, bool), CallLogError> {
         let mut splitters = SEPARATORS.map(Splitter::new);
         let mut nearest: Option<(u64, Vec<&'static str>)> = None;
         let mut first_is_too_long = false;
-        // Lines with an open quote: a name may continue in the next line.
+        // Accumulates lines with an open quote, since a name may span lines.
         let mut open = String::new();
         for number in 1..=HEADER_LINES_MAX {
             let text = match lines.next()? {
@@ -115,7 +115,7 @@ impl Columns {
         })
     }
 
-    /// The columns that a line names, and the names that are missing.
+    /// Returns the columns that a line names, and the missing names.
     fn from_header(
         line: u64,
         header: Fields<'_>,
@@ -139,8 +139,10 @@ impl Columns {
         }
     }
 
-    /// The fields of a line that are read. It must have as many fields as the header. Empty ones at
-    /// the end do not count, and R puts a row name first if the header has no column for it.
+    /// Extracts the fields of a line, which must have as many as the header.
+    ///
+    /// Trailing empty fields are ignored, as is the leading row name that R adds without a header
+    /// column.
     pub(super) fn row<'a>(&self, fields: Fields<'a>) -> Result<Row<'a>, SkipReason> {
         let count = fields.iter().count();
         let last = fields.iter().last().unwrap_or_default();
@@ -196,7 +198,7 @@ impl Columns {
     }
 }
 
-/// A name without the characters that programs change.
+/// Normalises a name to lower-case letters and digits.
 fn letters(name: &str) -> String {
     name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
 }

@@ -1,22 +1,22 @@
-//! Dates as exports and spreadsheets write them.
+//! Parses dates as written by exports and spreadsheets.
 //!
-//! | written | read as |
+//! | format | interpretation |
 //! |---|---|
 //! | `990201`, `19990201`, `1999-02-01`, `1999/2/1` | year, month, day |
 //! | `01.02.1999`, `1-Feb-1999` | day, month, year |
-//! | `2/13/1999`, `13/02/99` | the only order in which it is a date |
-//! | `2/1/1999`, `01-02-99` | the order that other dates of the file tell |
+//! | `2/13/1999`, `13/02/99` | the only order that yields a valid date |
+//! | `2/1/1999`, `01-02-99` | the order implied by other dates in the file |
 //!
-//! A file has one order. If none of its dates shows which, the file is refused: calls on wrong days
-//! look like any other result. In a file with dates in six digits, an ambiguous date counts as
-//! dirt.
+//! A file uses a single order. If no date reveals it, the file is rejected, because calls on the
+//! wrong days would go unnoticed. In a file with six-digit dates, an ambiguous date counts as
+//! invalid data.
 
 use jiff::civil::Date;
 
 use super::clock::parse_time_of_day;
 use super::{CallLogError, SkipReason};
 
-/// Years of dates with two digits, as `yymmdd` has it (POSIX `%y`).
+/// The range of two-digit years, as in POSIX `%y`.
 const YEARS: std::ops::RangeInclusive<i16> = 1969..=2068;
 const MONTHS: [&str; 12] = [
     "january",
@@ -33,17 +33,17 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
-/// A text read as a date in each order: day first, month first, year first. All equal if the order
-/// does not matter.
+/// A date parsed in each order: day first, month first and year first. All are equal if the format
+/// is unambiguous.
 type Readings = [Option<Date>; 3];
 
-/// The order of day, month and year in a file, as far as its dates show it.
+/// The date order of a file, as inferred so far.
 #[derive(Debug)]
 pub(super) struct DateOrder {
     possible: [bool; 3],
-    /// Whether a date has six digits, as those of the bank have.
+    /// Whether a six-digit date, as in the bank's log, has been seen.
     is_plain: bool,
-    /// The date that last ruled out an order, with its line.
+    /// The line and date that last ruled out an order.
     told_by: Option<(u64, String)>,
 }
 
@@ -54,8 +54,8 @@ impl Default for DateOrder {
 }
 
 impl DateOrder {
-    /// Rules out the orders in which this is not a date. Returns whether the date shows anything
-    /// about others.
+    /// Rules out the orders in which `text` is not a valid date. Returns whether anything was
+    /// learnt.
     pub(super) fn learn(&mut self, line: u64, text: &str) -> Result<bool, CallLogError> {
         if self.is_plain {
             return Ok(false);
@@ -84,8 +84,7 @@ impl DateOrder {
         Ok(true)
     }
 
-    /// The two possible dates of an ambiguous text. None: the text needs no other date to settle
-    /// it.
+    /// Returns two possible dates if `text` is still ambiguous.
     pub(super) fn doubt(&self, text: &str) -> Option<(Date, Date)> {
         if self.is_plain {
             return None;
@@ -95,7 +94,7 @@ impl DateOrder {
         dates.find(|other| *other != first).map(|other| (first, other))
     }
 
-    /// The date of a text that is not ambiguous.
+    /// Parses an unambiguous date.
     pub(super) fn date(&self, text: &str) -> Result<Date, SkipReason> {
         let mut dates = self.dates(text);
         let date = dates.next().ok_or(SkipReason::BadDate)?;
@@ -120,12 +119,12 @@ fn readings(text: &str) -> Readings {
     if first.len() == 4 {
         return [date(first, second, third); 3];
     }
-    // Dates with full stops never have the month first.
+    // Dates with full stops never put the month first.
     let month_first = if separator == '.' { None } else { date(third, first, second) };
     [date(third, second, first), month_first, date(first, second, third)]
 }
 
-/// `yymmdd` or `yyyymmdd`.
+/// Parses `yymmdd` or `yyyymmdd`.
 fn digits(text: &str) -> Option<Date> {
     let (year, rest) = match text.len() {
         6 => text.split_at(2),
@@ -154,14 +153,14 @@ fn date(year: &str, month: &str, day: &str) -> Option<Date> {
     Date::new(year, month, day).ok().filter(|date| YEARS.contains(&date.year()))
 }
 
-/// The number of a month by its English name, or by its first three or more letters.
+/// Parses an English month name, or a prefix of at least three letters.
 fn month_by_name(text: &str) -> Option<i8> {
     let text = text.to_ascii_lowercase();
     let at = MONTHS.iter().position(|name| text.len() >= 3 && name.starts_with(&text))?;
     i8::try_from(at + 1).ok()
 }
 
-/// Removes a time of midnight: spreadsheets add it in some cell formats, as `1999-02-01 00:00:00`.
+/// Strips the midnight time that some spreadsheet formats append, as in `1999-02-01 00:00:00`.
 fn without_midnight(text: &str) -> &str {
     if let Some(date) = text.strip_suffix(" 12:00:00 AM") {
         return date;
@@ -182,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_date_has_six_digits_and_exists() {
+    fn six_digit_date_must_be_valid() {
         let order = DateOrder::default();
         assert_eq!(order.date("990201"), Ok(first_of_february()));
         assert_eq!(order.date("000229"), Ok(jiff::civil::date(2000, 2, 29)));
@@ -195,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_only_be_one_date_is_read() {
+    fn unambiguous_dates_are_parsed() {
         let order = DateOrder::default();
         for text in [
             "19990201",
@@ -220,10 +219,10 @@ mod tests {
     }
 
     #[test]
-    fn one_date_tells_the_order_of_all() {
+    fn one_date_determines_order_for_file() {
         for (tells, day_and_month) in [("13/2/1999", (2, 1)), ("2/13/1999", (1, 2))] {
             let mut order = DateOrder::default();
-            // The date shows only that the year comes last.
+            // This date shows only that the year comes last.
             order.learn(2, "2/1/1999").expect("a date");
             assert!(order.doubt("2/1/1999").is_some());
             assert_eq!(order.learn(3, tells).ok(), Some(true));
@@ -235,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn beside_dates_in_six_digits_a_doubtful_one_is_dirt() {
+    fn ambiguous_date_among_six_digit_dates_is_invalid() {
         let mut order = DateOrder::default();
         assert_eq!(order.learn(2, "2/1/1999").ok(), Some(true), "the year is at the end");
         assert_eq!(order.learn(3, "990201").ok(), Some(true));
@@ -245,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn two_orders_in_a_file_are_no_order() {
+    fn conflicting_date_orders_are_rejected() {
         let mut order = DateOrder::default();
         order.learn(2, "13/2/1999").expect("a date");
         order.learn(3, "no date").expect("it tells nothing");

@@ -1,8 +1,7 @@
-//! Encodings: the bytes of a file become lines of UTF-8 text.
+//! Decodes a file into lines of UTF-8 text.
 //!
-//! A byte order mark shows the encoding, and so do the zero bytes beside the ASCII letters of
-//! UTF-16. Nothing else does: without them, a name that is not UTF-8 may be Cyrillic or Western,
-//! and only the person who has the file knows.
+//! The encoding is detected only from a byte order mark or from the zero bytes of UTF-16. Otherwise
+//! a non-UTF-8 name could be Cyrillic or Western, so the user must specify the encoding.
 
 use std::io::{BufRead, BufReader, Cursor, Read};
 
@@ -12,10 +11,10 @@ use encoding_rs_io::DecodeReaderBytesBuilder;
 use super::CallLogError;
 use super::bounded_lines::{Lines, line_end};
 
-/// Bytes at the beginning of a file that show its encoding. They include its header.
+/// Number of leading bytes used for detection, enough to include the header.
 const HEAD_BYTES: u64 = 4_096;
 
-/// First bytes of files that people mistake for a table of text.
+/// Magic numbers of file types that are commonly mistaken for text tables.
 const NO_TEXT: [(&[u8], &str); 6] = [
     (b"PK\x03\x04", "a workbook (XLSX, ODS) or a ZIP archive"),
     (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "a workbook of Excel (XLS)"),
@@ -25,14 +24,15 @@ const NO_TEXT: [(&[u8], &str); 6] = [
     (b"\x28\xb5\x2f\xfd", "compressed with zstd"),
 ];
 
-/// The name of bytes that are neither text nor known.
+/// The description of unrecognised non-text data.
 const BINARY: &str = "binary data";
 
-/// Encodings in which the refusal shows a name that is not UTF-8, so that the user recognises it.
+/// Encodings in which an error shows a non-UTF-8 name, so that the user can recognise the right
+/// one.
 const COMMON: [&Encoding; 2] = [WINDOWS_1251, WINDOWS_1252];
 
-/// The lines of a file. `told` is used if the file does not show its encoding. Without it, bytes
-/// are passed on unchanged.
+/// Returns the lines of a file. `told` is the fallback if no encoding is detected; without it,
+/// bytes pass through unchanged.
 pub(super) fn decode(
     mut input: impl Read,
     told: Option<&'static Encoding>,
@@ -62,7 +62,7 @@ fn encoding_of(
     if let Some((encoding, _)) = Encoding::for_bom(head) {
         return Ok(Some(encoding));
     }
-    // One zero byte may be dirt. In UTF-16, every second byte of the header is zero.
+    // A single zero byte may be corruption. In UTF-16, every second byte of the header is zero.
     let many_zeros_from = |first: usize| {
         let zeros = head.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
         zeros > head.len() / 8
@@ -75,7 +75,7 @@ fn encoding_of(
     }
 }
 
-/// The possible readings of bytes that are not UTF-8, each with the name of its encoding.
+/// Decodes non-UTF-8 bytes in each common encoding, returning the encoding's name and the text.
 pub(super) fn possible_texts(bytes: &[u8]) -> impl Iterator<Item = (&'static str, String)> {
     COMMON.into_iter().map(move |encoding| {
         let (text, _) = encoding.decode_without_bom_handling(bytes);
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_text_has_a_name_in_each_language() {
+    fn non_text_file_types_are_translated() {
         for what in NO_TEXT.map(|(_, what)| what).into_iter().chain([BINARY]) {
             for language in [Language::Ukrainian, Language::Russian] {
                 assert_ne!(language.within(|| language::text(what)), what);

@@ -1,5 +1,5 @@
-//! Call logs as spreadsheets, databases and statistics programs export them. They give the calls of
-//! the clean file, or the refusal names the defect and its place.
+//! Tests for call logs exported by spreadsheets, databases and statistics tools. Each must yield
+//! the same calls as the clean file, or an error that names the defect and its location.
 
 use encoding_rs::{UTF_16BE, UTF_16LE, WINDOWS_1251, WINDOWS_1252};
 use proptest::prelude::*;
@@ -10,7 +10,7 @@ use test_support::CALL_LOG;
 use super::reading::read;
 use super::*;
 
-/// A table, its header first.
+/// A table whose first row is the header.
 type Table = Vec<Vec<String>>;
 
 fn table(text: &str) -> Table {
@@ -23,7 +23,7 @@ fn text(table: &Table, separator: &str, quote: &str, line_end: &str) -> String {
     table.iter().map(|fields| line(fields) + line_end).collect()
 }
 
-/// Writes each date in another format.
+/// Rewrites every date in `format`.
 fn with_dates(mut table: Table, format: &str) -> Table {
     for row in table.iter_mut().skip(1) {
         let date = Date::strptime("%y%m%d", &row[5]).expect("the date of a clean log");
@@ -32,7 +32,7 @@ fn with_dates(mut table: Table, format: &str) -> Table {
     table
 }
 
-/// The calls, skipped lines and agents of a log, without its blank lines.
+/// Returns a log's calls, skip counts and agents, ignoring blank lines.
 fn content(mut log: CallLog) -> (Vec<Call>, BTreeMap<SkipReason, u64>, BTreeMap<AgentId, Label>) {
     log.skipped.remove(&SkipReason::Blank);
     (log.calls, log.skipped, log.agents)
@@ -59,7 +59,7 @@ proptest! {
     #![proptest_config(config(64))]
 
     #[test]
-    fn every_form_of_a_log_has_the_same_calls(
+    fn all_export_formats_yield_same_calls(
         separator in select(vec!["\t", ";", ",", "|"]),
         quote in select(vec!["", "\""]),
         line_end in select(vec!["\n", "\r\n", "\r"]),
@@ -75,7 +75,7 @@ proptest! {
             *field = if at == 0 { name.to_owned() } else { field.to_uppercase() };
         }
         if has_more_columns {
-            // Cells with more than one line are written in quotes.
+            // Multi-line cells are quoted.
             let note = match (quote, line_end) {
                 ("", _) => "a note",
                 (_, "\r") => "a\r\rnote",
@@ -107,7 +107,7 @@ proptest! {
     #![proptest_config(config(256))]
 
     #[test]
-    fn of_a_damaged_log_every_line_is_a_call_or_counted(
+    fn every_line_of_damaged_log_is_accounted_for(
         wounds in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>(), 0..4), 1..40),
         end in any::<prop::sample::Index>(),
         begins_whole in any::<bool>(),
@@ -124,7 +124,7 @@ proptest! {
             }
         }
         bytes.truncate(header + end.index(bytes.len() - header));
-        // The log may be refused with a message; reading must not panic.
+        // The log may be rejected, but reading must not panic.
         match CallLog::read(bytes.as_slice()) {
             Ok(log) => {
                 let skipped: u64 = log.skipped.values().sum();
@@ -137,7 +137,7 @@ proptest! {
 }
 
 #[test]
-fn people_whose_names_differ_beyond_ascii_are_two() {
+fn names_differing_in_non_ascii_letters_stay_distinct() {
     let log = clean();
     let names: Vec<_> = log.agents.iter().map(|(id, name)| (id.as_str(), name.as_str())).collect();
     assert!(names.contains(&("muller", "Müller")), "{names:?}");
@@ -147,7 +147,7 @@ fn people_whose_names_differ_beyond_ascii_are_two() {
 }
 
 #[test]
-fn names_in_an_old_encoding_need_its_name() {
+fn legacy_encoding_must_be_specified() {
     let ukrainian = CALL_LOG.replace("MÜLLER", "МЕЛЬНИК").replace("MÖLLER", "МОРОЗ");
     let expected = content(CallLog::read(ukrainian.as_bytes()).expect("a call log"));
     let (bytes, _, has_lost) = WINDOWS_1251.encode(&ukrainian);
@@ -158,7 +158,7 @@ fn names_in_an_old_encoding_need_its_name() {
     let error = refused(&bytes);
     assert!(error.starts_with(&format!("the name in line {line} is not UTF-8")), "{error}");
     assert!(error.contains(" (windows-1251) or "), "{error}");
-    // An encoding that the file itself shows wins.
+    // A detected encoding takes precedence.
     for encoding in [WINDOWS_1251, WINDOWS_1252, UTF_16LE, UTF_16BE] {
         let marked = format!("\u{feff}{ukrainian}");
         let log = CallLog::read_encoded(marked.as_bytes(), Some(encoding)).expect("a call log");
@@ -167,7 +167,7 @@ fn names_in_an_old_encoding_need_its_name() {
 }
 
 #[test]
-fn bytes_that_are_no_utf8_matter_only_in_names() {
+fn invalid_utf8_matters_only_in_names() {
     let table = table(CALL_LOG);
     let noted = |note: &[u8]| {
         let mut lines = Vec::new();
@@ -179,7 +179,7 @@ fn bytes_that_are_no_utf8_matter_only_in_names() {
     };
     let log = CallLog::read(noted(b"\xcc\xfe").as_slice()).expect("a call log");
     assert_eq!(content(log), content(clean()));
-    // If the other names are UTF-8, one that is not is damaged.
+    // If other names are valid UTF-8, an invalid one is treated as damage.
     let mut damaged = CALL_LOG.as_bytes().to_vec();
     let at = CALL_LOG.find('Ü').expect("a name");
     damaged[at] = b'x';
@@ -188,7 +188,7 @@ fn bytes_that_are_no_utf8_matter_only_in_names() {
 }
 
 #[test]
-fn days_and_months_are_not_guessed() {
+fn date_order_is_never_guessed() {
     let dated = |dates: [&str; 3]| {
         let mut table = table(CALL_LOG);
         table.truncate(4);
@@ -215,9 +215,9 @@ fn days_and_months_are_not_guessed() {
 }
 
 #[test]
-fn tables_of_r_and_pandas_are_read() {
+fn r_and_pandas_exports_are_read() {
     let mut rows = table(CALL_LOG);
-    // R: `write.table`, whose header has no name for the names of the rows.
+    // R's `write.table` has no header for the row names.
     for (at, row) in rows.iter_mut().enumerate().skip(1) {
         row.insert(0, at.to_string());
     }
@@ -234,24 +234,24 @@ fn tables_of_r_and_pandas_are_read() {
 }
 
 #[test]
-fn a_stray_quote_takes_no_other_call_away() {
+fn stray_quote_does_not_swallow_other_calls() {
     let clean = clean();
     let mut lines: Vec<_> = CALL_LOG.lines().map(|line| format!("{line}\tnote")).collect();
-    // At the end of a whole row, and in a row that is cut there.
+    // Put a quote at the end of a complete row and of a truncated one.
     lines[15] = lines[15].replace("\tnote", "\t\"note");
     lines[9].truncate(60);
     lines[9] += "\t\"";
     lines[12] = lines[12].replace("\tnote", "\t\"note");
     let log = CallLog::read(lines.join("\n").as_bytes()).expect("a call log");
     assert_eq!((log.data_lines, log.calls.len()), (clean.data_lines, clean.calls.len() - 1));
-    // A quote that never closes must not make one field of thousands of lines.
+    // An unclosed quote must not merge thousands of lines into one field.
     lines[12] = "\"".to_owned();
     let log = CallLog::read(lines.join("\n").as_bytes()).expect("a call log");
     assert_eq!((log.data_lines, log.calls.len()), (clean.data_lines, clean.calls.len() - 2));
 }
 
 #[test]
-fn rests_of_a_name_around_no_server_make_no_agent() {
+fn corrupted_no_server_marker_creates_no_agent() {
     for rest in ["NO_SERVERAMA", "ANO_SERVERT"] {
         let log = CallLog::read(CALL_LOG.replace("NO_SERVER", rest).as_bytes());
         assert_eq!(content(log.expect("a call log")), content(clean()));
@@ -259,7 +259,7 @@ fn rests_of_a_name_around_no_server_make_no_agent() {
 }
 
 #[test]
-fn what_is_no_table_of_text_is_called_by_its_name() {
+fn non_text_file_type_is_named() {
     for (bytes, what) in [
         (&b"PK\x03\x04\x14\0\x06\0"[..], "it is a workbook (XLSX, ODS) or a ZIP archive"),
         (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1\0", "it is a workbook of Excel (XLS)"),
@@ -271,7 +271,7 @@ fn what_is_no_table_of_text_is_called_by_its_name() {
 }
 
 #[test]
-fn a_file_beyond_all_logs_is_refused() {
+fn oversized_file_is_rejected() {
     let bytes = CALL_LOG.len() as u64;
     assert!(read(CALL_LOG.as_bytes(), None, bytes + 1).is_ok());
     let error = read(CALL_LOG.as_bytes(), None, bytes).expect_err("too large");

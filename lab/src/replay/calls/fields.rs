@@ -1,10 +1,10 @@
-//! Fields of a line, with or without quotes (RFC 4180).
+//! Splits a line into optionally quoted fields (RFC 4180).
 
 use csv_core::{ReadRecordResult, Reader, ReaderBuilder, Terminator};
 
 use super::bounded_lines::LINE_BYTES_MAX;
 
-/// Room for all fields of the longest line. The parser needs one byte more than it writes.
+/// Buffer size for the fields of the longest line. The parser needs one byte more than it writes.
 const ROOM: usize = LINE_BYTES_MAX + 2;
 
 /// Splits lines at a separator.
@@ -28,9 +28,9 @@ impl Splitter {
         Self { reader, text: vec![0; ROOM], ends: vec![0; ROOM] }
     }
 
-    /// Whether a quoted field is open at the end of a line of at most [`LINE_BYTES_MAX`] bytes.
+    /// Returns whether a line of at most [`LINE_BYTES_MAX`] bytes ends inside a quoted field.
     pub(super) fn is_open(&mut self, line: &[u8]) -> bool {
-        // Quotes in pairs close each other, or stand for one quote in a field.
+        // Paired quotes either close a field or escape a quote.
         if line.iter().filter(|byte| **byte == b'"').count().is_multiple_of(2) {
             return false;
         }
@@ -41,22 +41,22 @@ impl Splitter {
         result == ReadRecordResult::InputEmpty
     }
 
-    /// The fields of a line of at most [`LINE_BYTES_MAX`] bytes. An open quote ends with the line.
+    /// Splits a line of at most [`LINE_BYTES_MAX`] bytes. An open quote ends with the line.
     pub(super) fn split(&mut self, line: &str) -> Fields<'_> {
         self.reader.reset();
         let (_, _, written, ended) =
             self.reader.read_record(line.as_bytes(), &mut self.text, &mut self.ends);
-        // Empty input tells the parser that the line has ended.
+        // Empty input signals the end of the line to the parser.
         let (_, _, _, last) =
             self.reader.read_record(&[], &mut self.text[written..], &mut self.ends[ended..]);
-        // Separators and quotes are ASCII, so what is between them stays UTF-8.
+        // Separators and quotes are ASCII, so the fields remain valid UTF-8.
         let text = str::from_utf8(&self.text[..written]).unwrap_or_default();
         Fields { text, ends: &self.ends[..ended + last] }
     }
 }
 
 impl<'a> Fields<'a> {
-    /// The fields in order, without the spaces around them.
+    /// Returns the trimmed fields in order.
     pub(super) fn iter(&self) -> impl Iterator<Item = &'a str> + use<'a> {
         let text = self.text;
         let mut start = 0;
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_stand_between_separators_or_in_quotes() {
+    fn fields_split_at_separators_outside_quotes() {
         assert_eq!(split(b';', "a; b ;;ї"), ["a", "b", "", "ї"]);
         assert_eq!(split(b',', r#""a,b","say ""no""",c"#), ["a,b", r#"say "no""#, "c"]);
         assert_eq!(split(b'\t', "5\"\t\"open\tto the end"), ["5\"", "open\tto the end"]);
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_field_is_open_until_its_quote_is_closed() {
+    fn field_is_open_until_quote_closes() {
         let is_open = |line: &str| Splitter::new(b';').is_open(line.as_bytes());
         for open in ["a;\"b", "\"", "\"a;\"\"b", "a;\"b\nc;d"] {
             assert!(is_open(open), "{open:?}");
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_line_has_room() {
+    fn longest_line_fits_buffer() {
         for line in ["x".repeat(LINE_BYTES_MAX), ";".repeat(LINE_BYTES_MAX)] {
             let fields = split(b';', &line);
             let bytes: usize = fields.iter().map(String::len).sum();
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_tells_nothing_of_the_next() {
+    fn splitter_state_resets_between_lines() {
         let mut splitter = Splitter::new(b',');
         assert_eq!(splitter.split("\"open").iter().count(), 1);
         assert_eq!(splitter.split("a,b").iter().count(), 2);

@@ -1,19 +1,19 @@
-//! A call log in the form of the bank's: one line per call, and a header that names the columns.
+//! Reads call logs in the format of the bank data set: a header and one line per call.
 //!
-//! Every data line becomes a [`Call`] or is counted under a [`SkipReason`]. People pass such logs
-//! through spreadsheets and databases, which change separators, encodings and dates. Anything
-//! unambiguous is read; the rest ends in a [`CallLogError`] that names it.
+//! Every data line becomes a [`Call`] or is counted under a [`SkipReason`]. Logs often pass through
+//! spreadsheets and databases, which change separators, encodings and dates. Anything unambiguous
+//! is accepted; anything else yields a descriptive [`CallLogError`].
 //!
 //! ```text
-//! file → encoding → bounded_lines → rows → fields → columns ┬→ dates (what the file writes first)
-//!                                                           └→ row → Call | SkipReason → agents (ids of people)
+//! file → encoding → bounded_lines → rows → fields → columns ┬→ dates (day and month order)
+//!                                                           └→ row → Call | SkipReason → agents (agent ids)
 //! ```
 //!
-//! `row.rs` defines a call and the treatment of dirt in it; `clock.rs` converts times of day to
+//! `row.rs` defines a call and the handling of dirty data; `clock.rs` converts times of day to
 //! instants.
 //!
-//! Cost: one pass, one line in memory at a time, about 300 B for each call kept. Lines wait, at
-//! about 200 B each, until a date shows whether days or months come first.
+//! Reading takes one pass, with one line in memory at a time and about 300 B per call kept. Lines
+//! are buffered, at about 200 B each, until a date reveals the day and month order.
 
 mod agents;
 mod bounded_lines;
@@ -42,26 +42,28 @@ use serde::Serialize;
 
 pub use clock::clock_time;
 
-/// Limit of lines in a log. The bank has 450,000 in a year, so ten years fit. A file that is no
-/// call log ends here instead of filling the memory (5,000,000 × 300 B = 1.5 GB).
+/// Maximum lines in a log: ten years at the bank's 450,000 a year. This bounds memory use for a
+/// file that is not a call log (5,000,000 × 300 B = 1.5 GB).
 pub const DATA_LINES_MAX: u64 = 5_000_000;
-/// Limit of bytes in a log: that many lines of 140 B in UTF-16 are 1.4 GB, plus room for other
-/// columns.
+/// Maximum log size in bytes. The maximum number of 140 B lines takes 1.4 GB in UTF-16; the rest
+/// allows for extra columns.
 pub const BYTES_MAX: u64 = 4 << 30;
 
-/// Start of the bank's working day (UTC, as all times of its log). Its lines are open from 7:00 to
-/// midnight, and the last calls of an evening are answered after midnight. If days began at
-/// midnight, one such call would keep its agent logged in through the whole next day.
+/// Start of the bank's working day, in UTC like all times in its log.
+///
+/// The bank is open from 7:00 to midnight, and the last calls are answered after midnight. If days
+/// began at midnight, such a call would keep its agent logged in for the whole next day.
 pub const DAY_BEGINS: Millis = Millis::hours(4);
 
-/// The bank's call types, whose queues get readable names. Any other type names its queue itself.
+/// The bank's call types, whose queues get readable names. Other types are used as queue names
+/// directly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallType {
     /// `PS`: regular business.
     Regular,
     /// `PE`: regular business in English.
     English,
-    /// `IN`: support of the internet site.
+    /// `IN`: website support.
     Internet,
     /// `NE`: stock trading.
     Trading,
@@ -76,7 +78,7 @@ impl CallType {
     const ALL: [Self; 6] =
         [Self::Regular, Self::English, Self::Internet, Self::Trading, Self::New, Self::Returned];
 
-    /// The type as the log writes it.
+    /// Returns the type's code in the log.
     fn code(self) -> &'static str {
         match self {
             Self::Regular => "PS",
@@ -88,7 +90,7 @@ impl CallType {
         }
     }
 
-    /// The name people see.
+    /// Returns the display name.
     fn name(self) -> &'static str {
         match self {
             Self::Regular => "Regular",
@@ -100,13 +102,13 @@ impl CallType {
         }
     }
 
-    /// The queue where calls of this type wait: the code in lower case.
+    /// Returns the queue for this type, which is its code in lower case.
     fn queue(self) -> Result<QueueId, Rejection> {
         QueueId::new(&self.code().to_ascii_lowercase())
     }
 }
 
-/// From `start` to `end`, both as written in the log, never backwards.
+/// A time span from the log, with `start` never after `end`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Span {
     /// First instant.
@@ -124,39 +126,39 @@ impl Span {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ending {
     Answered {
-        /// The agent. None: the log does not say.
+        /// The agent, if the log records one.
         server: Option<AgentId>,
-        /// The conversation; none: the log does not say.
+        /// The conversation, if the log records it.
         service: Option<Span>,
     },
-    /// The caller hung up in the queue.
+    /// The caller abandoned in the queue.
     HungUp,
 }
 
-/// One call that reached the queue or an agent.
+/// A call that reached the queue or an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// Unique in its log.
+    /// The contact id, unique within the log.
     pub id: ContactId,
-    /// Priority: 2 is high; 0 and 1 are not.
+    /// The priority: 2 is high; 0 and 1 are normal.
     pub priority: Priority,
-    /// The queue for what the caller wants.
+    /// The queue for the call's type.
     pub queue: QueueId,
-    /// The end of the voice menu.
+    /// When the call left the IVR.
     pub asked: LogTime,
-    /// The time in the queue; none: never queued, an agent was free.
+    /// The time in the queue. `None` if an agent was available immediately.
     pub queued: Option<Span>,
     pub ending: Ending,
 }
 
 impl Call {
-    /// The time at which the call asked for an agent: on entering the queue, or, if it never did,
-    /// on leaving the voice menu.
+    /// Returns when the call requested an agent: on entering the queue or, if it never did, on
+    /// leaving the IVR.
     pub fn arrival(&self) -> LogTime {
         self.queued.map_or(self.asked, |span| span.start)
     }
 
-    /// The wait for an agent, or until the caller hung up.
+    /// Returns the time until the call was answered or abandoned.
     pub fn waited(&self) -> Millis {
         self.queued.map_or(Millis::ZERO, Span::length)
     }
@@ -165,7 +167,7 @@ impl Call {
         self.arrival().plus(self.waited())
     }
 
-    /// The caller's patience. None: the caller waits until answered.
+    /// Returns the caller's patience, or `None` if the caller waits until answered.
     pub fn patience(&self) -> Option<Millis> {
         match self.ending {
             Ending::HungUp => Some(self.waited()),
@@ -173,8 +175,7 @@ impl Call {
         }
     }
 
-    /// Length of the conversation, if there was one. 0 for an answered call whose conversation the
-    /// log does not give.
+    /// Returns the talk time of an answered call, which is 0 if the log does not record it.
     pub fn handle_time(&self) -> Option<Millis> {
         match &self.ending {
             Ending::HungUp => None,
@@ -183,43 +184,43 @@ impl Call {
     }
 }
 
-/// The reason why a line is not a [`Call`]. The names are stable: they are keys of the JSON output.
+/// The reason why a line is not a [`Call`]. The names are stable keys in the JSON output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SkipReason {
-    /// `PHANTOM`: the log's own mark for "not a call".
+    /// `PHANTOM`: the log's marker for a non-call.
     Phantom,
-    /// The caller hung up in the voice response unit and never waited for an agent.
+    /// The caller hung up in the IVR without waiting for an agent.
     HangBeforeQueue,
-    /// Nothing on the line.
+    /// The line is blank.
     Blank,
-    /// Longer than a line of this log can be.
+    /// The line exceeds the maximum length.
     LineTooLong,
-    /// Bytes that are no UTF-8.
+    /// The line is not valid UTF-8.
     NotUtf8,
-    /// More or fewer fields than the header names: a broken or truncated line.
+    /// The field count differs from the header's, as in a broken or truncated line.
     WrongColumnCount,
-    /// Line and call id do not make a valid contact id.
+    /// The line and call id do not form a valid contact id.
     BadId,
     BadDate,
-    /// Not a time `h:mm:ss`.
+    /// A time is not in `h:mm:ss` format.
     BadTime,
-    /// Not a whole number.
+    /// A number is not an integer.
     BadNumber,
-    /// A priority above 9.
+    /// The priority is above 9.
     BadPriority,
-    /// The server's name does not make a valid agent id.
+    /// The server's name does not yield a valid agent id.
     BadServer,
     UnknownType,
     UnknownOutcome,
-    /// The queue or service ends before it starts, or its length differs from the one given.
+    /// The queue or service span ends before it starts, or disagrees with its stated length.
     ImpossibleTimes,
-    /// Another line of the file has the same id.
+    /// Another line in the file has the same id.
     DuplicateId,
 }
 
 impl SkipReason {
-    /// The stable name.
+    /// Returns the stable name.
     pub fn slug(self) -> &'static str {
         match self {
             Self::Phantom => "phantom",
@@ -241,36 +242,36 @@ impl SkipReason {
         }
     }
 
-    /// Whether the line is valid and marks itself as no call of interest.
+    /// Returns whether the line is well-formed but marked by the log as not a relevant call.
     fn is_said_by_log(self) -> bool {
         matches!(self, Self::Phantom | Self::HangBeforeQueue)
     }
 }
 
-/// The reason why a file cannot be read as a call log. Dirty lines are no error: they are counted.
+/// An error reading a call log. Dirty lines are counted, not treated as errors.
 #[derive(Debug, thiserror::Error)]
 pub enum CallLogError {
     /// Reading the file failed.
     #[error("{}", tr!("line {line}: {error}", line, error = source))]
     Io {
-        /// The line that was being read.
+        /// The line being read.
         line: u64,
-        /// The system's error.
+        /// The I/O error.
         source: io::Error,
     },
-    /// The file has no header.
+    /// The file is empty.
     #[error("{}", tr!("the file is empty"))]
     Empty,
-    /// The file begins like another kind of file.
+    /// The file appears to be of another type.
     #[error("{}", tr!("it is {what}, not a table of text", what = language::text(what)))]
     NoText {
-        /// The kind of file.
+        /// The detected file type.
         what: &'static str,
     },
-    /// The first line is too long for a header, and none follows.
+    /// The first line is too long to be a header, and no header follows.
     #[error("{}", tr!("the first line is longer than 4,096 bytes"))]
     HeaderTooLong,
-    /// No line is even close to a header.
+    /// No line resembles a header.
     #[error("{}", tr!(
         "none of the first {lines} lines names the columns of a call log",
         lines = columns::HEADER_LINES_MAX
@@ -279,12 +280,12 @@ pub enum CallLogError {
     /// The header names a column twice.
     #[error("{}", tr!("line {line} names the column {name} twice", line, name = format!("{name:?}")))]
     ColumnTwice {
-        /// The header.
+        /// The header's line number.
         line: u64,
-        /// The column.
+        /// The duplicated column.
         name: &'static str,
     },
-    /// The header does not name a column.
+    /// The header lacks required columns.
     #[error("{}", tr!("line {line} names columns, but not {names}", line, names = names.join(", ")))]
     ColumnsMissing {
         /// The line that names the most columns.
@@ -292,16 +293,16 @@ pub enum CallLogError {
         /// The missing columns.
         names: Vec<&'static str>,
     },
-    /// More than [`DATA_LINES_MAX`] or [`queue_log::LINES_MAX`].
+    /// The log exceeds [`DATA_LINES_MAX`] or [`queue_log::LINES_MAX`].
     #[error("{}", tr!("it has more than {max} lines", max))]
     TooManyLines {
         /// The limit.
         max: u64,
     },
-    /// More than [`BYTES_MAX`].
+    /// The log exceeds [`BYTES_MAX`].
     #[error("{}", tr!("it has more than {max} GiB", max = BYTES_MAX >> 30))]
     TooLarge,
-    /// Some names are not UTF-8, and the file does not show its encoding.
+    /// Some names are not UTF-8, and the encoding cannot be detected.
     #[error("{}", tr!(
         "the name in line {line} is not UTF-8; it may be {readings}",
         line,
@@ -313,7 +314,7 @@ pub enum CallLogError {
         /// The name in each possible encoding.
         readings: Vec<String>,
     },
-    /// No time of a queue log can be read.
+    /// None of the times in a queue log can be parsed.
     #[error("{}", tr!(
         "the time {text} in line {line} is not a date and a time, and no other is",
         text = format!("{text:?}"),
@@ -322,10 +323,10 @@ pub enum CallLogError {
     UnknownTime {
         /// The first such line.
         line: u64,
-        /// The time as it is written.
+        /// The time as written.
         text: String,
     },
-    /// All dates are valid with the day first and with the month first.
+    /// Every date is valid both day first and month first.
     #[error("{}", tr!(
         "the date {text} in line {line} is {first} or {second}, and no other date tells which",
         text,
@@ -336,14 +337,14 @@ pub enum CallLogError {
     AmbiguousDate {
         /// The first such line.
         line: u64,
-        /// The date as it is written.
+        /// The date as written.
         text: String,
-        /// One reading.
+        /// One interpretation.
         first: Date,
-        /// The other reading.
+        /// The other interpretation.
         second: Date,
     },
-    /// Some dates have the day first, others the month.
+    /// Some dates have the day first and others the month.
     #[error("{}", tr!(
         "the date {text} in line {line} has another order of day and month than {other} in line \
          {other_line}",
@@ -353,19 +354,19 @@ pub enum CallLogError {
         other_line
     ))]
     DatesDiffer {
-        /// The line that does not agree.
+        /// The conflicting line.
         line: u64,
-        /// Its date.
+        /// The date on `line`.
         text: String,
-        /// The line that told the order.
+        /// The line that established the order.
         other_line: u64,
-        /// Its date.
+        /// The date on `other_line`.
         other: String,
     },
 }
 
 impl CallLogError {
-    /// Advice to the user.
+    /// Returns advice for the user.
     pub fn remedy(&self) -> &'static str {
         match self {
             Self::Io { .. } => tr!("check the disk and try again"),
@@ -401,35 +402,34 @@ impl CallLogError {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CallLog {
-    /// The calls, in order of arrival, ties by line.
+    /// The calls in arrival order, with ties in line order.
     pub calls: Vec<Call>,
-    /// Lines after the header: the calls and the skipped lines. A row of several lines counts as
-    /// one.
+    /// Number of lines after the header, including skipped ones. A multi-line row counts as one.
     pub data_lines: u64,
-    /// Lines that are not calls, by reason.
+    /// Number of skipped lines, by reason.
     pub skipped: BTreeMap<SkipReason, u64>,
-    /// For each reason, the number of the first such line, as an editor counts.
+    /// One-based number of the first line skipped for each reason.
     pub first_skipped: BTreeMap<SkipReason, u64>,
-    /// The names of the agents who answered.
+    /// The names of the agents who answered calls.
     pub agents: BTreeMap<AgentId, Label>,
-    /// The queues that the calls waited in, with their names.
+    /// The queues used by the calls, with their names.
     pub queues: Vec<(QueueId, Label)>,
-    /// The time of day (UTC) between two working days.
+    /// The time of day (UTC) that separates working days.
     pub day_begins: Millis,
-    /// Whether calls have the priorities of the bank.
+    /// Whether the calls have the bank's priorities.
     pub has_priorities: bool,
-    /// Figures of an Asterisk's queue log, by visit. None for other logs.
+    /// Per-visit statistics of an Asterisk queue log. `None` for other logs.
     pub queue_log: Option<queue_log::Summary>,
 }
 
 impl CallLog {
-    /// Reads a whole log. Dirty lines are counted. It is an error if the file is no call log, is
-    /// ambiguous, or cannot be read to its end.
+    /// Reads a whole log, counting dirty lines. Fails if the file is not a call log, is ambiguous,
+    /// or cannot be read completely.
     pub fn read(input: impl Read) -> Result<Self, CallLogError> {
         Self::read_encoded(input, None)
     }
 
-    /// As [`read`](Self::read), for a log in this encoding, unless the file shows another. None:
+    /// Like [`read`](Self::read), but falls back to `encoding` if none is detected. `None` means
     /// UTF-8.
     pub fn read_encoded(
         input: impl Read,

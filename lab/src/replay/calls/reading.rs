@@ -1,4 +1,4 @@
-//! Reads a log from its first to its last line.
+//! Reads a call log from start to end.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet, VecDeque};
@@ -20,7 +20,7 @@ use super::{
     Call, CallLog, CallLogError, CallType, DATA_LINES_MAX, DAY_BEGINS, Ending, SkipReason, row,
 };
 
-/// Reads a log of less than `bytes_max`.
+/// Reads a log smaller than `bytes_max`.
 pub(super) fn read(
     input: impl Read,
     encoding: Option<&'static Encoding>,
@@ -35,7 +35,7 @@ fn read_text(mut lines: Lines<impl BufRead>) -> Result<CallLog, CallLogError> {
     let (columns, splitter, name_goes_on) = Columns::find(&mut lines)?;
     let mut table = Table { columns, splitter, dates: DateOrder::default() };
     let mut found = Found::default();
-    // Lines with an ambiguous date, and all lines after the first of them, with their numbers.
+    // Numbered lines buffered from the first ambiguous date onwards.
     let mut waiting: VecDeque<(u64, Vec<u8>)> = VecDeque::new();
     let mut rows = Rows::new(lines);
     if name_goes_on {
@@ -77,7 +77,7 @@ struct Table {
 }
 
 impl Table {
-    /// Reads a line. False: its date is ambiguous, and nothing was read.
+    /// Reads a line. Returns `false` without reading it if its date is ambiguous.
     fn read(&mut self, number: u64, line: &[u8], found: &mut Found) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
         let is_utf8 = matches!(text, Cow::Borrowed(_));
@@ -109,7 +109,7 @@ impl Table {
             }
             Ok((call, name)) => found.add(call, row.kind, name),
             Err(reason) if reason.is_said_by_log() => Err(reason),
-            // Then the first field was not a row name, but a field too many.
+            // The first field was not a row name after all, but a surplus field.
             Err(_) if row.has_row_name => Err(damage(SkipReason::WrongColumnCount)),
             Err(reason) => Err(damage(reason)),
         };
@@ -119,7 +119,7 @@ impl Table {
         Ok(true)
     }
 
-    /// Reads only the date of a line, for its order. Returns whether the date shows anything.
+    /// Uses a line's date only to infer the date order. Returns whether anything was learnt.
     fn learn(&mut self, number: u64, line: &[u8]) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
         match self.columns.row(self.splitter.split(&text)) {
@@ -128,7 +128,7 @@ impl Table {
         }
     }
 
-    /// The error for a line whose date stays ambiguous.
+    /// Returns the error for a line whose date remains ambiguous.
     fn doubt(&mut self, line: u64, bytes: &[u8]) -> CallLogError {
         let text = String::from_utf8_lossy(bytes);
         let row = self.columns.row(self.splitter.split(&text));
@@ -137,11 +137,11 @@ impl Table {
         CallLogError::AmbiguousDate { line, text: date.to_owned(), first, second }
     }
 
-    /// The possible readings of a name that is not UTF-8.
+    /// Returns the possible decodings of a non-UTF-8 name.
     fn possible_names(&mut self, line: &[u8]) -> Vec<String> {
         let names = possible_texts(line).filter_map(|(encoding, text)| {
             let name = self.columns.row(self.splitter.split(&text)).ok()?.server;
-            // The name is printed to a terminal.
+            // The name will be printed to a terminal.
             let name: String = name.chars().filter(|c| !c.is_control()).collect();
             Some(format!("{name} ({encoding})"))
         });
@@ -149,7 +149,7 @@ impl Table {
     }
 }
 
-/// The results of the lines so far.
+/// The results accumulated so far.
 #[derive(Default)]
 struct Found {
     log: CallLog,
@@ -160,7 +160,7 @@ struct Found {
     call_kinds: Vec<NameKey>,
     /// The agent of each call in the log.
     servers: Vec<Option<NameKey>>,
-    /// The first line that is a call, but whose name is not UTF-8.
+    /// The first call whose name is not UTF-8.
     unreadable_name: Option<(u64, Vec<u8>)>,
 }
 
@@ -184,10 +184,10 @@ impl Found {
         *first = line.min(*first);
     }
 
-    /// The log, once all names are known.
+    /// Resolves the names and returns the log.
     fn finish(self, table: &mut Table) -> Result<CallLog, CallLogError> {
         let Self { mut log, agents, kinds, call_kinds, servers, unreadable_name, .. } = self;
-        // If other names are UTF-8, this one is damaged.
+        // If other names are valid UTF-8, this one is merely damaged.
         if let Some((line, bytes)) = unreadable_name
             && !agents.has_other_letters()
             && !kinds.has_other_letters()
@@ -209,7 +209,7 @@ impl Found {
         log.queues = queues(&log.calls, queue_ids.into_iter().zip(kinds.into_names()).collect());
         log.day_begins = DAY_BEGINS;
         log.has_priorities = true;
-        // The sort is stable: calls with the same arrival keep the order of their lines.
+        // The sort is stable, so simultaneous calls stay in line order.
         log.calls.sort_by_key(Call::arrival);
         debug_assert_eq!(
             log.calls.len() as u64 + log.skipped.values().sum::<u64>(),
@@ -220,7 +220,7 @@ impl Found {
     }
 }
 
-/// The queues of all types that occur: the bank's in their order, then the others by id.
+/// Returns the queues of all types that occur: the bank's in their order, then the others by id.
 fn queues(calls: &[Call], mut all: BTreeMap<QueueId, Label>) -> Vec<(QueueId, Label)> {
     let used: HashSet<_> = calls.iter().map(|call| &call.queue).collect();
     let named = |kind: CallType| Some((kind.queue().ok()?, Label::new(kind.name()).ok()?));

@@ -1,21 +1,20 @@
-//! Parses one line into one call, or into a reason why it is none.
+//! Parses a line into a call or a skip reason.
 //!
-//! Oddities that are accepted, because a replay does not need the value:
+//! These anomalies are accepted, because a replay does not depend on the affected value:
 //!
-//! - A service that starts a second or more before the voice response unit or the queue let go:
-//!   clocks of several machines. What counts is when the caller arrived and how long the agent
-//!   was busy.
-//! - A voice response unit that let go before it began (clock set back in between), or a service
-//!   that was over before it let go: likewise.
-//! - A caller who hung up at the very moment an agent answered: the log says `HANG` and a few
-//!   seconds of service by nobody. The outcome counts.
-//! - An answered call without service times: answered, and of no length that is known.
-//! - An answered call without a server (`NO_SERVER`): any agent.
-//! - A customer id that a spreadsheet turned into a power of ten: nobody knows who it was.
-//! - Whole numbers with `.0`, as programs write them that take a column for measurements.
+//! - Service starts a second or more before the call left the IVR or queue, owing to clock skew
+//!   between machines. Only the arrival and the agent's busy time matter.
+//! - The IVR exit precedes its entry because the clock was set back, or service ends before the IVR
+//!   exit.
+//! - The caller hung up just as an agent answered, so the log has `HANG` with a few seconds of
+//!   service by no agent. The outcome takes precedence.
+//! - An answered call has no service times, so its length is unknown.
+//! - An answered call has no server (`NO_SERVER`), so any agent may take it.
+//! - A spreadsheet converted the customer id to scientific notation, so the customer is unknown.
+//! - Integers end in `.0`, as written by tools that treat the column as floating point.
 //!
-//! Refused: times in the queue or with the agent that run backwards, or whose length differs from
-//! the one in the log. One of the three numbers is wrong, and nothing shows which.
+//! A queue or service span that runs backwards or disagrees with its stated length is rejected,
+//! since there is no telling which of the three numbers is wrong.
 
 use acd::config::Priority;
 use acd::ids::ContactId;
@@ -27,12 +26,12 @@ use super::columns::Row;
 use super::dates::DateOrder;
 use super::{Call, CallType, Ending, SkipReason, Span};
 
-/// The log's text for an unknown server. In copies of the bank's log, parts of a longer name
-/// surround it: `NO_SERVERAMA`.
+/// The log's marker for an unknown server. In copies of the bank's log it can be surrounded by
+/// remnants of a longer name, as in `NO_SERVERAMA`.
 const NO_SERVER: &str = "NO_SERVER";
 
-/// Parses a call. Its queue and server are set once all names are known; the second value is the
-/// server's name, if one answered.
+/// Parses a call and returns it with the answering server's name, if any. Its queue and server are
+/// filled in once all names are known.
 pub(super) fn parse<'a>(
     fields: &Row<'a>,
     dates: &DateOrder,
@@ -71,7 +70,7 @@ pub(super) fn parse<'a>(
     Ok((call, server.filter(|name| !name.to_ascii_uppercase().contains(NO_SERVER))))
 }
 
-/// Outcomes of lines that are calls.
+/// The outcome of a line that is a call.
 enum Outcome {
     Answered,
     HungUp,
@@ -88,7 +87,7 @@ fn parse_outcome(text: &str) -> Result<Outcome, SkipReason> {
 
 fn parse_number(text: &str) -> Result<u64, SkipReason> {
     let text = whole(text);
-    // `parse` alone would take a plus sign.
+    // `parse` alone would accept a plus sign.
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         text.parse().map_err(|_| SkipReason::BadNumber)
     } else {
@@ -96,12 +95,13 @@ fn parse_number(text: &str) -> Result<u64, SkipReason> {
     }
 }
 
-/// A number without the `.0` of a program that writes whole numbers as others.
+/// Strips the `.0` that some tools append to integers.
 fn whole(text: &str) -> &str {
     text.strip_suffix(".0").unwrap_or(text)
 }
 
-/// Line, call id and date. Call id and date are digits, so no two calls make the same text.
+/// Builds the contact id from the line, call id and date. The last two are digits, so distinct
+/// calls cannot collide.
 fn parse_id(fields: &Row<'_>, date: Date) -> Result<ContactId, SkipReason> {
     let call_id = whole(fields.call_id);
     if fields.vru_line.is_empty()
@@ -114,7 +114,7 @@ fn parse_id(fields: &Row<'_>, date: Date) -> Result<ContactId, SkipReason> {
         .map_err(|_| SkipReason::BadId)
 }
 
-/// A customer is a number, or what a spreadsheet made of a long one.
+/// Checks that the customer id is an integer, possibly in a spreadsheet's scientific notation.
 fn check_customer(text: &str) -> Result<(), SkipReason> {
     if let Some((mantissa, exponent)) = text.split_once("E+") {
         let digits_and_point = |b: u8| b.is_ascii_digit() || b == b'.';
@@ -125,7 +125,8 @@ fn check_customer(text: &str) -> Result<(), SkipReason> {
     parse_number(text).map(|_| ())
 }
 
-/// Start and exit, checked against the seconds between them; all zero: it did not take place.
+/// Parses a span and checks it against its stated length. Returns `None` if all three values are
+/// zero.
 fn parse_span(
     midnight: LogTime,
     before: LogTime,

@@ -1,9 +1,8 @@
-//! Rows of a table. A row is one line, or several if a quoted field spans lines, as in spreadsheet
-//! cells with line breaks.
+//! Assembles table rows from lines. A row spans several lines if a quoted field contains line
+//! breaks.
 //!
-//! A quote may also be dirt, and must not swallow the calls after it. So lines are joined only if
-//! together they have the columns of one row, and if the first and the next are not both rows by
-//! themselves.
+//! A stray quote must not swallow the following calls, so lines are joined only if together they
+//! form one row, and the first and next are not both complete rows.
 
 use std::collections::VecDeque;
 use std::io::BufRead;
@@ -13,15 +12,15 @@ use super::bounded_lines::{LINE_BYTES_MAX, Lines, RawLine};
 use super::columns::Columns;
 use super::fields::Splitter;
 
-/// The bytes of a line or row. None: more than [`LINE_BYTES_MAX`].
+/// The bytes of a line or row, or `None` if it exceeds [`LINE_BYTES_MAX`].
 type Bounded = Option<Vec<u8>>;
 
-/// Limit of lines in a column name.
+/// Maximum number of lines in a column name.
 const NAME_LINES_MAX: usize = 20;
 
 pub(super) struct Rows<R> {
     lines: Lines<R>,
-    /// Lines read ahead to find the end of a field, with their numbers.
+    /// Numbered lines read ahead to find the end of a field.
     ahead: VecDeque<(u64, Bounded)>,
 }
 
@@ -30,8 +29,8 @@ impl<R: BufRead> Rows<R> {
         Self { lines, ahead: VecDeque::new() }
     }
 
-    /// Skips the rest of the header's last name. If the quote that began it is dirt, nothing is
-    /// skipped; that shows because a row has more than one field.
+    /// Skips the rest of the header's last name. Nothing is skipped if the opening quote was stray,
+    /// as shown by a following line with several fields.
     pub(super) fn pass_name(&mut self, splitter: &mut Splitter) -> Result<(), CallLogError> {
         while let Some((number, line)) = self.read()? {
             let text = line.as_ref().map(|line| String::from_utf8_lossy(line));
@@ -48,7 +47,7 @@ impl<R: BufRead> Rows<R> {
         Ok(())
     }
 
-    /// The next row, with the number of its first line. None at the end of the file.
+    /// Returns the next row and its first line number, or `None` at the end of the file.
     pub(super) fn next(
         &mut self,
         columns: &Columns,
@@ -66,8 +65,8 @@ impl<R: BufRead> Rows<R> {
         Ok(Some((number, Some(row))))
     }
 
-    /// The line joined with those up to the end of its open field. Alone, if together they are not
-    /// a row.
+    /// Joins `line` with the following lines up to the end of its open field. Returns it alone if
+    /// the result is not a row.
     fn go_on(
         &mut self,
         line: Vec<u8>,

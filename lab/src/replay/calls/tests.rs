@@ -11,7 +11,7 @@ const QUEUED: &str = "AA0101\t1\t24442634\t2\tPS\t990202\t13:44:47\t13:44:53\t6\
 /// Answered at once, served for 166 s.
 const AT_ONCE: &str = "AA0101\t2\t0\t0\tNW\t990201\t7:02:47\t7:02:56\t9\t0:00:00\t0:00:00\t0\t\
                        AGENT\t7:02:55\t7:05:41\t166\tDORIT";
-/// Hung up after 5 s in the queue.
+/// Abandoned after 5 s in the queue.
 const HANG: &str = "AA0101\t3\t0\t1\tIN\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:09:27\t5\tHANG\t\
                     0:00:00\t0:00:00\t0\tNO_SERVER";
 
@@ -38,7 +38,7 @@ fn skipped(log: &CallLog) -> Vec<(&'static str, u64)> {
 }
 
 #[test]
-fn a_queued_call_arrives_when_it_entered_the_queue() {
+fn queued_call_arrives_at_queue_entry() {
     let log = read(&[QUEUED]);
     let call = &log.calls[0];
     assert_eq!(call.id.as_str(), "AA0101-1-990202");
@@ -53,7 +53,7 @@ fn a_queued_call_arrives_when_it_entered_the_queue() {
 }
 
 #[test]
-fn a_call_that_never_queued_arrives_when_the_voice_response_unit_let_go() {
+fn unqueued_call_arrives_at_ivr_exit() {
     let log = read(&[AT_ONCE]);
     let call = &log.calls[0];
     assert_eq!((call.arrival(), call.queued), (call.asked, None));
@@ -62,7 +62,7 @@ fn a_call_that_never_queued_arrives_when_the_voice_response_unit_let_go() {
 }
 
 #[test]
-fn a_caller_who_hung_up_had_the_patience_of_the_queue_time() {
+fn abandoned_call_has_queue_time_as_patience() {
     let log = read(&[HANG]);
     assert_eq!(log.calls[0].patience(), Some(Millis::seconds(5)));
     assert_eq!(log.calls[0].handle_time(), None);
@@ -71,7 +71,7 @@ fn a_caller_who_hung_up_had_the_patience_of_the_queue_time() {
 }
 
 #[test]
-fn any_type_is_a_queue_and_letter_case_is_ignored() {
+fn any_call_type_becomes_queue_ignoring_case() {
     let log = read(&[
         &QUEUED.replace("PS", "Sales").replace("AGENT", "Agent"),
         &AT_ONCE.replace("NW", "nw"),
@@ -84,14 +84,14 @@ fn any_type_is_a_queue_and_letter_case_is_ignored() {
 }
 
 #[test]
-fn calls_come_in_order_of_arrival() {
+fn calls_are_sorted_by_arrival() {
     let log = read(&[QUEUED, AT_ONCE, HANG]);
     let ids: Vec<_> = log.calls.iter().map(|call| call.id.as_str()).collect();
     assert_eq!(ids, ["AA0101-2-990201", "AA0101-3-990201", "AA0101-1-990202"]);
 }
 
 #[test]
-fn what_is_no_call_is_counted_under_its_reason() {
+fn non_calls_are_counted_by_reason() {
     let phantom = HANG.replace("HANG", "PHANTOM");
     let in_the_vru = HANG.replace("8:09:22\t8:09:27\t5", "0:00:00\t0:00:00\t0");
     let log = read(&[QUEUED, &phantom, &in_the_vru, "", "  ", QUEUED, "AA0101\t1", HANG]);
@@ -109,7 +109,7 @@ fn what_is_no_call_is_counted_under_its_reason() {
 }
 
 #[test]
-fn a_field_that_cannot_be_read_has_its_own_reason() {
+fn each_invalid_field_has_its_own_reason() {
     use SkipReason as R;
     for (column, value, reason) in [
         ("vru+line", "", R::BadId),
@@ -143,7 +143,7 @@ fn a_field_that_cannot_be_read_has_its_own_reason() {
 }
 
 #[test]
-fn dirt_that_a_replay_can_live_with_is_no_reason() {
+fn harmless_anomalies_are_accepted() {
     with(QUEUED, "customer_id", "6.02701E+11").expect("a spreadsheet ate the customer");
     let call = with(QUEUED, "server", "NO_SERVER").expect("a call");
     assert!(matches!(call.ending, Ending::Answered { server: None, service: Some(_) }));
@@ -156,7 +156,7 @@ fn dirt_that_a_replay_can_live_with_is_no_reason() {
 }
 
 #[test]
-fn a_call_goes_on_past_midnight() {
+fn call_can_span_midnight() {
     let over = "AA0115\t14375\t25245705\t1\tPS\t990210\t23:59:56\t23:59:56\t0\t0:00:02\t0:00:29\t\
                 27\tAGENT\t0:00:29\t0:00:58\t29\tBENSION";
     let log = read(&[over, &over.replace("0:00:29\t0:00:58", "24:00:29\t24:00:58")]);
@@ -167,7 +167,7 @@ fn a_call_goes_on_past_midnight() {
 }
 
 #[test]
-fn a_line_truncated_at_the_end_of_the_file_is_counted() {
+fn truncated_last_line_is_counted() {
     let text = format!("{HEADER}\n{AT_ONCE}\n{}", &QUEUED[..60]);
     let log = CallLog::read(text.as_bytes()).expect("a call log");
     assert_eq!((log.calls.len(), skipped(&log)), (1, vec![("wrong-column-count", 1)]));
@@ -177,7 +177,7 @@ fn a_line_truncated_at_the_end_of_the_file_is_counted() {
 }
 
 #[test]
-fn a_huge_line_and_bytes_that_are_no_text_spoil_only_themselves() {
+fn huge_or_binary_line_does_not_affect_others() {
     let mut input = format!("{HEADER}\n{}\n", "x".repeat(1_000_000)).into_bytes();
     input.extend_from_slice(b"\xff\xfe\tAA\n");
     input.extend_from_slice(QUEUED.as_bytes());
@@ -198,7 +198,7 @@ fn columns_are_found_by_name() {
 }
 
 #[test]
-fn a_file_that_is_no_call_log_is_refused() {
+fn non_call_log_is_rejected() {
     let refused = |input: &[u8]| CallLog::read(input).expect_err("no call log").to_string();
     assert_eq!(refused(b""), "the file is empty");
     assert_eq!(refused(&[b'x'; 10_000]), "the first line is longer than 4,096 bytes");
@@ -213,7 +213,7 @@ fn a_file_that_is_no_call_log_is_refused() {
 }
 
 #[test]
-fn a_file_that_never_ends_does_end() {
+fn line_limit_stops_endless_input() {
     use std::io::Read;
     let lines = std::io::repeat(b'\n').take(DATA_LINES_MAX + 1);
     let header = format!("{HEADER}\n");
@@ -222,7 +222,7 @@ fn a_file_that_never_ends_does_end() {
 }
 
 #[test]
-fn every_line_of_a_log_is_a_call_or_counted() {
+fn every_line_is_parsed_or_counted() {
     let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
     assert_eq!((log.data_lines, log.calls.len()), (222, 207));
     assert_eq!(skipped(&log), [("phantom", 5), ("hang-before-queue", 10)]);

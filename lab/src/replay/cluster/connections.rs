@@ -1,9 +1,8 @@
-//! Connections between the people and the cluster: a stream of commands for each principal, and one
-//! watch, all to the leader.
+//! Connections from the replay to the leader: one command stream per principal and one watch.
 //!
-//! When one breaks, or a command does not get into the log, all are opened again, to the present
-//! leader. Commands without an answer are sent again, one after the other. Commands carry ids and
-//! tokens, so a repeat changes nothing.
+//! If a connection breaks or a command does not reach the log, all are reopened to the current
+//! leader and the commands are resent one at a time. Commands carry ids and tokens, so they are
+//! idempotent.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -27,12 +26,11 @@ use tonic::transport::Channel;
 use crate::replay::stopped;
 use crate::testbed::{Testbed, no_cluster};
 
-/// Time limit for an answer, and for the events that an answer refers to: longer than a node waits
-/// for a command.
+/// Timeout for a response and its events, longer than the node's own command timeout.
 const ANSWER_WITHIN: Duration = Duration::from_secs(15);
-/// Time limit for a cluster without progress, before the replay is given up.
+/// Time without progress after which the replay is aborted.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(60);
-/// Pause before a cluster that could not carry out a command is asked again.
+/// Retry delay after a failed command.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// The outcome of a command.
@@ -43,7 +41,7 @@ pub(super) enum Fate {
 }
 
 impl Fate {
-    /// Log index of the command.
+    /// Returns the command's log index.
     pub(super) fn index(&self) -> u64 {
         match self {
             Self::Committed { index, .. } | Self::Refused(Refused { index, .. }) => *index,
@@ -51,11 +49,11 @@ impl Fate {
     }
 }
 
-/// The outcomes of several commands.
+/// The outcomes of a batch of commands.
 pub(super) struct Exchanged {
-    /// In the order of the commands.
+    /// The outcomes in command order.
     pub(super) fates: Vec<Fate>,
-    /// Whether each was sent once: then all its events are at its index.
+    /// Whether every command was sent only once, in which case its events are at its index.
     pub(super) first_try: bool,
 }
 
@@ -68,21 +66,21 @@ pub(super) struct Connections {
     parties: BTreeMap<PrincipalId, Party>,
     operator: PrincipalId,
     pub(super) desk: PrincipalId,
-    /// The position of the leader's endpoint.
+    /// Index of the leader's endpoint.
     at: usize,
     watch: Option<Watch>,
-    /// The last entry whose events arrived.
+    /// Position of the last entry whose events were received.
     token: api::Token,
-    /// Log time, as last set.
+    /// The log time as last set.
     pub(super) now: LogTime,
     /// The last entry that may have set or moved a deadline.
     pub(super) changed: u64,
-    /// An entry, and the next deadline as of that entry.
+    /// A log index and the next deadline as of that index.
     pub(super) due: Option<(u64, Option<LogTime>)>,
 }
 
 impl Connections {
-    /// Connections for the operator, the desk and the edges.
+    /// Creates connections for the operator, the desktop gateway and the ingresses.
     pub(super) async fn new(
         testbed: &Testbed,
         desk: PrincipalId,
@@ -118,17 +116,18 @@ impl Connections {
         Submission::new(self.operator.clone(), command.into())
     }
 
-    /// Moves log time; the answer has the next deadline.
+    /// Returns a command that advances log time. Its reply includes the next deadline.
     pub(super) fn advance(&self, to: LogTime) -> Submission {
         Submission::new(self.desk.clone(), ClusterCommand::AdvanceTo { to }.into())
     }
 
-    /// As [`advance`](Self::advance), by the operator, before the desk exists.
+    /// Like [`advance`](Self::advance), but as the operator, for use before the gateway principal
+    /// exists.
     pub(super) fn advance_by_operator(&self, to: LogTime) -> Submission {
         self.by_operator(ClusterCommand::AdvanceTo { to })
     }
 
-    /// Skips all events up to an entry.
+    /// Skips all events up to `index`.
     pub(super) fn skip_to(&mut self, index: u64) {
         self.token.index = self.token.index.max(index);
     }
@@ -140,19 +139,19 @@ impl Connections {
         }
     }
 
-    /// A principal's connection to the leader.
+    /// Returns a principal's channel to the leader.
     pub(super) fn channel(&self, principal: &PrincipalId) -> Result<Channel, Failure> {
         let channel = self.client(principal)?.node(self.at);
         channel.ok_or_else(|| no_cluster(&ClientError::NoEndpoint))
     }
 
-    /// The operator's connection to the leader.
+    /// Returns the operator's channel to the leader.
     pub(super) fn operator_channel(&self) -> Result<Channel, Failure> {
         self.channel(&self.operator)
     }
 
-    /// Has commands carried out. Those of one principal take effect in their order; the order
-    /// between principals is not defined.
+    /// Runs commands. Each principal's commands apply in order; the order between principals is
+    /// undefined.
     pub(super) async fn exchange(
         &mut self,
         submissions: &[Submission],
@@ -169,7 +168,7 @@ impl Connections {
         Ok(Exchanged { fates, first_try: false })
     }
 
-    /// Repeats a command until it is carried out.
+    /// Retries a command until it has a definite outcome.
     async fn insist(&mut self, submission: &Submission) -> Result<Fate, Failure> {
         let until = Instant::now() + GIVE_UP_AFTER;
         loop {
@@ -189,14 +188,13 @@ impl Connections {
         }
     }
 
-    /// Closes all connections, and finds the leader.
+    /// Closes all connections and rediscovers the leader.
     async fn renew(&mut self) {
         for party in self.parties.values_mut() {
             party.stream = None;
         }
         self.watch = None;
-        // There may be no leader for a moment: then the same node is asked again, which may know it
-        // soon.
+        // If there is briefly no leader, retry the same node, which may soon know one.
         if let Some(party) = self.parties.get(&self.operator)
             && let Ok(at) = party.client.leader().await
         {
@@ -206,7 +204,8 @@ impl Connections {
 
     async fn try_exchange(&mut self, submissions: &[Submission]) -> Result<Vec<Fate>, ClientError> {
         let at = self.at;
-        // The first principal is sent first, although only its own stream keeps an order.
+        // Send in order of each principal's first command, although order is guaranteed only within
+        // a stream.
         let mut by_principal: Vec<(&PrincipalId, Vec<usize>)> = Vec::new();
         for (number, Submission { principal, .. }) in submissions.iter().enumerate() {
             match by_principal.iter_mut().find(|(known, _)| *known == principal) {
@@ -251,9 +250,11 @@ impl Connections {
         fates.into_iter().map(|fate| fate.ok_or_else(late)).collect()
     }
 
-    /// Waits for the events up to an entry. `something_did`: that entry certainly has events.
-    /// Otherwise a watch without events looks the same as a late one, so a mark is written to the
-    /// log, which the watch must deliver.
+    /// Waits for the events up to `index`.
+    ///
+    /// Set `something_did` if that entry is known to have events. Otherwise an idle watch is
+    /// indistinguishable from a slow one, so a marker that the watch must deliver is written to the
+    /// log.
     pub(super) async fn learn(
         &mut self,
         index: u64,
@@ -304,8 +305,8 @@ impl Connections {
         Ok(told.events)
     }
 
-    /// Writes a mark to the log: an act of administration that is refused. It changes nothing, but
-    /// is in the audit trail, which the watch delivers.
+    /// Writes a marker to the log: an administrative command that is rejected. It changes nothing
+    /// but produces an audit entry, which the watch delivers.
     async fn mark(&mut self) -> Result<u64, Failure> {
         let nothing = ContactId::new("mark-of-the-replay").map_err(|why| stopped(&why))?;
         let mark = self.by_operator(ContactCommand::Remove { contact: nothing });
@@ -321,7 +322,7 @@ impl Connections {
     }
 }
 
-/// Whether a repeat would fail the same way.
+/// Returns whether a retry would fail in the same way.
 fn is_final(error: &ClientError) -> bool {
     matches!(
         error,
@@ -335,7 +336,8 @@ fn is_final(error: &ClientError) -> bool {
     )
 }
 
-/// The final outcome in an answer. An error means that the command is tried again.
+/// Extracts the definite outcome from a response. An error means that the command should be
+/// retried.
 fn fate(answer: api::Answer) -> Result<Fate, ClientError> {
     let unknown = |last: String| ClientError::Unknown { last };
     match answer.answer {
@@ -386,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fate_that_is_not_known_is_asked_for_again() {
+    fn unknown_outcome_is_retried() {
         let unavailable = api::answer::Unavailable { message: "no leader".into(), leader: None };
         let unknown = api::answer::Unknown { message: "no answer in time".into() };
         for error in [
@@ -400,7 +402,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fate_names_its_entry() {
+    fn outcome_carries_log_index() {
         let refused =
             api::answer::Refused { index: 9, code: "unknown".into(), ..Default::default() };
         assert_eq!(answered(Answer::Refused(refused)).expect("known").index(), 9);

@@ -1,18 +1,18 @@
-//! Replays the call log through a cluster: real commands, real log, real watches.
+//! Replays a call log through a cluster, using real commands, replication and watches.
 //!
 //! ```text
-//! people ─ a stream of commands for each principal ─▶ the node that leads ─▶ Raft
-//!        ◀─ answers, and one watch ─────────────────── the same node
+//! people ─ one command stream per principal ─▶ leader ─▶ Raft
+//!        ◀─ responses and one watch ─────────── leader
 //! ```
 //!
-//! The replay owns the cluster's log time. It moves it to the next action or deadline, and waits
-//! for the answer and the events before the next action. So the cluster goes through the same
-//! states as the state machine of a local replay, whatever the machine and the network do
-//! meanwhile, and the numbers are the same.
+//! The replay controls the cluster's log time. It advances time to the next action or deadline,
+//! then waits for the response and events before continuing. The cluster therefore passes through
+//! the same states as a local replay, regardless of machine and network timing, and yields the same
+//! results.
 //!
-//! Cost: a call takes five round trips, one after the other, of some 1 to 2 ms each: time moves, it
-//! arrives, is accepted, is bridged; time moves and it ends. Two commands of one principal go
-//! together; all others must wait, because they depend on earlier events.
+//! Each call takes five sequential round trips of 1 to 2 ms: advance time, enqueue, accept, bridge,
+//! then advance time and complete. Two commands from one principal are pipelined; all others depend
+//! on earlier events and must wait.
 
 mod connections;
 mod prepare;
@@ -37,7 +37,7 @@ use crate::local::LocalPlan;
 use crate::replay::ReplayArgs;
 use crate::testbed::{Progress, Testbed, TestbedPlan, no_cluster, on_testbed};
 
-/// Limit of nodes in a cluster that is founded at once.
+/// Maximum number of nodes at bootstrap.
 const NODES_MAX: usize = 5;
 
 /// Replays calls through a cluster.
@@ -55,8 +55,8 @@ pub(super) fn replay(
         local: LocalPlan {
             name: "Replay".to_owned(),
             nodes: script.cities.to_vec(),
-            // This replay tests no failover. But a node that a busy machine delays for a moment
-            // must not count as lost, for then its agents would get no calls.
+            // The replay does not test failover, and a node briefly delayed on a busy machine must
+            // not be declared lost, or its agents would get no calls.
             profile: "wan",
             replay: true,
             settings: String::new(),
@@ -72,7 +72,7 @@ pub(super) fn replay(
     )
 }
 
-/// A cluster on this machine has a node in each city.
+/// Checks that a local cluster can have one node per site.
 fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
     if cities.len() <= NODES_MAX {
         return Ok(());

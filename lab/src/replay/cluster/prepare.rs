@@ -1,4 +1,4 @@
-//! Checks whether a cluster fits a replay, and makes the centre of the log in it.
+//! Checks that a cluster is suitable for a replay, and configures the log's centre in it.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +15,10 @@ use super::connections::{Connections, Fate};
 use crate::replay::{Script, refused, stopped};
 use crate::testbed::{Testbed, no_cluster};
 
-/// Commands in flight while the centre is made.
+/// Commands in flight during setup.
 const AT_ONCE: usize = 256;
 
-/// Checks a cluster, and returns the node of each city, and the version of the rules that the cluster goes by.
+/// Checks a cluster, and returns each site's node and the cluster's feature level.
 pub(super) async fn check(
     script: &Script<'_>,
     testbed: &Testbed,
@@ -40,7 +40,7 @@ pub(super) async fn check(
     }
 }
 
-/// The reason why a cluster does not fit.
+/// Returns why a cluster is unsuitable, if it is.
 fn unfit(cluster: &api::ClusterStatus, now_ms: u64, start_ms: u64) -> Option<String> {
     if !cluster.replay {
         return Some(
@@ -67,7 +67,7 @@ fn not_for_replay(why: String) -> Failure {
     )
 }
 
-/// Makes the centre, at the time at which the log begins.
+/// Configures the centre at the log's start time.
 pub(super) async fn configure(
     script: &Script<'_>,
     rules: u32,
@@ -89,7 +89,7 @@ pub(super) async fn configure(
         must(&exchanged.fates)?;
         let last = exchanged.fates.iter().map(Fate::index).max().unwrap_or_default();
         connections.changed = last;
-        // These events are not needed: the watch begins with the first call.
+        // Skip the configuration events; the watch starts with the first call.
         connections.skip_to(last);
     }
     Ok(())
@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_empty_cluster_whose_time_is_free_can_be_replayed_through() {
+    fn replay_requires_empty_cluster_with_controllable_time() {
         let fit = api::ClusterStatus { replay: true, ..Default::default() };
         assert_eq!(unfit(&fit, 0, 1_000), None);
         assert_eq!(unfit(&fit, 1_000, 1_000), None);

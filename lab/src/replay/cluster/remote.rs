@@ -1,4 +1,4 @@
-//! The venue of a replay through a cluster.
+//! The `Venue` implementation for a cluster.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ use crate::testbed::no_cluster;
 impl Venue for Connections {
     type Error = Failure;
 
-    /// Usually known already: every command also asks for it.
+    /// Usually returns a cached value, since every command also queries the deadline.
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Failure> {
         if let Some((index, due)) = self.due
             && index > self.changed
@@ -40,15 +40,15 @@ impl Venue for Connections {
         self.note_due(&fates)?;
         self.now = now;
         let index = last_index(&fates);
-        // The deadline may have had no effect.
+        // The deadline may not have produced any events.
         self.learn(index, false).await
     }
 
     async fn ask(&mut self, now: LogTime, submission: Submission) -> Result<Turn, Failure> {
         let time_moves = now > self.now;
         let same_stream = submission.principal == self.desk;
-        // Commands of one principal take effect in their order. Time must have moved before another
-        // principal acts.
+        // Ordering holds only per principal, so time must have advanced before another principal
+        // acts.
         let mut together = Vec::with_capacity(3);
         if time_moves {
             together.push(self.advance(now));
@@ -60,8 +60,8 @@ impl Venue for Connections {
         }
         let at = together.len();
         together.push(submission);
-        // Also asks for the next deadline. If that overtakes a command of another principal, it is
-        // asked again.
+        // Query the next deadline too. If this overtakes another principal's command, it is queried
+        // again later.
         together.push(self.advance(now));
         let Exchanged { mut fates, first_try } = self.exchange(&together).await?;
         self.now = now;
@@ -90,7 +90,7 @@ impl Venue for Connections {
             api::ExplainContactRequest { linearizable: true, contact: contact.as_str().to_owned() };
         let excluded = match client.explain_contact(request).await {
             Ok(answer) => answer.into_inner().excluded,
-            // The contact was turned away at once.
+            // The contact was rejected immediately.
             Err(status) if status.code() == tonic::Code::NotFound => Vec::new(),
             Err(status) => {
                 let last = status.message().to_owned();
@@ -106,7 +106,7 @@ impl Venue for Connections {
 }
 
 impl Connections {
-    /// Takes the next deadline from answers to movements of time.
+    /// Records the next deadline from the replies to time advances.
     fn note_due(&mut self, fates: &[Fate]) -> Result<(), Failure> {
         for fate in fates {
             match fate {

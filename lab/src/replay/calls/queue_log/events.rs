@@ -1,31 +1,33 @@
-//! Events of a visit: those that begin, answer or end one. All others, such as `RINGNOANSWER`,
-//! `PAUSE` or those of a dial plan, are ignored. After `AGENTDUMP` the caller still waits.
+//! The events that begin, answer or end a visit.
 //!
-//! Positions of numbers are those of `apps/app_queue.c` in Asterisk 1.2 to 22. Old releases write
-//! fewer.
+//! All others, such as `RINGNOANSWER`, `PAUSE` and dial plan events, are ignored. After `AGENTDUMP`
+//! the caller is still waiting.
+//!
+//! Field positions follow `apps/app_queue.c` in Asterisk 1.2 to 22. Older releases write fewer
+//! fields.
 
-/// Longest wait or conversation, in seconds. Asterisk subtracts clock readings, so a corrected
-/// clock can give numbers of many years.
+/// Maximum wait or talk time in seconds. Asterisk subtracts wall-clock readings, so a clock
+/// correction can yield durations of years.
 const SECONDS_MAX: u32 = 86_400;
 
-/// Fields after the event that are read.
+/// Number of data fields read after the event name.
 pub(super) const DATA: usize = 6;
 
-/// The kind of an event. Events of the same second are sorted in this order, unless the state of
-/// the visit requires another.
+/// The kind of an event. Events within one second sort in this order unless the visit's state
+/// requires another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     /// The caller entered the queue.
     Entry,
     /// An agent answered.
     Answer,
-    /// The caller left the queue without an answer.
+    /// The caller left the queue unanswered.
     Leave(Leaving),
-    /// The conversation ended, or continued elsewhere.
+    /// The conversation ended or was transferred.
     End,
 }
 
-/// The way a caller left a queue.
+/// How a caller left a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Leaving {
     HungUp,
@@ -34,24 +36,24 @@ pub(super) enum Leaving {
     Empty,
 }
 
-/// An event of a visit. Call, queue and agent are the numbers of their names.
+/// An event of a visit. The call, queue and agent are interned names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Event {
     pub call: u32,
     pub queue: u32,
-    /// Seconds since 1970.
+    /// Seconds since the Unix epoch.
     pub time: i64,
     pub kind: Kind,
     pub agent: Option<u32>,
-    /// Seconds of waiting. None: the line does not give them.
+    /// Wait time in seconds, if the line gives it.
     pub waited: Option<u32>,
-    /// Seconds of talking. None: the line does not give them.
+    /// Talk time in seconds, if the line gives it.
     pub talked: Option<u32>,
-    /// Whether the time is still local time.
+    /// Whether `time` is still in local time.
     pub is_local: bool,
 }
 
-/// The kind of an event, its seconds of waiting and its seconds of talking.
+/// Parses an event's kind, wait time and talk time.
 pub(super) fn parse(event: &str, data: &[&str; DATA]) -> Option<(Kind, Option<u32>, Option<u32>)> {
     let (kind, waited, talked) = match event {
         "ENTERQUEUE" => return Some((Kind::Entry, None, None)),

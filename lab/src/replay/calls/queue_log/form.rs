@@ -1,5 +1,5 @@
-//! Formats of a queue log: the file as Asterisk writes it, or the table that it writes to a
-//! database (realtime), exported with or without a line of column names.
+//! Queue log formats: Asterisk's native file, or an export of its realtime database table with or
+//! without a header.
 
 use std::io::Cursor;
 
@@ -14,22 +14,22 @@ use super::super::encoding::decode;
 use super::super::fields::Splitter;
 use super::events::DATA;
 
-/// Separators of a table's fields.
+/// Field separators of an exported table.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
-/// Column names must be among this many first lines.
+/// The header must appear within this many lines.
 const HEADER_LINES_MAX: u64 = 20;
-/// Columns of the table in the order of [`Columns`].
+/// The table's column names, in the order of [`Columns`].
 const NAMES: [&str; 5] = ["time", "callid", "queuename", "agent", "event"];
 
-/// The positions of the fields in a line.
+/// The layout of a queue log's lines.
 #[derive(Debug)]
 pub struct Form {
-    /// The splitter for rows of a table. None: the file is as Asterisk wrote it.
+    /// The splitter for table rows. `None` for Asterisk's native format.
     splitter: Option<Splitter>,
     columns: Columns,
-    /// Lines up to and including the column names.
+    /// Number of lines up to and including the header.
     pub(super) header_lines: u64,
-    /// The first time in the file, by which files are sorted.
+    /// The first time in the file, used to sort files.
     first: i64,
 }
 
@@ -40,7 +40,7 @@ struct Columns {
     main: [usize; 5],
     /// Positions of `data1` and so on.
     data: Vec<usize>,
-    /// Position of `data`: old tables have all of them in this column, separated by bars.
+    /// Position of `data`, in which old tables hold all data fields separated by `|`.
     joined: Option<usize>,
 }
 
@@ -55,16 +55,16 @@ pub(super) struct Row<'a> {
     pub data: [&'a str; DATA],
 }
 
-/// A time of the log in seconds since 1970.
+/// A log timestamp in seconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Time {
     Utc(i64),
-    /// Local time, in seconds as if it were UTC.
+    /// Local time, expressed as if it were UTC.
     Local(i64),
 }
 
 impl Form {
-    /// The format of the queue log that begins with `head`. None: it is not a queue log.
+    /// Detects the format from the start of a file. Returns `None` if it is not a queue log.
     pub fn of(
         head: &[u8],
         encoding: Option<&'static Encoding>,
@@ -87,7 +87,7 @@ impl Form {
             }
             for (splitter, separator) in splitters.iter_mut().zip(SEPARATORS) {
                 let fields: Vec<_> = splitter.split(&text).iter().collect();
-                // A row number may come before the time.
+                // A row number may precede the time.
                 for at in 0..2 {
                     if let Some(first) = first_time(&fields, at) {
                         let splitter = Splitter::new(separator);
@@ -105,7 +105,7 @@ impl Form {
                             header_lines: number,
                             first: 0,
                         };
-                        // The first time, if there is one, is in the next line.
+                        // The first time, if any, is on the next line.
                         if let Some(RawLine::Bytes(next)) = lines.next()? {
                             let next = String::from_utf8_lossy(next);
                             let time = form.row(&next).and_then(|row| parse_time(row.time));
@@ -123,7 +123,7 @@ impl Form {
         missing.map_or(Ok(None), |(line, names)| Err(CallLogError::ColumnsMissing { line, names }))
     }
 
-    /// The fields in Asterisk's own order, starting at this position.
+    /// Creates a layout with the fields in Asterisk's order, starting at position `from`.
     fn positional(splitter: Option<Splitter>, from: usize, first: i64) -> Self {
         let main: [usize; 5] = std::array::from_fn(|at| from + at);
         let data = (from + main.len()..).take(DATA).collect();
@@ -134,7 +134,7 @@ impl Form {
         self.first
     }
 
-    /// The fields of a line. None: the line has no event.
+    /// Splits a line into fields. Returns `None` if it has no event.
     pub(super) fn row<'a>(&'a mut self, line: &'a str) -> Option<Row<'a>> {
         let fields: Vec<&str> = match &mut self.splitter {
             Some(splitter) => splitter.split(line).iter().collect(),
@@ -162,7 +162,7 @@ impl Form {
 }
 
 impl Columns {
-    /// The columns that a line names, or the names that are missing.
+    /// Returns the columns that a header names, or the missing names.
     fn named(header: &[&str]) -> Result<Self, Vec<&'static str>> {
         let names: Vec<_> = header
             .iter()
@@ -187,7 +187,7 @@ impl Time {
     }
 }
 
-/// The time of a line whose fields from `at` on are those of a queue log.
+/// Returns the line's time if its fields from `at` onwards look like a queue log entry.
 fn first_time(fields: &[&str], at: usize) -> Option<i64> {
     let event = fields.get(at + 4)?;
     let is_event = event.len() >= 3 && event.bytes().all(|b| b.is_ascii_uppercase());
@@ -197,14 +197,14 @@ fn first_time(fields: &[&str], at: usize) -> Option<i64> {
     parse_time(fields[at]).map(Time::seconds)
 }
 
-/// Whether a time is in seconds since 1970: 10 digits, as from 2001 to 2286.
+/// Returns whether `text` is a 10-digit Unix timestamp, which covers 2001 to 2286.
 fn is_epoch(text: &str) -> bool {
     let text = text.trim_matches('\u{feff}');
     let whole = text.split_once('.').map_or(text, |(whole, _)| whole);
     whole.len() == 10 && whole.bytes().all(|b| b.is_ascii_digit())
 }
 
-/// A time as Asterisk or a database writes it.
+/// Parses a time as written by Asterisk or a database.
 pub(super) fn parse_time(text: &str) -> Option<Time> {
     let text = text.trim_matches('\u{feff}');
     let seconds = if is_epoch(text) {
@@ -217,7 +217,7 @@ pub(super) fn parse_time(text: &str) -> Option<Time> {
         let at = text.parse::<DateTime>().ok()?;
         Time::Local(at.to_zoned(TimeZone::UTC).ok()?.timestamp().as_second())
     };
-    // From before the first queues until the end of 32-bit times.
+    // Accept times from before Asterisk had queues until the end of 32-bit time.
     (1_000_000_000..=i64::from(u32::MAX)).contains(&seconds.seconds()).then_some(seconds)
 }
 
@@ -226,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_is_in_seconds_or_as_databases_write_it() {
+    fn parses_unix_and_database_timestamps() {
         let at = 1_792_566_388;
         for (text, time) in [
             ("1792566388", Time::Utc(at)),
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn a_queue_log_is_known_by_what_is_in_it() {
+    fn queue_log_is_detected_by_content() {
         let is_one = |head: &str| Form::of(head.as_bytes(), None).expect("text").is_some();
         for head in [
             "1797752060|NONE|NONE|NONE|QUEUESTART|\n",

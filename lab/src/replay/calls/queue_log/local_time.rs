@@ -1,9 +1,8 @@
-//! Local times of a database table, converted to UTC.
+//! Converts the local times in a database table to UTC.
 //!
-//! The table does not give its time zone. But the id of a call has the second (UTC) of its arrival
-//! and a number, `pbx2-1792566388.1`, and the call enters a queue soon after. Time zones differ
-//! from UTC by quarters of an hour, so the difference between the two times, rounded down, is the
-//! offset of local time.
+//! The table has no time zone, but a call id such as `pbx2-1792566388.1` contains the call's
+//! arrival time in UTC, and the call enters a queue soon after. Zone offsets are multiples of 15
+//! minutes, so the difference between the two times, rounded down, is the offset.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -12,12 +11,12 @@ use super::events::{Event, Kind};
 
 const QUARTER: i64 = 900;
 const HOUR: i64 = 3_600;
-/// Seconds by which a clock may be set back between an arrival and an entry.
+/// Tolerance in seconds for the clock being set back between arrival and queue entry.
 const CORRECTION: i64 = 60;
-/// Offsets of time zones, in seconds.
+/// The range of time zone offsets, in seconds.
 const OFFSETS: std::ops::RangeInclusive<i64> = -12 * HOUR..=14 * HOUR;
 
-/// The arrival of a call, taken from its id. None: the id has no time.
+/// Extracts a call's arrival time from its id, if present.
 pub(super) fn arrival(id: &str) -> Option<i64> {
     let (_, own) = id.rsplit_once('-').unwrap_or(("", id));
     let (seconds, _) = own.split_once('.')?;
@@ -25,8 +24,8 @@ pub(super) fn arrival(id: &str) -> Option<i64> {
     seconds.parse().ok().filter(|_| is_time)
 }
 
-/// Converts the local times of a file's events to UTC. `arrivals` has the arrival of each call by
-/// its number. Returns the most frequent offset, in seconds.
+/// Converts a file's local event times to UTC and returns the most common offset in seconds.
+/// `arrivals` holds each call's arrival time, by call number.
 pub(super) fn to_utc(events: &mut [Event], arrivals: &[Option<i64>]) -> i64 {
     let mut entries: HashMap<u32, i64> = HashMap::new();
     for event in events.iter().filter(|event| event.is_local && event.kind == Kind::Entry) {
@@ -44,8 +43,8 @@ pub(super) fn to_utc(events: &mut [Event], arrivals: &[Option<i64>]) -> i64 {
     let usual = votes.iter().max_by_key(|(offset, count)| (**count, Reverse(**offset)));
     let usual = usual.map_or(0, |(offset, _)| *offset);
     for event in events.iter_mut().filter(|event| event.is_local) {
-        // Summer time differs by an hour. Any other difference is a caller who spent long in the
-        // menu.
+        // Daylight saving time accounts for one hour. Any other difference is a caller who spent a
+        // long time in the IVR.
         let offset = offset(event.call).map_or(usual, |offset| {
             let possible = [usual + HOUR, usual, usual - HOUR];
             possible.into_iter().find(|possible| *possible <= offset).unwrap_or(offset)
@@ -65,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_id_of_a_call_tells_when_it_arrived() {
+    fn arrival_is_extracted_from_call_id() {
         for id in ["1792566388.1", "pbx2-1792566388.1", "kyiv-2.eu-1792566388.14"] {
             assert_eq!(arrival(id), Some(1_792_566_388), "{id}");
         }

@@ -1,18 +1,19 @@
-//! An Asterisk's `queue_log`: a line for each event in its queues.
+//! Reads Asterisk's `queue_log`, which has one line per queue event.
 //!
-//! A *visit* is one entry into one queue. A call makes several if it goes from queue to queue. Its
-//! lines are mixed with those of other calls, and may continue in the next file after a rotation.
-//! So all files are read first; then the lines of each call and queue are sorted by time:
+//! A *visit* is one entry into one queue, so a call that moves between queues has several. A call's
+//! lines are interleaved with those of other calls and may continue in the next file after
+//! rotation. All files are therefore read first, and the events are then sorted by call, queue and
+//! time:
 //!
 //! ```text
-//! files → form (is it a queue log? where are its fields?) → events → local_time → visits ┬→ summary
-//!                                                                                        └→ requests → Call
+//! files → form (format detection) → events → local_time → visits ┬→ summary
+//!                                                                └→ requests → Call
 //! ```
 //!
-//! The result does not depend on the order of the lines.
+//! The result does not depend on line order.
 //!
-//! Cost: one pass over the lines, one in memory at a time. Memory: 48 B for each entry, answer and
-//! end, and about 100 B for each call. They are sorted once.
+//! Reading takes one pass, with one line in memory at a time, and one sort. It uses 48 B per entry,
+//! answer and end, and about 100 B per call.
 
 mod events;
 mod form;
@@ -27,9 +28,11 @@ pub use form::Form;
 pub use reading::QueueLog;
 pub use summary::{OfAgent, OfQueue, Summary};
 
-/// Limit of lines in all files together. A centre with 10,000 calls a day writes 2,500,000 in a
-/// month, because a phone that is off may be tried every second. Memory: 10,000,000 × 150 B = 1.5
-/// GB, if each were an entry.
+/// Maximum lines across all files.
+///
+/// A centre with 10,000 calls a day writes 2,500,000 a month, because an offline phone may be
+/// retried every second. Worst-case memory use, if every line is an entry, is 10,000,000 × 150 B =
+/// 1.5 GB.
 pub const LINES_MAX: u64 = 10_000_000;
 
 #[cfg(test)]

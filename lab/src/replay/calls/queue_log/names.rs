@@ -1,15 +1,15 @@
-//! Interned names, so that an event has a fixed size.
+//! Name interning, which keeps events fixed-size.
 
 use std::collections::HashMap;
 
-/// Gives each name a number.
+/// Assigns a number to each name.
 #[derive(Debug, Default)]
 pub(super) struct Names {
     numbers: HashMap<Box<str>, u32>,
 }
 
 impl Names {
-    /// The number of a name, and whether the name is new.
+    /// Returns a name's number and whether the name is new.
     pub(super) fn number(&mut self, name: &str) -> (u32, bool) {
         if let Some(number) = self.numbers.get(name) {
             return (*number, false);
@@ -20,8 +20,8 @@ impl Names {
         (number, true)
     }
 
-    /// All names sorted, and the new position of each number, so that the order of lines does not
-    /// matter.
+    /// Returns the sorted names and each number's new index, making the result independent of line
+    /// order.
     pub(super) fn sorted(self) -> (Vec<Box<str>>, Vec<u32>) {
         let mut names: Vec<_> = self.numbers.into_iter().collect();
         names.sort_unstable();

@@ -17,23 +17,23 @@ use super::summary::Summary;
 use super::visits::visits;
 use super::{LINES_MAX, local_time, requests};
 
-/// Room behind a call's id for the number of the caller's second conversation.
+/// Bytes reserved after a call id for the suffix that numbers later requests.
 const NUMBER_BYTES: usize = 8;
 
-/// The files of a queue log that have been read so far.
+/// Accumulates the files of a queue log.
 #[derive(Debug)]
 pub struct QueueLog {
     calls: Names,
-    /// The arrival of each call, taken from its id.
+    /// Each call's arrival time, taken from its id.
     arrivals: Vec<Option<i64>>,
     queues: Names,
     agents: Names,
     events: Vec<Event>,
     /// The times at which Asterisk started.
     starts: Vec<i64>,
-    /// Lines of all files so far.
+    /// Total lines read.
     lines: u64,
-    /// Lines of all files so far, without column names and lines above them.
+    /// Total lines read, excluding headers and titles.
     data_lines: u64,
     skipped: BTreeMap<SkipReason, u64>,
     first_skipped: BTreeMap<SkipReason, u64>,
@@ -58,22 +58,24 @@ impl Default for QueueLog {
     }
 }
 
-/// Facts about a file that are complete only at its end.
+/// Per-file state that is evaluated at the end of the file.
 #[derive(Default)]
 struct OfFile {
-    /// The starts of Asterisk, in local time.
+    /// Asterisk start times, in local time.
     local_starts: Vec<i64>,
-    /// Whether a name has letters beyond ASCII.
+    /// Whether any name contains non-ASCII characters.
     has_other_letters: bool,
-    /// The first line whose name is not UTF-8.
+    /// The first line with a non-UTF-8 name.
     unreadable_name: Option<(u64, Vec<u8>)>,
-    /// The first time that cannot be read.
+    /// The first unparsable time.
     unreadable_time: Option<(u64, String)>,
 }
 
 impl QueueLog {
-    /// Reads one more file. Damaged lines are counted. It is an error if the file is ambiguous, or
-    /// cannot be read to its end; the line of the error is counted in this file.
+    /// Reads one more file, counting damaged lines.
+    ///
+    /// Fails if the file is ambiguous or cannot be read completely. Line numbers in errors are
+    /// relative to this file.
     pub fn read(
         &mut self,
         input: impl Read,
@@ -113,7 +115,7 @@ impl QueueLog {
                 self.first_skipped.entry(reason).or_insert(self.lines);
             }
         }
-        // If other names are UTF-8, this one is damaged.
+        // If other names are valid UTF-8, this one is merely damaged.
         if let Some((line, bytes)) = file.unreadable_name
             && !file.has_other_letters
         {
@@ -184,7 +186,7 @@ impl QueueLog {
         Ok(())
     }
 
-    /// The log of all files.
+    /// Returns the combined log of all files.
     pub fn finish(self) -> CallLog {
         let Self { mut events, mut starts, .. } = self;
         let (calls, call_places) = self.calls.sorted();
@@ -196,7 +198,7 @@ impl QueueLog {
             event.agent = event.agent.map(|agent| agent_places[agent as usize]);
         }
         events.sort_unstable();
-        // The same line twice is one event.
+        // Duplicate lines are one event.
         events.dedup();
         starts.sort_unstable();
         let mut visits = visits(&events);
@@ -213,16 +215,16 @@ impl QueueLog {
     }
 }
 
-/// Whether a field is a placeholder for no name.
+/// Returns whether a field is a placeholder for a missing name.
 fn is_nobody(name: &str) -> bool {
     matches!(name, "" | "NONE" | "NULL" | "\\N")
 }
 
-/// The possible readings of the names in a line that is not UTF-8.
+/// Returns the possible decodings of the name in a non-UTF-8 line.
 fn names(form: &mut Form, line: &[u8]) -> Vec<String> {
     let name = |row: Row<'_>| {
         let name = if row.agent.is_ascii() { row.queue } else { row.agent };
-        // The name is printed to a terminal.
+        // The name will be printed to a terminal.
         name.chars().filter(|c| !c.is_control()).collect::<String>()
     };
     let readings = possible_texts(line).filter_map(|(encoding, text)| {

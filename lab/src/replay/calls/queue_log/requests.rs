@@ -1,14 +1,14 @@
-//! Requests made from visits: a caller asks for an agent once, even if that takes several queues.
+//! Combines visits into requests: a caller requests an agent once, even across several queues.
 //!
-//! - A caller who is passed from queue to queue without an answer arrives with the first entry. The
-//!   caller waits in that first queue until an agent answers or the caller leaves the last queue.
-//!   So that agent serves the first queue, too.
-//! - A caller who leaves with a key and enters another queue makes a new request. So does one who
-//!   was answered and then transferred.
-//! - The wait of a caller without an answer is taken as the caller's patience, however it ended.
-//! - A conversation without an end gets the usual length in its queue, but ends at the next start
-//!   of Asterisk.
-//! - A caller is left out if nothing is known after the last entry: there is nothing to compare
+//! - A caller who overflows between queues unanswered arrives at the first entry, and waits in that
+//!   first queue until answered or until leaving the last queue. The answering agent therefore also
+//!   serves the first queue.
+//! - A caller who exits by DTMF and enters another queue makes a new request, as does one who is
+//!   answered and then transferred.
+//! - An unanswered caller's wait is taken as the caller's patience, however it ended.
+//! - A conversation without an end event gets its queue's median length, capped at the next
+//!   Asterisk start.
+//! - A caller with no events after the last entry is omitted, since there is nothing to compare
 //!   with.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -23,8 +23,8 @@ use super::super::{Call, CallLog, Ending, Span};
 use super::events::Leaving;
 use super::visits::{Outcome, Visit};
 
-/// The log of all visits that have an entry, sorted by call and time. `starts` are those of
-/// Asterisk, in order.
+/// Builds the log from the visits that have an entry, sorted by call and time. `starts` holds the
+/// sorted Asterisk start times.
 pub(super) fn log(
     visits: &[Visit],
     starts: &[i64],
@@ -33,7 +33,8 @@ pub(super) fn log(
     agent_names: &[Box<str>],
 ) -> CallLog {
     let queues = named(queue_names, "queue", str::to_owned, |id| QueueId::new(id).ok());
-    // Names with one telephone number are one agent, as in a `centre.toml` from the same Asterisk.
+    // Names with the same phone number are one agent, as in a `centre.toml` imported from the same
+    // Asterisk.
     let agent_key = |name: &str| language::fold(names::number(name));
     let agents = named(agent_names, "agent", agent_key, |id| AgentId::new(id).ok());
     let typical = typical_talk(visits, queues.len());
@@ -74,7 +75,7 @@ pub(super) fn log(
             number += 1;
             let name = &call_names[visit.call as usize];
             let id = if number == 1 { name.to_string() } else { format!("{name}-{number}") };
-            // Cannot fail: the id was checked when its line was read.
+            // Cannot fail: the id was validated when its line was read.
             let Ok(id) = ContactId::new(&id) else { continue };
             let arrival = at_second(begun.entered);
             calls.push(Call {
@@ -87,7 +88,7 @@ pub(super) fn log(
             });
         }
     }
-    // They are sorted by call already, so the order of lines does not matter.
+    // The calls are already sorted by id, so ties do not depend on line order.
     calls.sort_by_key(Call::arrival);
     let used: HashSet<_> = calls.iter().map(|call| call.queue.clone()).collect();
     CallLog {
@@ -99,8 +100,8 @@ pub(super) fn log(
     }
 }
 
-/// The hour of the day (UTC) around which the fewest calls arrive. Working days are divided there,
-/// whatever the time zone of the agents.
+/// Returns the hour (UTC) around which the fewest calls arrive. Working days are split there,
+/// regardless of the agents' time zone.
 fn quietest_hour(calls: &[Call]) -> Millis {
     let mut arrivals = [0_u64; 24];
     for call in calls {
@@ -116,7 +117,8 @@ fn at_second(seconds: i64) -> LogTime {
     LogTime(u64::try_from(seconds).unwrap_or(0) * 1_000)
 }
 
-/// An id and a label for each name. `key` maps the names of one agent or queue to the same text.
+/// Returns an id and label for each name. `key` maps all names of one agent or queue to the same
+/// string.
 fn named<T>(
     names: &[Box<str>],
     kind: &str,
@@ -135,7 +137,7 @@ fn named<T>(
     named.collect()
 }
 
-/// The median conversation of each queue in seconds; 0 if none has an end.
+/// Returns each queue's median talk time in seconds, or 0 if none is known.
 fn typical_talk(visits: &[Visit], queues: usize) -> Vec<u32> {
     let mut talks = vec![Vec::new(); queues];
     for visit in visits {

@@ -1,4 +1,4 @@
-//! Figures of a queue log, by queue and by agent.
+//! Queue log statistics, by queue and by agent.
 
 use std::collections::{BTreeMap, HashSet};
 use std::fmt;
@@ -9,53 +9,53 @@ use serde::Serialize;
 use super::events::Leaving;
 use super::visits::{Outcome, Visit};
 
-/// The figures of a queue log. Their JSON fields are stable; zeros are left out.
+/// The statistics of a queue log. The JSON fields are stable; zeros are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Summary {
     /// Calls with at least one visit.
     pub calls: u64,
     #[serde(flatten)]
     pub all: OfQueue,
-    /// Visits by the name of their queue.
+    /// Visits by queue name.
     pub queues: BTreeMap<String, OfQueue>,
-    /// Conversations by the name of the agent.
+    /// Conversations by agent name.
     pub agents: BTreeMap<String, OfAgent>,
 }
 
-/// Visits: each is one entry of a call into a queue.
+/// Visit counts. A visit is one entry of a call into a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct OfQueue {
-    /// Visits that began.
+    /// Visits that began in this log.
     #[serde(skip_serializing_if = "is_zero")]
     pub entered: u64,
     /// Visits that an agent answered.
     #[serde(skip_serializing_if = "is_zero")]
     pub answered: u64,
-    /// Visits in which the caller hung up while waiting.
+    /// Visits abandoned while waiting.
     #[serde(skip_serializing_if = "is_zero")]
     pub abandoned: u64,
-    /// Visits that reached the queue's longest waiting time.
+    /// Visits that reached the queue's maximum wait.
     #[serde(skip_serializing_if = "is_zero")]
     pub timed_out: u64,
-    /// Visits that the caller left with a key.
+    /// Visits that the caller exited by DTMF.
     #[serde(skip_serializing_if = "is_zero")]
     pub left_by_key: u64,
-    /// Visits that ended because no agent was left.
+    /// Visits that ended because the queue had no agents.
     #[serde(skip_serializing_if = "is_zero")]
     pub left_empty: u64,
-    /// Visits without any event after the entry.
+    /// Visits with no event after the entry.
     #[serde(skip_serializing_if = "is_zero")]
     pub no_end: u64,
-    /// Answered visits without any event after the answer.
+    /// Answered visits with no event after the answer.
     #[serde(skip_serializing_if = "is_zero")]
     pub answered_without_end: u64,
-    /// Visits that ended in this log but began before it. They count nowhere else.
+    /// Visits that ended in this log but began before it. They are excluded from all other counts.
     #[serde(skip_serializing_if = "is_zero")]
     pub entered_before: u64,
-    /// Seconds of waiting.
+    /// Total wait time in seconds.
     #[serde(skip_serializing_if = "is_zero")]
     pub waiting_s: u64,
-    /// Seconds of talking.
+    /// Total talk time in seconds.
     #[serde(skip_serializing_if = "is_zero")]
     pub talking_s: u64,
 }
@@ -65,13 +65,13 @@ pub struct OfAgent {
     /// The number of conversations.
     #[serde(skip_serializing_if = "is_zero")]
     pub answered: u64,
-    /// Their total length in seconds.
+    /// Total talk time in seconds.
     #[serde(skip_serializing_if = "is_zero")]
     pub talking_s: u64,
 }
 
 impl Summary {
-    /// Counts visits. `queues` and `agents` are the names behind their numbers.
+    /// Aggregates visits. `queues` and `agents` map interned numbers to names.
     pub(super) fn of(visits: &[Visit], queues: &[Box<str>], agents: &[Box<str>]) -> Self {
         let mut all = OfQueue::default();
         let mut by_queue = vec![OfQueue::default(); queues.len()];
@@ -151,7 +151,7 @@ impl fmt::Display for OfQueue {
     }
 }
 
-/// For serde, which passes a reference.
+/// Takes a reference, as serde requires.
 fn is_zero(number: &u64) -> bool {
     *number == 0
 }
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_count_is_not_taken_for_the_key_that_callers_pressed() {
+    fn translated_count_is_not_mistaken_for_dtmf_key() {
         let visits = OfQueue {
             entered: 9,
             timed_out: 4,

@@ -14,11 +14,11 @@ use super::super::{Call, CallLog, CallLogError, Ending, SkipReason};
 use super::*;
 use crate::replay::files::read_log;
 
-/// An invented log in the form of Asterisk 22. Between its last two calls, clocks in Kyiv were set
-/// back.
+/// A synthetic log in Asterisk 22 format. Daylight saving time in Kyiv ends between its last two
+/// calls.
 const LOG: &str = include_str!("examples/queue_log");
 const TRUTH: &str = include_str!("examples/truth-queue_log.json");
-/// [`LOG`] in the form of releases before 1.8.
+/// [`LOG`] in the format of releases before 1.8.
 const OLD_LOG: &str = include_str!("examples/queue_log.old");
 const OLD_TRUTH: &str = include_str!("examples/truth-queue_log.old.json");
 
@@ -34,7 +34,7 @@ fn read(text: &str) -> CallLog {
     read_all(&[text.as_bytes()]).expect("a queue log")
 }
 
-/// A log without its count of lines.
+/// Returns the log without its line counts.
 fn content(log: CallLog) -> CallLog {
     CallLog { data_lines: 0, skipped: [].into(), first_skipped: [].into(), ..log }
 }
@@ -47,7 +47,7 @@ fn truth(text: &str) -> Value {
     serde_json::from_str(text).expect("JSON")
 }
 
-/// The log as a database exports it, in Kyiv time.
+/// Returns the log as a database export in Kyiv time.
 fn table(text: &str, separator: &str, header: &str) -> String {
     let zone = TimeZone::get("Europe/Kyiv").expect("a time zone");
     let is_joined = header.split(separator).any(|name| name == "data");
@@ -68,18 +68,19 @@ fn table(text: &str, separator: &str, header: &str) -> String {
     format!("{header}\r\n") + &rows.collect::<String>()
 }
 
-/// One request of a caller. Times are in seconds.
+/// A caller's request, with times in seconds.
 #[derive(Debug, PartialEq)]
 struct Request {
     queue: String,
     entered: u64,
     left: u64,
-    /// The number of the agent who answered, or the name.
+    /// The number or name of the answering agent.
     agent: Option<String>,
     talked: Option<u64>,
 }
 
-/// The requests that `requests.rs` has to make of a call, by its visits in a truth.
+/// Returns the requests that `requests.rs` should derive from a call's visits in a ground truth
+/// file.
 fn expected_requests(call: &Value) -> Vec<Request> {
     let seconds = |value: &Value| value.as_u64().expect("seconds");
     let visits = call["legs"].as_array().or_else(|| call["log"].as_array());
@@ -109,7 +110,7 @@ fn expected_requests(call: &Value) -> Vec<Request> {
     requests
 }
 
-/// The requests of the call with this id.
+/// Returns the requests of the call with this id.
 fn requests_of(log: &CallLog, id: &str) -> Vec<Request> {
     let ids = (1..).map(|number| if number == 1 { id.into() } else { format!("{id}-{number}") });
     let calls = ids.map_while(|id| log.calls.iter().find(|call| call.id.as_str() == id));
@@ -129,16 +130,16 @@ fn requests_of(log: &CallLog, id: &str) -> Vec<Request> {
 }
 
 #[test]
-fn a_log_has_what_happened_in_its_queues() {
+fn summary_matches_ground_truth() {
     assert_eq!(summary(&read(LOG)), truth(TRUTH)["summary"]);
     assert_eq!(summary(&read(OLD_LOG)), truth(OLD_TRUTH)["summary"]);
     assert_eq!(read(&OLD_LOG.replace('\n', "\r\n")), read(OLD_LOG));
 }
 
 #[test]
-fn real_logs_have_what_is_known_of_them() {
+fn real_logs_match_ground_truth() {
     let Some(folder) = env::var_os("QUORUMCALL_ASTERISK_LOGS") else {
-        // The harness hides what tests that pass print with `eprintln`.
+        // The harness captures `eprintln` output of passing tests.
         let why = "QUORUMCALL_ASTERISK_LOGS names no folder with queue logs and truth-FILE.json";
         let _ = writeln!(std::io::stderr(), "skipped: {why}");
         return;
@@ -158,7 +159,7 @@ fn real_logs_have_what_is_known_of_them() {
             let expected = expected_requests(call);
             let mut requests = requests_of(&log, call["id"].as_str().expect("an id"));
             for (own, expected) in requests.iter_mut().zip(&expected) {
-                // Without an end in the log, a conversation has the usual length.
+                // A conversation without an end event gets the median length.
                 own.talked = own.talked.filter(|_| expected.talked.is_some());
             }
             assert_eq!(requests, expected, "{name}: {call}");
@@ -169,7 +170,7 @@ fn real_logs_have_what_is_known_of_them() {
 }
 
 #[test]
-fn a_caller_asks_once_however_many_queues_that_takes() {
+fn visits_across_queues_form_one_request() {
     let log = read(LOG);
     let seconds = |call: &Call| (call.waited().0 / 1_000, call.handle_time().map(|t| t.0 / 1_000));
     let mut calls: Vec<_> = log
@@ -189,20 +190,20 @@ fn a_caller_asks_once_however_many_queues_that_takes() {
         ("1", "support", (10, Some(60)), "olena-tkach"),
         ("11", "support", (20, Some(30)), "olena-tkach"),
         ("12", "support", (3, None), "-"),
-        // Passed from queue to queue, and transferred after the conversation.
+        // Overflowed between queues, then transferred after the conversation.
         ("2", "support", (38, Some(42)), "sofiia-lis"),
         ("2-2", "sales", (5, Some(20)), "a3"),
-        // Left with a key, and came back to the same queue.
+        // Exited by DTMF and re-entered the same queue.
         ("3", "sales", (30, None), "-"),
-        // The key led to another queue.
+        // The DTMF exit led to another queue.
         ("4", "sales", (4, None), "-"),
         ("4-2", "support", (20, Some(30)), "taras-bilyk"),
         ("5", "support", (10, None), "-"),
-        // Transferred into a queue by an agent who asked there first.
+        // Transferred into a queue after the agent consulted it.
         ("6", "support", (10, Some(20)), "olena-tkach"),
         ("6-2", "viddil-oplati", (20, Some(12)), "sofiia-lis"),
         ("8", "support", (50, Some(30)), "taras-bilyk"),
-        // Asterisk was killed, and restarted 10 s after the answer.
+        // Asterisk was killed and restarted 10 s after the answer.
         ("9", "sales", (5, Some(10)), "a3"),
     ];
     assert_eq!(calls, expected);
@@ -211,7 +212,7 @@ fn a_caller_asks_once_however_many_queues_that_takes() {
 }
 
 #[test]
-fn whoever_is_called_at_one_number_is_one_agent() {
+fn channels_with_same_number_are_one_agent() {
     let call = |(number, agent): (usize, &str)| {
         format!(
             "1792889410|1792889409.{number}|sales|NONE|ENTERQUEUE|||1\n\
@@ -226,7 +227,7 @@ fn whoever_is_called_at_one_number_is_one_agent() {
 }
 
 #[test]
-fn the_table_of_a_database_has_the_same_calls() {
+fn database_export_yields_same_calls() {
     let clean = content(read(LOG));
     for separator in [",", ";", "\t"] {
         let separate = "time,callid,queuename,agent,event,data1,data2,data3,data4,data5";
@@ -240,7 +241,7 @@ fn the_table_of_a_database_has_the_same_calls() {
 }
 
 #[test]
-fn encodings_are_those_that_files_say_or_somebody_names() {
+fn encoding_is_detected_or_must_be_specified() {
     let clean = content(read(LOG));
     let utf_16: Vec<u8> = LOG.encode_utf16().flat_map(u16::to_le_bytes).collect();
     assert_eq!(content(read_all(&[&utf_16]).expect("UTF-16")), clean);
@@ -256,7 +257,7 @@ fn encodings_are_those_that_files_say_or_somebody_names() {
 }
 
 #[test]
-fn rotation_parts_no_call() {
+fn rotation_does_not_split_calls() {
     let clean = content(read(LOG));
     for (at, _) in LOG.match_indices('\n') {
         let (first, second) = LOG.as_bytes().split_at(at + 1);
@@ -268,7 +269,7 @@ fn rotation_parts_no_call() {
 }
 
 #[test]
-fn what_began_before_the_log_is_told_apart() {
+fn visits_begun_before_log_are_counted_separately() {
     let second = LOG.lines().skip(6).collect::<Vec<_>>().join("\n");
     let (all, part) = (read(LOG), read(&second));
     let (all, part) = (all.queue_log.expect("one").all, part.queue_log.expect("one").all);
@@ -277,7 +278,7 @@ fn what_began_before_the_log_is_told_apart() {
 }
 
 #[test]
-fn times_that_a_spreadsheet_spoilt_are_named() {
+fn times_mangled_by_spreadsheet_are_reported() {
     let table = "time,callid,queuename,agent,event\n06:28.0,1792566388.1,sales,NONE,ENTERQUEUE\n";
     let error = read_all(&[table.as_bytes()]).expect_err("no time").to_string();
     assert_eq!(error, "the time \"06:28.0\" in line 2 is not a date and a time, and no other is");
@@ -292,7 +293,7 @@ proptest! {
     #![proptest_config(config(64))]
 
     #[test]
-    fn the_order_of_lines_makes_no_difference(
+    fn line_order_does_not_matter(
         lines in Just(LOG.lines().collect::<Vec<_>>()).prop_shuffle()
     ) {
         prop_assert_eq!(content(read(&lines.join("\n"))), content(read(LOG)));
@@ -303,7 +304,7 @@ proptest! {
     #![proptest_config(config(256))]
 
     #[test]
-    fn a_damaged_log_is_read_or_refused_with_words(
+    fn damaged_log_is_read_or_rejected_with_message(
         wounds in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>(), 0..4), 1..60),
         is_table in any::<bool>(),
     ) {

@@ -1,51 +1,50 @@
-//! Visits, made from events: each is the time from a call's entry into a queue to its end.
+//! Builds visits from events. A visit runs from a call's entry into a queue to its end.
 //!
-//! Several events can share one second, and their lines may be out of order. So among the events of
-//! a second, the one that fits the state of the call comes first: a waiting caller is answered,
-//! leaves, or enters again.
+//! Events within one second may be logged out of order, so the one that fits the call's state is
+//! applied first: a waiting caller is answered, leaves or re-enters.
 //!
-//! An attended transfer changes the id: the agent's own call entered the queue, and the customer is
-//! answered. Such an answer gives its waiting time, and there is a visit that began then and has no
-//! end.
+//! An attended transfer changes the call id: the agent's consultation call enters the queue, but
+//! the customer's call is answered. The answer's wait time links it to the unfinished visit that
+//! began at that time.
 
 use std::collections::HashMap;
 
 use super::events::{Event, Kind, Leaving};
 
-/// One entry into one queue. Call, queue and agent are the numbers of their names.
+/// One entry into one queue. The call, queue and agent are interned names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Visit {
     pub call: u32,
-    /// Seconds since 1970.
+    /// Seconds since the Unix epoch.
     pub entered: i64,
     pub outcome: Outcome,
-    /// Seconds of waiting, ringing included. 0 if the outcome is not known.
+    /// Wait time in seconds, including ringing. 0 if the outcome is unknown.
     pub waited: u32,
     pub queue: u32,
-    /// Whether the log has the entry. Otherwise the visit began before the log.
+    /// Whether the log contains the entry. If not, the visit began before the log.
     pub has_entry: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Outcome {
-    /// The log does not say.
+    /// Not recorded in the log.
     Unknown,
     Left(Leaving),
     Answered {
         agent: Option<u32>,
-        /// Seconds of talking. None: the log does not have the end.
+        /// Talk time in seconds. `None` if the log has no end event.
         talked: Option<u32>,
     },
 }
 
 impl Visit {
-    /// The end of the waiting, in seconds since 1970.
+    /// Returns when the wait ended, in seconds since the Unix epoch.
     pub(super) fn left(&self) -> i64 {
         self.entered + i64::from(self.waited)
     }
 }
 
-/// The visits of sorted events: by call, in the order of time.
+/// Builds visits from sorted events, ordered by call and time.
 pub(super) fn visits(events: &[Event]) -> Vec<Visit> {
     let mut visits = Vec::new();
     for events in events.chunk_by(|a, b| (a.call, a.queue) == (b.call, b.queue)) {
@@ -66,7 +65,7 @@ pub(super) fn visits(events: &[Event]) -> Vec<Visit> {
     visits
 }
 
-/// The events of each kind, in the order of [`Kind`].
+/// Partitions events by kind, in the order of [`Kind`].
 fn by_kind(events: &[Event]) -> [&[Event]; 4] {
     let (entries, rest) = events.split_at(events.partition_point(|e| e.kind < Kind::Answer));
     let (answers, rest) = rest.split_at(rest.partition_point(|e| e.kind == Kind::Answer));
@@ -74,7 +73,7 @@ fn by_kind(events: &[Event]) -> [&[Event]; 4] {
     [entries, answers, leaves, ends]
 }
 
-/// The order of the kinds of events, given the state of a visit.
+/// Returns the order in which to apply event kinds, given the visit's state.
 fn order(current: Option<Visit>) -> [usize; 4] {
     let (entry, answer, leave, end) = (0, 1, 2, 3);
     match current.map(|visit| visit.outcome) {
@@ -84,11 +83,11 @@ fn order(current: Option<Visit>) -> [usize; 4] {
     }
 }
 
-/// The visit after an event. If the event begins another visit, the one before is added to
-/// `visits`.
+/// Applies an event and returns the current visit. If the event begins a new visit, the previous
+/// one is pushed to `visits`.
 fn happen(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Option<Visit> {
     let passed = |from: i64| u32::try_from(event.time - from).unwrap_or(0);
-    // Begins a visit with this event, when no visit fits it.
+    // Starts a new visit for an event that does not fit the current one.
     let mut begin = |waited: Option<u32>, talked: Option<u32>| {
         visits.extend(current);
         let before = i64::from(waited.unwrap_or(0)) + i64::from(talked.unwrap_or(0));
@@ -121,13 +120,13 @@ fn happen(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Opt
                     let talked = event.talked.unwrap_or_else(|| passed(visit.left()));
                     Visit { outcome: Outcome::Answered { agent, talked: Some(talked) }, ..visit }
                 }
-                // The line of the answer is missing.
+                // The answer event is missing.
                 Outcome::Unknown => {
                     let talked = Some(event.talked.unwrap_or(0));
                     let waited = event.waited.unwrap_or(0);
                     Visit { waited, outcome: Outcome::Answered { agent, talked }, ..visit }
                 }
-                // Old releases write the end twice after some transfers.
+                // Old releases log the end twice after some transfers.
                 _ => visit,
             },
             None => {
@@ -139,7 +138,7 @@ fn happen(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Opt
     })
 }
 
-/// Joins each visit without an entry to the one that began when its waiting did and has no end.
+/// Merges each visit that lacks an entry into the unfinished visit that began when its wait did.
 fn rejoin(visits: &mut Vec<Visit>) {
     if visits.iter().all(|visit| visit.has_entry) {
         return;
@@ -155,7 +154,7 @@ fn rejoin(visits: &mut Vec<Visit>) {
         if end.has_entry {
             continue;
         }
-        // Both times are in whole seconds.
+        // Both times are whole seconds, so allow an error of one.
         let times = [end.entered, end.entered - 1, end.entered + 1];
         let entry = times.iter().find_map(|time| open.get_mut(&(end.queue, *time))?.pop());
         if let Some(entry) = entry {
@@ -163,6 +162,6 @@ fn rejoin(visits: &mut Vec<Visit>) {
             visits[at].outcome = Outcome::Unknown;
         }
     }
-    // These visits are now part of another one.
+    // Drop the visits that were merged into others.
     visits.retain(|visit| visit.has_entry || visit.outcome != Outcome::Unknown);
 }
