@@ -1,4 +1,4 @@
-//! The whole command line: that of the operators, and the programs beside it.
+//! The complete command line: the operator commands and the other subcommands.
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
@@ -74,7 +74,7 @@ enum Command {
 }
 
 impl Command {
-    /// The output that a program has of its own.
+    /// Returns the subcommand's own output format, if it has one.
     fn output(&self) -> Option<Output> {
         match self {
             Self::Replay(args) => Some(args.output),
@@ -84,7 +84,7 @@ impl Command {
         }
     }
 
-    /// Whether it loads a cluster that runs already.
+    /// Returns whether the command puts load on an existing cluster.
     fn loads_a_running_cluster(&self) -> bool {
         match self {
             Self::Replay(args) => args.loads_a_running_cluster(),
@@ -94,22 +94,22 @@ impl Command {
     }
 }
 
-/// The whole command line as help, completions and manual pages show it: `quorumcall node` has the
-/// commands of operators and those of the daemon.
+/// Returns the complete command line for help, completions and manual pages, in which
+/// `quorumcall node` has both the operator's and the daemon's subcommands.
 pub fn whole() -> clap::Command {
     let daemon = node::program::Arguments::command();
     Program::command().mut_subcommand("node", |node| {
-        // They stand below those of operators, and not between them.
+        // List the daemon's subcommands after the operator's instead of interleaving them.
         let verbs = daemon.get_subcommands().map(|verb| verb.clone().display_order(None));
         node.about("Members of the cluster, one process each; and the daemon itself")
             .subcommands(verbs)
     })
 }
 
-/// The arguments for the daemon, if `quorumcall node VERB …` names one of its commands.
+/// Returns the daemon's arguments if `quorumcall node VERB …` names a daemon subcommand.
 pub fn for_the_daemon(arguments: &[OsString]) -> Option<Vec<OsString>> {
     let [_, noun, verb, ..] = arguments else { return None };
-    // The parser takes the first for the name of the program, and prints it in its usage.
+    // clap treats the first argument as the binary name and prints it in the usage.
     (noun == "node" && is_of_the_daemon(verb.to_str()?))
         .then(|| std::iter::once("quorumcall node".into()).chain(arguments[2..].to_vec()).collect())
 }
@@ -118,7 +118,7 @@ fn is_of_the_daemon(verb: &str) -> bool {
     node::program::Arguments::command().get_subcommands().any(|own| own.get_name() == verb)
 }
 
-/// Runs a command of the daemon. What is wrong with its line is told in the language of the reader, too.
+/// Runs a daemon subcommand, localising usage errors.
 pub fn run_daemon(arguments: Vec<OsString>) -> ExitCode {
     language::choose_by_line(&arguments);
     if Language::current() != Language::English
@@ -129,7 +129,7 @@ pub fn run_daemon(arguments: Vec<OsString>) -> ExitCode {
     node::program::main(arguments)
 }
 
-/// Understands the command line; without a command it is the console that is wanted.
+/// Parses the command line, defaulting to the console if no command is given.
 fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
     use ErrorKind::{DisplayHelpOnMissingArgumentOrSubcommand, MissingSubcommand};
     let parsed = |arguments: &[OsString]| {
@@ -137,7 +137,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
         if let Some(("node", node)) = matches.subcommand()
             && let Some(verb) = node.subcommand_name().filter(|verb| is_of_the_daemon(verb))
         {
-            // It would have been the daemon's without options that stand before it.
+            // A daemon subcommand gets here only if options precede it.
             let words = tr!(
                 "`node {verb}` asks no cluster: write its options behind it, as `quorumcall node {verb} --help` \
                  shows them\n",
@@ -152,12 +152,12 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
             return Err(error);
         }
         arguments.push("console".into());
-        // A noun without its verb is understood no better by that.
+        // Appending `console` does not help a noun without a verb, so keep the original error.
         parsed(&arguments).map_err(|_| error)
     })
 }
 
-/// Runs the program: answers go to `out`, errors to `err`.
+/// Runs the program, writing output to `out` and errors to `err`.
 pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     console::explain_by(explain::told);
     admin_tui::codes::list_by(explain::codes);
@@ -179,7 +179,7 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
     code
 }
 
-/// Runs what somebody asked for who came in by SSH.
+/// Runs a command for a user logged in over SSH.
 fn run_for(
     visit: Visit,
     asked: Vec<OsString>,
@@ -223,14 +223,14 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
         return admin_tui::wrong_use(ErrorKind::ArgumentConflict, words, out, err);
     }
     let done = match command {
-        // It shows what happens while it goes on, and chooses the exit code.
+        // The demo streams its output and chooses its own exit code.
         Command::Demo(args) => return lab::demo::run(&args, out, err),
         Command::Gateway(verb) => {
             let done = verb.run();
             if let Err(failure) = &done
                 && let Some(event) = verb.json_error(failure)
             {
-                // This fails only if stderr is closed. The exit code still reports the failure.
+                // Fails only if stderr is closed. The exit code still reports the failure.
                 let _ = writeln!(err, "{event}");
                 return ExitCode::from(failure.code.exit_code());
             }
@@ -244,7 +244,7 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
         Command::Completions(args) => Ok(args.script().into()),
         Command::Man(args) => args.write(),
         Command::Console(args) => {
-            // Whoever could end it from outside is there as long as it is.
+            // Keep the sender alive, since dropping it would close the console.
             let (_end, notes) = tokio::sync::mpsc::unbounded_channel();
             console::run(&options, &args, notes).map(|()| Answer::from(String::new()))
         }

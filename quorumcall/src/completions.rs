@@ -18,12 +18,12 @@ pub struct CompletionsArgs {
 }
 
 impl CompletionsArgs {
-    /// The script.
+    /// Returns the completion script.
     pub fn script(&self) -> String {
         let mut script = Vec::new();
         let mut command = if self.program == ALONE { Arguments::command() } else { whole() };
         clap_complete::generate(self.shell, &mut command, self.program.as_str(), &mut script);
-        // It is made of the texts of this program.
+        // The script is built from our own strings, so it is valid UTF-8.
         String::from_utf8_lossy(&script).into_owned()
     }
 }
@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_shell_is_told_of_every_noun() {
+    fn every_shell_completes_every_noun() {
         for (program, command) in [("quorumcall", whole()), (ALONE, Arguments::command())] {
             for shell in Shell::value_variants() {
                 let script = CompletionsArgs { shell: *shell, program: program.into() }.script();

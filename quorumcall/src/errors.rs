@@ -1,7 +1,7 @@
-//! Every error code, with what it means and what to do.
+//! The catalogue of error codes, with meanings and remedies.
 //!
-//! The texts are files in `docs/errors/`, one a code. `quorumcall explain` prints them, and
-//! `docs/errors.md` is [`page`]. Translations are in `language/texts/`, one file a language.
+//! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and [`page`]
+//! generates `docs/errors.md`. Translations are in `language/texts/`, one file per language.
 
 use std::collections::BTreeMap;
 
@@ -13,37 +13,38 @@ use node::program::exit_code;
 /// An error code and its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Name, such as `E-DISK` or `stale-revision`.
+    /// The code, such as `E-DISK` or `stale-revision`.
     pub code: &'static str,
-    /// Exit code of a program that ends with it. None: it stands in answers, logs or findings, or the
-    /// exit code depends on the command.
+    /// The process exit code for this error. `None` if the code appears only in responses, logs or
+    /// findings, or if the exit code depends on the command.
     pub exit_code: Option<u8>,
-    /// Meaning and remedy, in Markdown.
+    /// The meaning and remedy, in Markdown.
     pub text: &'static str,
 }
 
 impl Entry {
-    /// The message of a refusal, with the names of its values, as a quotation in Markdown. Other codes have none, and other
-    /// languages only the text.
+    /// Returns a rejection's message template as a Markdown quotation. Empty for other codes and in
+    /// languages other than English.
     pub fn message(&self) -> String {
         let is_english = Language::current() == Language::English;
         let sentence = Rejection::sentence(self.code).filter(|_| is_english);
         sentence.map_or_else(String::new, |text| format!("> {}\n\n", text.replace(":?", "")))
     }
 
-    /// The text in the language of the reader.
+    /// Returns the text in the current language.
     pub fn told(&self) -> &'static str {
         translated(self.code).unwrap_or(self.text)
     }
 }
 
-/// What a translation has below a heading: a code, or the title of a section. None: the language is English.
+/// Returns the translated text under a heading, which is a code or section title. Returns `None` in
+/// English.
 fn translated(heading: &str) -> Option<&'static str> {
     let all = language::errors(Language::current())?;
     all.split("\n# ").find_map(|part| part.strip_prefix(heading)?.strip_prefix("\n\n"))
 }
 
-/// A title with the text below it, in the language of the reader.
+/// Returns a section's title and introduction in the current language.
 fn begun(title: &'static str, introduction: &'static str) -> (&'static str, &'static str) {
     match translated(title) {
         Some(part) => part.split_once("\n\n").unwrap_or((part.trim_end(), "")),
@@ -51,11 +52,11 @@ fn begun(title: &'static str, introduction: &'static str) -> (&'static str, &'st
     }
 }
 
-/// Codes of one part of the product.
+/// The codes of one part of the product.
 struct Section {
     title: &'static str,
     introduction: &'static str,
-    /// Whether the entries are items of a list, without headings.
+    /// Whether the entries are rendered as list items instead of under headings.
     is_list: bool,
     /// Each code with its text.
     entries: &'static [(&'static str, &'static str)],
@@ -67,14 +68,14 @@ impl Section {
     }
 }
 
-/// A row a code.
+/// Builds the entries for a list of codes, including each one's text file.
 macro_rules! entries {
     ($($code:literal;)+) => {
         &[$(($code, include_str!(concat!("../../docs/errors/", $code, ".md")))),+]
     };
 }
 
-/// The codes that commands do not end with; those are in [`ErrorCode`].
+/// All codes except the CLI's own, which are in [`ErrorCode`].
 const SECTIONS: &[Section] = &[
     Section {
         title: "Refusals of the contact centre",
@@ -229,7 +230,7 @@ const SECTIONS: &[Section] = &[
     },
 ];
 
-/// Meaning of the exit codes.
+/// Returns the meaning of each exit code.
 fn exit_codes() -> [(u8, &'static str); 6] {
     [
         (1, tr!("rejected, not found, or not as expected; a node refused, or ended by itself")),
@@ -241,7 +242,7 @@ fn exit_codes() -> [(u8, &'static str); 6] {
     ]
 }
 
-/// Codes that commands end with.
+/// Returns the CLI's error codes.
 fn of_commands() -> impl Iterator<Item = Entry> {
     ErrorCode::ALL.iter().map(|code| Entry {
         code: code.as_str(),
@@ -250,17 +251,17 @@ fn of_commands() -> impl Iterator<Item = Entry> {
     })
 }
 
-/// All codes, in the order of the page.
+/// Returns all codes in reference order.
 pub fn all() -> impl Iterator<Item = Entry> {
     of_commands().chain(SECTIONS.iter().flat_map(Section::entries))
 }
 
-/// The text of a code, in Markdown. None: there is no such code.
+/// Returns a code's text as Markdown, or `None` if the code is unknown.
 pub fn text(code: &str) -> Option<&'static str> {
     all().find(|entry| entry.code == code).map(|entry| entry.text)
 }
 
-/// The reference of all codes, in Markdown.
+/// Returns the error reference as Markdown.
 pub fn page() -> String {
     let (title, introduction) =
         begun("Errors", include_str!("../../docs/errors/sections/introduction.md"));
@@ -284,7 +285,7 @@ pub fn page() -> String {
     page
 }
 
-/// A table of the codes by the exit codes that come with them.
+/// Returns a table of the codes grouped by exit code.
 fn index() -> String {
     let mut by_exit_code: BTreeMap<u8, Vec<String>> = BTreeMap::new();
     for Entry { code, exit_code, .. } in all() {
@@ -321,14 +322,14 @@ mod tests {
 
     use super::*;
 
-    /// The words of the sources below a folder, with hyphens.
+    /// Collects the words, including hyphenated ones, in all source files under `folder`.
     fn words(folder: &Path, found: &mut BTreeSet<String>) {
         for entry in fs::read_dir(folder).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
                 words(&path, found);
             } else if !path.ends_with("program/exit_codes.rs") {
-                // That file has codes of errors, and makes none.
+                // This file is not `exit_codes.rs`, which lists error codes without producing any.
                 let source = fs::read_to_string(path).expect("a source");
                 let is_part = |c: char| c.is_ascii_alphanumeric() || c == '-';
                 found.extend(source.split(|c| !is_part(c)).map(str::to_owned));
@@ -337,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn every_code_has_one_text_and_every_text_a_code() {
+    fn codes_and_texts_correspond_one_to_one() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let codes: BTreeSet<String> = all().map(|entry| entry.code.to_owned()).collect();
         assert_eq!(codes.len(), all().count(), "each code has one row");
@@ -366,7 +367,7 @@ mod tests {
         assert!(unexplained.is_empty(), "without a row: {unexplained:?}");
     }
 
-    /// Quotations and links of a text: they are the same in each language.
+    /// Returns a text's code spans and link targets, which must be the same in every language.
     fn quoted(text: &str) -> BTreeSet<String> {
         let quotes = text.split('`').skip(1).step_by(2);
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
@@ -375,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn every_text_is_translated_with_what_it_quotes() {
+    fn translations_preserve_code_spans_and_links() {
         for language in [Language::Ukrainian, Language::Russian] {
             let all_texts = language::errors(language).expect("a translation");
             language.within(|| {
@@ -393,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_end_with_an_error_as_the_daemon_does() {
+    fn cli_and_daemon_agree_on_exit_codes() {
         for entry in of_commands() {
             let daemon = exit_code(entry.code);
             assert!(daemon.is_none() || daemon == entry.exit_code, "{entry:?}: {daemon:?}");
@@ -401,7 +402,7 @@ mod tests {
     }
 
     #[test]
-    fn every_exit_code_has_a_meaning() {
+    fn every_exit_code_is_documented() {
         for entry in all() {
             let is_known = |code| exit_codes().iter().any(|(known, _)| *known == code);
             assert!(entry.exit_code.is_none_or(is_known), "{entry:?}");

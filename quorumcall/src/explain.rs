@@ -1,4 +1,4 @@
-//! `quorumcall explain`: what an error code or an alarm means, without a cluster or a network.
+//! `quorumcall explain`: describes an error code or alarm offline.
 
 use admin_tui::{Answer, Output};
 use clap::Args;
@@ -7,9 +7,9 @@ use serde_json::json;
 
 use crate::errors::{self, Entry};
 
-/// Least similarity of a name that is suggested: 1 is the same.
+/// Minimum similarity for a suggestion, where 1 means identical.
 const SIMILARITY_MIN: f64 = 0.75;
-/// Names that are suggested.
+/// Maximum number of suggestions.
 const SUGGESTED_MAX: usize = 3;
 
 /// Arguments of `quorumcall explain`.
@@ -21,17 +21,17 @@ pub struct ExplainArgs {
     pub code: Option<Topic>,
 }
 
-/// What is explained.
+/// The subject to explain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Topic {
     /// An error code.
     Code(Entry),
-    /// An alarm, or a kind of them.
+    /// An alarm or alarm kind.
     Alarm(String, Advice),
 }
 
 impl ExplainArgs {
-    /// The text of the code, or of all.
+    /// Returns the explanation of the given code, or of all codes.
     pub fn answer(&self, output: Output) -> Answer {
         let text = match (&self.code, output) {
             (Some(Topic::Code(entry)), Output::Json) => format!("{:#}\n", for_programs(entry)),
@@ -59,12 +59,12 @@ impl Topic {
     }
 }
 
-/// The text of a code or an alarm, or that there is no such code.
+/// Returns the explanation of a code or alarm, or a message that it is unknown.
 pub fn told(code: &str) -> String {
     parse_topic(code).map_or_else(|why| why, |topic| topic.for_people())
 }
 
-/// All codes.
+/// Returns all codes.
 pub fn codes() -> Vec<&'static str> {
     errors::all().map(|entry| entry.code).collect()
 }
@@ -80,13 +80,13 @@ fn for_people(entry: &Entry) -> String {
     format!("{code}{}\n\n{text}", exit_code.unwrap_or_default())
 }
 
-/// Markdown with its links as a terminal can show them: the words, and the page in parentheses.
+/// Rewrites Markdown links for a terminal, as the link text followed by the path in parentheses.
 fn without_links(text: &str) -> String {
     let mut plain = String::new();
     let mut rest = text;
     while let Some((before, words, target, after)) = next_link(rest) {
         plain += before;
-        // Targets are relative to `docs/`; those that begin with `#` are codes of the same page.
+        // Targets are relative to `docs/`; those starting with `#` refer to codes on the same page.
         match target.strip_prefix("../") {
             _ if target.starts_with('#') => plain += words,
             Some(path) => plain += &format!("{words} ({path})"),
@@ -98,7 +98,7 @@ fn without_links(text: &str) -> String {
     plain + rest
 }
 
-/// The first link: the text before it, its words, its target, and the text behind it.
+/// Splits at the first link into the preceding text, link text, target and remainder.
 fn next_link(text: &str) -> Option<(&str, &str, &str, &str)> {
     let (head, tail) = text.split_once("](")?;
     let (before, words) = head.rsplit_once('[')?;
@@ -138,23 +138,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_code_is_found_in_any_case() {
+    fn code_lookup_ignores_case() {
         assert_eq!(parse_code("e-disk").map(|entry| entry.code), Ok("E-DISK"));
         assert_eq!(parse_code("stale-revision").map(|entry| entry.code), Ok("stale-revision"));
     }
 
     #[test]
-    fn an_alarm_is_explained_with_what_to_do() {
+    fn alarm_explanation_includes_remedy() {
         let told = told("site-returning-by-hand:lviv");
         assert!(told.starts_with("site-returning-by-hand:lviv\n\nIts nodes are back"), "{told}");
         assert!(told.ends_with("  quorumcall site return lviv\n"), "{told}");
-        // A kind without an object, as `:explain` takes it.
+        // An alarm kind without an object, as accepted by `:explain`.
         assert!(super::told("site-lost").contains("quorumcall site show SITE"));
         assert!(errors::all().all(|entry| Advice::on(entry.code).is_none()), "a code is a code");
     }
 
     #[test]
-    fn an_unknown_code_is_answered_with_similar_ones() {
+    fn unknown_code_suggests_similar_ones() {
         for (wrong, near) in
             [("E-DSK", "E-DISK"), ("disk", "E-DISK"), ("stale-revison", "stale-revision")]
         {
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_is_explained_in_the_language_of_the_reader() {
+    fn explanation_is_localised() {
         let entry = parse_code("E-NOT-FOUND").expect("a code");
         let told = |language: Language| language.within(|| for_people(&entry));
         assert!(told(Language::English).starts_with("E-NOT-FOUND (exit code 1)\n\nWhat you asked"));
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn links_are_shown_as_pages() {
+    fn links_are_shown_as_paths() {
         let text = "See [upgrade.md](upgrade.md), [codes](#e-disk), [deploy](../deploy/README.md) \
                     and [replace it](operations.md#replace-a-node).";
         let plain = "See docs/upgrade.md, codes, deploy (deploy/README.md) and replace it \

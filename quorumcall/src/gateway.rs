@@ -1,4 +1,4 @@
-//! `quorumcall gateway`: the connector beside an Asterisk, the pages, and the API for programs.
+//! `quorumcall gateway`: the Asterisk connector, the web app and the HTTP API.
 
 use std::path::{Path, PathBuf};
 
@@ -32,7 +32,7 @@ impl std::fmt::Debug for GatewayVerb {
 }
 
 impl GatewayVerb {
-    /// Renders the error that ends the gateway as a log event, if `--log-format json` was given.
+    /// Renders the gateway's fatal error as a log event, if `--log-format json` was given.
     pub fn json_error(&self, failure: &Failure) -> Option<String> {
         let Self::Run { run, .. } = self;
         let Failure { code, what, why, remedy, .. } = failure;
@@ -40,7 +40,8 @@ impl GatewayVerb {
         is_json.then(|| node::program::json_error(code.as_str(), what, why, remedy))
     }
 
-    /// Does it. After a failure the process ends even if nobody reads why.
+    /// Runs the gateway. After a failure, the process exits even if its error output is not being
+    /// read.
     pub fn run(&self) -> Result<Answer, Failure> {
         let ended = self.try_run();
         end_foreground(ended.as_ref().err().map(|failure| failure.code.exit_code()));
@@ -72,7 +73,7 @@ impl GatewayVerb {
     }
 }
 
-/// What is wrong with the configuration. A parser's words are a quotation in the language of the reader.
+/// Describes a configuration error, quoting the parser's message within localised text.
 fn unusable(error: &ConfigError) -> String {
     match error {
         ConfigError::File { .. } => received(&error.to_string()).into_owned(),
@@ -136,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wrong_setting_is_told_with_its_line_and_the_words_of_the_parser() {
+    fn config_error_includes_line_and_parser_message() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("gateway.toml");
         let text = "identity = \"me\"\nsite = \"lviv\"\nphone = \"201\"\n";

@@ -1,13 +1,13 @@
-//! `quorumcall`: one program for everything that Quorumcall does.
+//! `quorumcall`: the single binary for all of Quorumcall.
 //!
 //! ```text
-//! quorumcall node run|init|join|…    → node       the daemon; also as `quorumcall-node run|…`
-//! quorumcall NOUN VERB, console      → admin-tui  asks a cluster
-//! quorumcall import SYSTEM           → admin-tui  makes a centre.toml
-//! quorumcall gateway run             → gateway    calls of an Asterisk, pages, HTTP for programs
-//! quorumcall demo|replay|bench       → lab        starts this program again as its nodes
-//! quorumcall ssh …                   → ssh        lets people in who come by SSH
-//! quorumcall explain CODE            → errors     what an error code means
+//! quorumcall node run|init|join|…    → node       the daemon; also `quorumcall-node run|…`
+//! quorumcall NOUN VERB, console      → admin-tui  manages a cluster
+//! quorumcall import SYSTEM           → admin-tui  generates a centre.toml
+//! quorumcall gateway run             → gateway    Asterisk connector, web app, HTTP API
+//! quorumcall demo|replay|bench       → lab        spawns this binary as its nodes
+//! quorumcall ssh …                   → ssh        handles SSH logins
+//! quorumcall explain CODE            → errors     explains an error code
 //! ```
 
 mod command;
@@ -27,7 +27,7 @@ use std::process::ExitCode;
 
 use node::program::is_called_alone;
 
-/// No pauses after mass frees.
+/// mimalloc avoids pauses after large numbers of frees.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -39,6 +39,7 @@ fn main() -> ExitCode {
     if let Some(arguments) = command::for_the_daemon(&arguments) {
         return command::run_daemon(arguments);
     }
-    // Neither is locked: a thread that panics has to say so, and the console draws from one of its own.
+    // Do not lock either stream: a panicking thread must be able to report, and the console draws
+    // from its own thread.
     command::run(arguments, &mut io::stdout(), &mut io::stderr())
 }

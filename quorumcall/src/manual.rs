@@ -1,4 +1,4 @@
-//! `quorumcall man`: manual pages, made from the command line.
+//! `quorumcall man`: generates manual pages from the CLI definition.
 
 use std::io;
 use std::path::PathBuf;
@@ -19,11 +19,11 @@ pub struct ManArgs {
 }
 
 impl ManArgs {
-    /// The page of the program, unless pages are written.
+    /// Writes a page per command into the directory, or returns the main page if none is given.
     ///
     /// # Errors
     ///
-    /// The folder is not there, or takes no files.
+    /// Fails if the directory is missing or not writable.
     pub fn write(&self) -> Result<Answer, Failure> {
         let written = match &self.folder {
             Some(folder) => {
@@ -45,7 +45,7 @@ impl ManArgs {
 fn page() -> io::Result<String> {
     let mut page = Vec::new();
     Man::new(whole()).render(&mut page)?;
-    // It is made of the texts of this program.
+    // The page is built from our own strings, so it is valid UTF-8.
     Ok(String::from_utf8_lossy(&page).into_owned())
 }
 
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_page_names_every_noun() {
+    fn manual_page_lists_every_noun() {
         let page = page().expect("a page");
         for command in whole().get_subcommands().filter(|command| !command.is_hide_set()) {
             let name = command.get_name().replace('-', "\\-");

@@ -1,4 +1,4 @@
-//! Pages of `docs/` that are made from the code. Tests compare them, and rewrite them when
+//! Pages in `docs/` that are generated from the code. The tests check them, or rewrite them if
 //! `UPDATE_DOCS` is set.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,14 +10,14 @@ use clap::{Arg, ArgAction, Command};
 use crate::command::whole;
 use crate::errors;
 
-/// Rewrites the pages.
+/// The command that regenerates the pages.
 const UPDATE: &str = "UPDATE_DOCS=1 cargo test -p quorumcall --bin quorumcall reference";
 
 fn docs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
 }
 
-/// Asserts that a page is what the code makes of it, or makes it so.
+/// Asserts that a page matches the generated text, rewriting it first if `UPDATE_DOCS` is set.
 fn compare(name: &str, page: &str) {
     let path = docs().join(name);
     let page = format!(
@@ -34,20 +34,22 @@ fn compare(name: &str, page: &str) {
 }
 
 #[test]
-fn the_page_of_errors_is_up_to_date() {
+fn error_reference_is_up_to_date() {
     compare("errors.md", &errors::page());
 }
 
 #[test]
-fn the_page_of_the_command_line_is_up_to_date() {
+fn cli_reference_is_up_to_date() {
     compare("cli.md", &command_line());
 }
 
-/// So many commands have an option before it is described once for all of them.
+/// An option shared by at least this many commands is described once for all of them.
 const SHARED_MIN: usize = 3;
 
-/// The introduction, then a section a command: help and options from the parser, and what
-/// `docs/cli/NOUN-VERB.md` adds, such as an example and the fields of its JSON.
+/// Generates the CLI reference: the introduction, then a section per command.
+///
+/// Each section has the parser's help and options, followed by any additions from
+/// `docs/cli/NOUN-VERB.md`, such as an example and the JSON fields.
 fn command_line() -> String {
     let folder = docs().join("cli");
     let mut program = whole();
@@ -84,7 +86,7 @@ fn find<'a>(program: &'a Command, path: &[String]) -> &'a Command {
     })
 }
 
-/// The arguments of this command alone.
+/// Returns the arguments specific to this command.
 fn own_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
     command
         .get_arguments()
@@ -92,7 +94,7 @@ fn own_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
         .filter(|arg| !matches!(arg.get_id().as_str(), "help" | "version"))
 }
 
-/// Those whose name does not say it all: `SITE` is the site.
+/// Returns the arguments that need a description, omitting self-explanatory ones such as `SITE`.
 fn described_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
     own_arguments(command).filter(|arg| {
         let obvious = format!("The {}.", value(arg).to_lowercase());
@@ -100,7 +102,7 @@ fn described_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
     })
 }
 
-/// Paths of the commands that do something, in the order of the help.
+/// Returns the paths of all leaf commands, in help order.
 fn commands(command: &Command, path: &[String]) -> Vec<Vec<String>> {
     let below =
         command.get_subcommands().filter(|sub| sub.get_name() != "help" && !sub.is_hide_set());
@@ -135,7 +137,7 @@ fn section(
         section += &format!(" Options: {options}.");
     }
     section += "\n";
-    // Words behind the help belong to its paragraph.
+    // Prose that directly follows the help continues its paragraph.
     let is_prose = !["```", "|", "#"].iter().any(|start| more.starts_with(start));
     if !own.is_empty() {
         let items = own.into_iter().map(|arg| format!("- {}: {}\n", name(arg), meaning(arg)));
@@ -156,7 +158,7 @@ fn row(arg: &Arg) -> String {
     format!("| {} | {} |\n", escaped(name(arg)), escaped(meaning(arg)))
 }
 
-/// An argument as it is typed: `` `-f`, `--file` FILE ``.
+/// Formats an argument as typed: `` `-f`, `--file` FILE ``.
 fn name(arg: &Arg) -> String {
     if arg.is_positional() {
         return format!("`{}`", value(arg));
@@ -179,7 +181,7 @@ fn value(arg: &Arg) -> String {
     if is_list { names + "…" } else { names }
 }
 
-/// The help of an argument, its values and its default.
+/// Formats an argument's help, possible values and default.
 fn meaning(arg: &Arg) -> String {
     let help = arg.get_long_help().or(arg.get_help()).map(ToString::to_string).unwrap_or_default();
     let mut meaning = sentence(&help.replace('\n', " "));
@@ -209,7 +211,7 @@ fn meaning(arg: &Arg) -> String {
     meaning
 }
 
-/// Help ends without a full stop.
+/// Appends the full stop that help texts omit.
 fn sentence(text: &str) -> String {
     let text = text.trim();
     if text.ends_with('.') { text.to_owned() } else { format!("{text}.") }

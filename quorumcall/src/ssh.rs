@@ -1,9 +1,10 @@
-//! `quorumcall ssh`: what `sshd` runs on the machine of a node, so that people come in as themselves.
+//! `quorumcall ssh`: the commands that `sshd` runs on a node's host so that users log in under
+//! their own identity.
 //!
 //! ```text
-//! AuthorizedKeysCommand       quorumcall ssh keys UID KIND KEY   ─▶ the key, with the forced command and a ticket
-//!                             a certificate of OpenSSH           ─▶ its authority, if that is known here
-//! forced command              quorumcall ssh enter TICKET        ─▶ the console, or one command line
+//! AuthorizedKeysCommand       quorumcall ssh keys UID KIND KEY   ─▶ the key, with a forced command and ticket
+//!                             an OpenSSH certificate             ─▶ its CA, if trusted here
+//! forced command              quorumcall ssh enter TICKET        ─▶ the console, or a single command
 //! ```
 
 use std::env;
@@ -21,9 +22,9 @@ use language::{received, tr};
 
 use crate::ssh_certificate::Certificate;
 
-/// Socket at which the node on this machine accepts log-ins.
+/// The socket on which the local node accepts logins.
 const SOCKET: &str = "/run/quorumcall/ssh";
-/// Authorities that sign certificates of OpenSSH for people.
+/// The file listing the CAs trusted to sign OpenSSH user certificates.
 const AUTHORITIES: &str = "/etc/quorumcall/ssh-authority.pub";
 
 /// What `sshd` asks.
@@ -55,7 +56,8 @@ pub enum SshVerb {
 }
 
 impl SshVerb {
-    /// Answers `sshd`. Who is not let in is told in its log, by standard error.
+    /// Returns the `authorized_keys` line for `sshd`. Rejections go to standard error, which `sshd`
+    /// logs.
     pub fn answer(&self) -> Answer {
         let Self::Keys { uid, kind, key, socket, authorities } = self else {
             return String::new().into();
@@ -79,7 +81,8 @@ fn line_for_key(uid: u32, key: &str, socket: &Path) -> Result<String, String> {
     Ok(format!("command=\"{command}\",restrict,pty {key}\n"))
 }
 
-/// `sshd` verifies the certificate by the key of its authority, and that the person is among those whom it names.
+/// Returns the `authorized_keys` line for a certificate. `sshd` then verifies its CA signature and
+/// that it lists the user as a principal.
 fn line_for_certificate(
     uid: u32,
     (kind, key): (&str, &str),
@@ -96,7 +99,7 @@ fn line_for_certificate(
             authorities.display()
         ));
     }
-    // It stands between quotation marks.
+    // Validate the name, because it is placed inside quotes.
     let name = PrincipalId::new(&name).map_err(|why| why.to_string())?;
     let ticket = ticket_for_certificate(socket, uid, name.as_str(), from, until)?;
     let command = forced(&ticket, socket)?;
@@ -105,11 +108,11 @@ fn line_for_certificate(
     Ok(format!("{options} {authority}\n"))
 }
 
-/// The command that is run whatever was asked for.
+/// Returns the forced command, which runs regardless of what the client requests.
 fn forced(ticket: &str, socket: &Path) -> Result<String, String> {
     let program = env::current_exe().map_err(|error| error.to_string())?;
     let (program, socket) = (program.display().to_string(), socket.display().to_string());
-    // Both are root's; but what cannot stand between quotes would open something else.
+    // Both paths are controlled by root, but special characters could escape the quoting.
     let is_plain =
         |text: &str| text.bytes().all(|b| b.is_ascii_alphanumeric() || b"/._-".contains(&b));
     match is_plain(&program) && is_plain(&socket) && is_plain(ticket) {
@@ -118,11 +121,11 @@ fn forced(ticket: &str, socket: &Path) -> Result<String, String> {
     }
 }
 
-/// Comes in, and says what was asked for: the arguments of this program.
+/// Logs in with a ticket, and returns the session and the requested command line.
 ///
 /// # Errors
 ///
-/// The ticket is not good, or the words cannot be understood.
+/// Fails if the ticket is invalid or the command line cannot be parsed.
 pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Failure> {
     let asked = env::var("SSH_ORIGINAL_COMMAND").unwrap_or_default();
     let words = shlex::split(&asked).ok_or_else(|| {
@@ -135,7 +138,7 @@ pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Fail
     })?;
     let words = match &words[..] {
         [] if !std::io::stdout().is_terminal() => vec!["--help".to_owned()],
-        // Both are usual.
+        // Accept the command with or without the binary name.
         [first, ..] if first == "quorumcall" => words[1..].to_vec(),
         _ => words,
     };
@@ -151,13 +154,13 @@ pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Fail
     Ok((visit, program.chain(words.into_iter().map(OsString::from)).collect()))
 }
 
-/// The SSH connection, in a word: addresses and ports of both ends. `sshd` tells the command.
+/// Returns both ends' addresses and ports from `SSH_CONNECTION` as a single word.
 fn connection() -> String {
     let connection = env::var("SSH_CONNECTION").unwrap_or_default();
     if connection.is_empty() { "-".to_owned() } else { connection.replace(' ', ",") }
 }
 
-/// For the audit trail.
+/// Returns the login's origin for the audit log.
 fn from() -> String {
     let connection = env::var("SSH_CONNECTION").unwrap_or_default();
     let address = connection.split(' ').next().and_then(|text| text.parse::<IpAddr>().ok());

@@ -1,31 +1,32 @@
-//! Certificates of OpenSSH, as far as it takes to know whom one names and who has signed it. `sshd` verifies it.
+//! Minimal OpenSSH certificate parsing, to extract the subject and signing CA. `sshd` does the
+//! verification.
 //!
 //! ```text
-//! kind | nonce | the public key | serial 8 | use 4 | key id | principals | from 8 | until 8 | options | extensions | reserved |
-//! the authority's key | signature          all others: length 4 and bytes (PROTOCOL.certkeys of OpenSSH)
+//! kind | nonce | public key | serial 8 | type 4 | key id | principals | from 8 | until 8 | options | extensions | reserved |
+//! CA key | signature          other fields: 4-byte length, then data (OpenSSH's PROTOCOL.certkeys)
 //! ```
 
 use data_encoding::BASE64;
 
-/// The end of each name of a certificate's kind.
+/// The suffix of every certificate key type.
 const KIND: &str = "-cert-v01@openssh.com";
-/// A certificate for people; those of machines have 2.
+/// The user certificate type. Host certificates have type 2.
 const FOR_PEOPLE: u32 = 1;
 
 /// The contents of a certificate.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Certificate {
-    /// Its key id: the name of a person.
+    /// The key id, which is the user's name.
     pub name: String,
-    /// The authority's key: kind and key, as in a `.pub` file.
+    /// The CA's key type and key, as in a `.pub` file.
     pub authority: String,
-    /// From when on it is valid, in seconds since 1970.
+    /// Start of validity, in seconds since the Unix epoch.
     pub from: u64,
-    /// Until when it is.
+    /// End of validity, in seconds since the Unix epoch.
     pub until: u64,
 }
 
-/// The rest of a message.
+/// The unparsed remainder of a message.
 struct Rest<'a>(&'a [u8]);
 
 impl<'a> Rest<'a> {
@@ -54,14 +55,14 @@ impl<'a> Rest<'a> {
 }
 
 impl Certificate {
-    /// Whether keys of this kind are certificates.
+    /// Returns whether `kind` is a certificate key type.
     pub fn is_kind(kind: &str) -> bool {
         kind.ends_with(KIND)
     }
 
-    /// Reads a certificate; none: it is none for people.
+    /// Parses a certificate. Returns `None` unless it is a well-formed user certificate.
     pub fn read(kind: &str, key: &str) -> Option<Self> {
-        // Fields of the public key itself.
+        // Number of fields in the public key itself.
         let fields = match kind.strip_suffix(KIND)? {
             "ssh-ed25519" => 1,
             "ssh-rsa" | "sk-ssh-ed25519" => 2,
@@ -127,21 +128,22 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_says_whom_it_names_and_who_has_signed_it() {
+    fn certificate_yields_subject_and_ca() {
         let found = read(&certificate(FOR_PEOPLE)).expect("a certificate");
         assert_eq!(found.name, "olena");
         assert!(found.authority.starts_with("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI"));
         assert_eq!(read(&certificate(2)), None, "that of a machine");
     }
 
-    /// Of a key in hardware, as `ssh-keygen -s authority -I olena -n olena -V 20260101000000Z:20270101000000Z` made it.
+    /// A certificate for a hardware key, generated with
+    /// `ssh-keygen -s authority -I olena -n olena -V 20260101000000Z:20270101000000Z`.
     const IN_HARDWARE: (&str, &str) = (
         "sk-ssh-ed25519-cert-v01@openssh.com",
         "AAAAI3NrLXNzaC1lZDI1NTE5LWNlcnQtdjAxQG9wZW5zc2guY29tAAAAIEQ/7o4opznU5fagnO9Xz8cfm2/DSYlmuc7PNOGA95tHAAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5AAAABHNzaDoAAAAAAAAAAAAAAAEAAAAFb2xlbmEAAAAJAAAABW9sZW5hAAAAAGlVuQAAAAAAazbsgAAAAAAAAACCAAAAFXBlcm1pdC1YMTEtZm9yd2FyZGluZwAAAAAAAAAXcGVybWl0LWFnZW50LWZvcndhcmRpbmcAAAAAAAAAFnBlcm1pdC1wb3J0LWZvcndhcmRpbmcAAAAAAAAACnBlcm1pdC1wdHkAAAAAAAAADnBlcm1pdC11c2VyLXJjAAAAAAAAAAAAAAAzAAAAC3NzaC1lZDI1NTE5AAAAILdiWSm28WvHkCmVoUF985cAatwz/AKky7I+89clEQzfAAAAUwAAAAtzc2gtZWQyNTUxOQAAAEB0/ji74PmJytUSjNvO29/SIP8/gIm8/w1h3Bl5UILpvKVKmSHHAfONZrax45YXgm8uJJfQF9Lz2UsZfvni+woI",
     );
 
     #[test]
-    fn the_certificate_of_a_key_in_hardware_says_when_it_is_valid() {
+    fn hardware_key_certificate_yields_validity_period() {
         let (kind, key) = IN_HARDWARE;
         let found = Certificate::read(kind, key).expect("a certificate");
         let valid = (found.from, found.until);
@@ -153,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_short_or_changed_is_read_or_refused_and_nothing_else() {
+    fn truncated_or_corrupted_certificate_does_not_panic() {
         let whole = certificate(FOR_PEOPLE);
         let authority = whole.len() - 87;
         for end in 0..authority {

@@ -1,8 +1,8 @@
-//! What the programs of a release understood is understood today.
+//! Checks that the command lines of an earlier release are still accepted.
 //!
-//! `tests/released/commands` has each command of commit 32a586f with its arguments, as its parser had them. Two options of
-//! which exactly one had to be given are one with two names there.
-//! `tests/released/examples` has lines for them, most of them from the documents of that time.
+//! `tests/released/commands` lists every command of commit 32a586f with its arguments. Two options
+//! of which exactly one was required appear there as one option with two names.
+//! `tests/released/examples` has sample command lines, mostly from that release's documentation.
 
 use std::ffi::OsString;
 
@@ -14,22 +14,23 @@ use super::{parse, whole};
 const COMMANDS: &str = include_str!("../../tests/released/commands");
 const EXAMPLES: &str = include_str!("../../tests/released/examples");
 
-/// The command that stands alone under this name: the operators' program, or the daemon.
+/// Returns the parser of the binary `name`: the operator CLI or the daemon.
 fn program(name: &str) -> Command {
     let mut program = if name == "quorumcall-node" { Arguments::command() } else { whole() };
     program.build();
     program
 }
 
-/// An argument as the list has it: `SITE`, `[AGENT]…`, `[-o|--output table|json]`, `[--watch [DURATION]]`.
+/// An argument in the list's notation: `SITE`, `[AGENT]…`, `[-o|--output table|json]`,
+/// `[--watch [DURATION]]`.
 #[derive(Debug)]
 struct Released<'a> {
-    /// Short and long; empty: it is known by its place.
+    /// The short and long names. Empty for a positional argument.
     names: Vec<&'a str>,
-    /// The name of its value, or all its values.
+    /// The value's name, or its possible values.
     value: Option<&'a str>,
     is_required: bool,
-    /// It may be given several times.
+    /// Whether the argument may be repeated.
     is_list: bool,
 }
 
@@ -56,7 +57,8 @@ impl<'a> Released<'a> {
         })
     }
 
-    /// Why a line that gives it as it was to be given is no longer understood. None: it is.
+    /// Returns why the released usage of this argument is no longer accepted, or `None` if it still
+    /// is.
     fn trouble(&self, arg: &Arg) -> Option<&'static str> {
         let takes_value = arg.get_action().takes_values();
         let may_be_bare = arg.get_num_args().is_some_and(|values| values.min_values() == 0);
@@ -77,7 +79,7 @@ impl<'a> Released<'a> {
     }
 }
 
-/// The parts of a command that earlier lines need and that are gone.
+/// Returns the ways in which `command` is incompatible with its released arguments.
 fn lost(command: &Command, released: &[Released]) -> Vec<String> {
     let mut lost = Vec::new();
     let mut known = Vec::new();
@@ -99,7 +101,7 @@ fn lost(command: &Command, released: &[Released]) -> Vec<String> {
 }
 
 #[test]
-fn every_command_and_option_of_a_release_is_still_there() {
+fn released_commands_and_options_still_exist() {
     let programs = ["quorumcall", "quorumcall-node"].map(|name| (name, program(name)));
     let mut all = Vec::new();
     for line in COMMANDS.lines() {
@@ -121,7 +123,7 @@ fn every_command_and_option_of_a_release_is_still_there() {
 }
 
 #[test]
-fn command_lines_of_a_release_are_understood() {
+fn released_command_lines_still_parse() {
     for line in EXAMPLES.lines() {
         let words = shlex::split(line).expect("proper quotes");
         let understood = match words[0].as_str() {
@@ -140,7 +142,7 @@ fn command_lines_of_a_release_are_understood() {
 }
 
 #[test]
-fn what_a_line_of_a_release_would_miss_is_found() {
+fn incompatible_changes_are_detected() {
     let today = Command::new("drain")
         .arg(Arg::new("site").required(true))
         .arg(Arg::new("to").long("to").alias("towards").value_parser(["lviv", "kyiv"]))

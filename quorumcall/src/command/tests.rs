@@ -1,4 +1,4 @@
-//! The command line as a whole. What single commands do is tested where they are.
+//! Tests for the command line as a whole. Individual commands are tested in their own modules.
 
 use super::*;
 
@@ -16,7 +16,7 @@ fn the_command_line_is_consistent() {
 }
 
 #[test]
-fn the_console_knows_which_commands_are_for_the_shell() {
+fn console_knows_shell_only_commands() {
     let asked = Cli::command();
     let mut others = Vec::new();
     for noun in whole().get_subcommands().filter(|noun| !noun.is_hide_set()) {
@@ -34,7 +34,7 @@ fn the_console_knows_which_commands_are_for_the_shell() {
 }
 
 #[test]
-fn a_node_is_asked_about_and_run_under_one_noun() {
+fn node_noun_has_operator_and_daemon_subcommands() {
     let words = |line: &str| line.split(' ').map(OsString::from).collect::<Vec<_>>();
     let own = for_the_daemon(&words("quorumcall node run --data d")).expect("the daemon's");
     assert_eq!(own, ["quorumcall node", "run", "--data", "d"]);
@@ -49,7 +49,7 @@ fn a_node_is_asked_about_and_run_under_one_noun() {
 }
 
 #[test]
-fn help_shows_the_options_of_a_command_before_those_of_all() {
+fn help_lists_own_options_before_common_ones() {
     let (_, help, _) = run_line("site drain --help");
     let (own, common) = help.split_once("\nCommon options:\n").expect("a heading");
     assert!(own.contains("--deadline") && !common.contains("--deadline"), "{help}");
@@ -57,7 +57,7 @@ fn help_shows_the_options_of_a_command_before_those_of_all() {
 }
 
 #[test]
-fn options_of_the_command_line_do_not_stand_before_commands_of_the_daemon() {
+fn global_options_are_rejected_before_daemon_subcommands() {
     for verb in ["run --data d", "check --data d", "issue --authority a --principal p --out o"] {
         for option in ["--timeout 3s", "-o json", "--identity me"] {
             let (code, _, err) = run_line(&format!("{option} node {verb}"));
@@ -68,7 +68,7 @@ fn options_of_the_command_line_do_not_stand_before_commands_of_the_daemon() {
 }
 
 #[test]
-fn help_offers_markdown_only_where_it_is_printed() {
+fn help_offers_markdown_only_where_supported() {
     for name in ["replay", "bench", "demo"] {
         let mut program = whole();
         let program = program.find_subcommand_mut(name).expect("a program");
@@ -78,7 +78,7 @@ fn help_offers_markdown_only_where_it_is_printed() {
 }
 
 #[test]
-fn programs_have_an_output_of_their_own_and_are_not_watched() {
+fn lab_commands_reject_markdown_and_watch() {
     for (line, words) in [
         ("bench -o markdown", "answer in Markdown"),
         ("demo --output markdown", "answer in Markdown"),

@@ -1,4 +1,5 @@
-//! The load generator against clusters of real processes: what it counts, never how fast it is.
+//! Tests the load generator against clusters of real processes, checking its counts but never its
+//! speed.
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
@@ -24,14 +25,14 @@ fn result(args: &[&str]) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-/// What is true of a run of whole contacts: three commands each.
+/// Checks a routed run, which takes three commands per contact.
 fn check(result: &Value, contacts: u64) {
     assert_eq!(result["contacts"], contacts, "{result}");
     assert_eq!(result["committed"], contacts * 3, "{result}");
     check_all(result);
 }
 
-/// What is true of every run.
+/// Checks the invariants of every run.
 fn check_all(result: &Value) {
     check_keys("bench", result);
     assert_eq!(result["refused"], serde_json::json!({}));
@@ -45,7 +46,7 @@ fn check_all(result: &Value) {
 }
 
 const SMALL: [&str; 6] = ["--contacts", "60", "--in-flight", "4", "--agents", "9"];
-/// The leader stays, however busy the machine is.
+/// A timing profile that keeps the leader stable on a busy machine.
 const PATIENT: [&str; 2] = ["--profile", "wan"];
 
 fn small<'a>(more: &[&'a str]) -> Vec<&'a str> {
@@ -53,7 +54,7 @@ fn small<'a>(more: &[&'a str]) -> Vec<&'a str> {
 }
 
 #[test]
-fn whole_contacts_are_three_commands_each_whatever_the_path() {
+fn routed_contact_takes_three_commands_on_every_path() {
     let _turn = Turn::quiet();
     let three = result(&small(&[]));
     check(&three, 60);
@@ -72,7 +73,7 @@ fn whole_contacts_are_three_commands_each_whatever_the_path() {
 }
 
 #[test]
-fn agents_of_a_node_that_dies_come_back_at_others() {
+fn agents_fail_over_when_their_node_dies() {
     let _turn = Turn::quiet();
     let lost = result(&small(&["--path", "sessions", "--lose-node"]));
     check(&lost, 60);
@@ -83,11 +84,11 @@ fn agents_of_a_node_that_dies_come_back_at_others() {
 }
 
 #[test]
-fn single_commands_are_two_a_contact_whatever_the_path() {
+fn command_mode_takes_two_commands_per_contact() {
     let _turn = Turn::quiet();
     let commands = ["--mode", "commands", "--nodes", "1"];
-    // A unit that finds nobody to hang up puts another contact in. As answers come in any order, at
-    // the end up to four, as many as are under way, have not hung up: 120 = 2 × contacts − those.
+    // A unit with no contact to hang up enqueues another. Responses arrive in any order, so up to
+    // four contacts (the in-flight limit) remain at the end: 120 = 2 × contacts − remaining.
     let check_commands = |result: &Value| {
         let contacts = result["contacts"].as_u64().expect("a number");
         assert!((60..=62).contains(&contacts), "{result}");
@@ -103,7 +104,7 @@ fn single_commands_are_two_a_contact_whatever_the_path() {
     assert_eq!((&sessions["committed"], &sessions["contacts"]), (&120.into(), &0.into()));
 }
 
-/// A node that goes on with what a run left in a folder; it ends with this program.
+/// A node restarted from the directory left by a run. It exits with this process.
 struct Left {
     node: Child,
     folder: PathBuf,
@@ -121,7 +122,7 @@ impl Left {
 
 impl Drop for Left {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The node may have exited already.
         let _ = self.node.kill();
         let _ = self.node.wait();
         let _ = std::fs::remove_dir_all(&self.folder);
@@ -129,7 +130,7 @@ impl Drop for Left {
 }
 
 #[test]
-fn a_running_cluster_can_be_loaded_but_not_replayed_through() {
+fn existing_cluster_accepts_bench_but_not_replay() {
     let _turn = Turn::quiet();
     let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "bench-left");
     let named = folder.display().to_string();
@@ -153,7 +154,7 @@ fn a_running_cluster_can_be_loaded_but_not_replayed_through() {
 }
 
 #[test]
-fn etcd_is_measured_by_the_same_client() {
+fn etcd_is_measured_with_same_client() {
     let _turn = Turn::quiet();
     let etcd = Path::new("/usr/bin/etcd");
     if !etcd.exists() {

@@ -1,5 +1,5 @@
-//! People who come in by SSH: who they are, what they may do, and what they see while cities are lost. Their `sshd` is a
-//! real one.
+//! Tests SSH logins against a real `sshd`: identity, permissions, and behaviour during site
+//! failures.
 
 mod certificates;
 mod cost;
@@ -23,7 +23,7 @@ use test_support::Turn;
 use crate::world::{PATIENCE, World, json, text};
 use sshd::{HASTY, Sshd, obstacle};
 
-/// Lets the operator in by one more key, for less than the day that the command line offers.
+/// Registers another operator key with a shorter validity than the CLI's minimum of one day.
 fn admit_for(world: &World, key: &str, time: Millis) {
     let words: Vec<_> = key.split_whitespace().take(2).collect();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("it is after 1970");
@@ -42,7 +42,7 @@ fn admit_for(world: &World, key: &str, time: Millis) {
 }
 
 #[test]
-fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
+fn key_logs_in_as_owner_without_shell() {
     if let Some(why) = obstacle() {
         return test_support::skip(why);
     }
@@ -58,14 +58,14 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     assert_eq!(json(text(&came.stdout))["leader"], 1);
     assert_eq!(sshd.ssh("other", &status).status.code(), Some(255), "a key of nobody");
 
-    // Acts are those of the person, with exit codes; the audit trail says from where.
+    // Commands run as the user and return exit codes; the audit log records their origin.
     let close = sshd.ssh("olena", &["queue", "show", "billing"]);
     assert_eq!(close.status.code(), Some(1), "{}", text(&close.stderr));
     assert!(text(&close.stderr).contains("E-NOT-FOUND"), "{}", text(&close.stderr));
     let trail = world.must(&["audit", "list"]);
     assert!(trail.contains("ssh from 127.0.0.1"), "{trail}");
 
-    // There is no shell, no file of the machine, no way through it.
+    // There is no shell, file access or forwarding.
     for (words, code) in [
         (&["sh", "-c", "id"][..], 2),
         (&["identity", "issue", "mallory", "--out", "/tmp/mallory"], 5),
@@ -85,7 +85,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     let files = sshd.ssh_with("olena", &["-s"], &["sftp"]);
     assert_eq!(files.status.code(), Some(2), "{}", text(&files.stderr));
 
-    // Several commands share a connection, and each speaks the language of the person.
+    // Several commands share a connection, and each uses the user's language.
     let shared = format!("ControlPath={}", sshd.folder.join("shared").display());
     let shared = ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", &shared];
     let in_ukrainian = ["-tt", "-o", "SetEnv=LANG=uk_UA.UTF-8"];
@@ -97,7 +97,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     }
     sshd.ssh_with("olena", &[&shared[..], &["-O", "exit"]].concat(), &[]);
 
-    // A command that is given up at its question leaves no session behind, as is seen below.
+    // A command cancelled at its prompt leaves no session behind, as checked below.
     let key = format!("'{}'", sshd.public("olena").trim());
     let question = ["identity", "ssh-key", "revoke", &key];
     let mut asked = sshd.terminal("olena", &[], &question);
@@ -105,7 +105,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     asked.press("\u{3}");
     assert!(!asked.ended());
 
-    // Nor does one whose laptop vanishes: its line stays open, and nobody answers.
+    // Nor does a vanished client, whose connection stays open but unresponsive.
     let vanished = sshd.terminal("olena", &["-b", HASTY], &question);
     vanished.until(&["[y/N]"]);
     vanished.signal_foreground(Signal::STOP);
@@ -113,7 +113,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     vanished.signal_foreground(Signal::CONT);
     assert!(!vanished.ended());
 
-    // The console goes on after a restart of the node, until the key is revoked.
+    // The console survives a node restart and runs until the key is revoked.
     let console = sshd.console("olena");
     console.until(&["Three cities", "kyiv"]);
     world.kill("kyiv");
@@ -129,7 +129,7 @@ fn who_has_a_key_comes_in_as_its_owner_and_gets_no_shell() {
     console.until(&["log in again"]);
     assert!(!console.ended());
 
-    // A key and a certificate that end by themselves do so while others work.
+    // An expiring key and certificate end their sessions while others keep working.
     admit_for(&world, &sshd.public("guest"), Millis::seconds(30));
     let came = sshd.ssh("guest", &status);
     assert_eq!(came.status.code(), Some(0), "{}\n{}", text(&came.stderr), sshd.log());

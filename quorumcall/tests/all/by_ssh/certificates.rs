@@ -1,19 +1,19 @@
-//! Certificates of OpenSSH let people in whose keys nobody has registered.
+//! Tests that OpenSSH certificates admit users whose keys are not registered.
 
 use super::sshd::Sshd;
 use crate::world::{World, text};
 
 const STATUS: [&str; 2] = ["cluster", "status"];
 
-/// Petro has a role, and no key but `other`.
+/// Requires that Petro has a role and no key other than `other`.
 pub fn let_in_whom_they_name(world: &World, sshd: &Sshd) {
     for (authority, names, validity, code) in [
         ("authority", ("petro", "petro"), "+1h", 0),
         ("authority", ("petro", "petro"), "-2h:-1h", 255),
-        // The key id alone makes nobody another person.
+        // The key id alone must not allow impersonation.
         ("authority", ("operator", "petro"), "+1h", 255),
         ("authority", ("nobody", "nobody"), "+1h", 255),
-        // Anybody can sign.
+        // Signed by an untrusted key.
         ("vera", ("petro", "petro"), "+1h", 255),
     ] {
         sshd.certify("other", authority, names, validity);

@@ -1,4 +1,4 @@
-//! What a log-in by SSH costs: the time until there is something to see, then bytes and processor time.
+//! Measures the cost of an SSH login: time to first screen, bandwidth and CPU time.
 
 use std::fs;
 use std::process::{Child, Command, Stdio};
@@ -13,20 +13,20 @@ use crate::world::World;
 
 const STARTS: usize = 20;
 const SILENCES: u32 = 10;
-/// The contact centre for which docs/benchmarks.md has the costs of a console.
+/// The centre size for which docs/benchmarks.md lists the console's costs.
 const AGENTS: u64 = 10_000;
 const WAITING: u64 = 5_000;
-/// The size for which it has them: lines and columns.
+/// The terminal size used there, in lines and columns.
 const SIZE: (u16, u16) = (50, 200);
-/// How long a screen is looked at.
+/// How long each screen is measured.
 const LOOK_FOR: Duration = Duration::from_secs(30);
 
-/// Agents and customers who are at it until this is dropped.
+/// Simulated agents and customers, running until dropped.
 struct Work(Child);
 
 impl Drop for Work {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The process may have exited already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
@@ -34,7 +34,7 @@ impl Drop for Work {
 
 impl Work {
     fn begin(world: &World) -> Self {
-        // The load generator looks for them beside the operator's.
+        // The load generator expects these identities next to the operator's.
         for principal in ["bench-desk", "bench-edge"] {
             let file = world.identity.with_file_name(format!("{principal}.identity"));
             let file = file.display().to_string();
@@ -55,13 +55,13 @@ impl Work {
     }
 }
 
-/// What a session has used so far.
+/// A session's cumulative resource usage.
 struct Used {
-    /// Time of a processor, on the machine of the node.
+    /// CPU time on the node's host.
     processor: Duration,
-    /// Bytes that `ssh` has read: from the line, as nobody types.
+    /// Bytes read by `ssh`, all from the network since nothing is typed.
     line: u64,
-    /// Bytes that `ssh` has written: to the terminal, but for a few to the line.
+    /// Bytes written by `ssh`, nearly all to the terminal.
     terminal: u64,
 }
 
@@ -78,12 +78,12 @@ impl Used {
     }
 }
 
-/// A process, those that it has started, and theirs.
+/// Returns a process and all its descendants.
 fn family(process: u32) -> Vec<u32> {
     let mut all = vec![process];
     let mut at = 0;
     while let Some(&id) = all.get(at) {
-        // It may have ended meanwhile.
+        // The process may have exited meanwhile.
         let children = fs::read_to_string(format!("/proc/{id}/task/{id}/children"));
         let children = children.unwrap_or_default();
         all.extend(children.split_whitespace().map(|id| id.parse::<u32>().expect("a number")));
@@ -93,7 +93,7 @@ fn family(process: u32) -> Vec<u32> {
 }
 
 fn processor_time(process: u32) -> Duration {
-    // What has ended meanwhile has no threads, or one that cannot be read.
+    // An exited process has no threads, or only unreadable ones.
     let threads = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
     let times = threads.map(|thread| {
         let text = fs::read_to_string(thread.path().join("schedstat")).unwrap_or_default();
@@ -130,7 +130,7 @@ fn what_a_log_in_by_ssh_costs() {
     println!("from ssh to the first useful screen: median {median:?}, worst {worst:?} of {STARTS}");
 
     let _work = Work::begin(&world);
-    // The path of views, in the third line, says when a screen is there.
+    // The breadcrumbs on the third line show when a screen has appeared.
     for (screen, keys, path) in [
         ("wallboard", "1", "wallboard"),
         ("wall", "W", "wall"),
@@ -138,13 +138,14 @@ fn what_a_log_in_by_ssh_costs() {
         ("a queue", "\r", "wallboard ›"),
     ] {
         let console = sshd.console("olena");
-        // From here, Enter opens the queue in which they wait.
+        // From here, Enter opens the backlog queue.
         console.until(&["service level", "who waits in bench-backlog"]);
         look_at(console, &sshd, screen, keys, path);
     }
 }
 
-/// The same with `what_a_quiet_day`, which also times how soon a silent node is left.
+/// Run as above with the filter `what_a_quiet_day`. Also times the failover from an unresponsive
+/// node.
 #[test]
 #[ignore = "it prints numbers"]
 fn what_a_quiet_day_by_ssh_costs() {
@@ -165,7 +166,7 @@ fn what_a_quiet_day_by_ssh_costs() {
     let took = (0..SILENCES).map(|silence| {
         let console = sshd.console("olena");
         console.until(&["service level", "node 1 kyiv"]);
-        // At different times between two of its answers.
+        // Vary the timing relative to the node's updates.
         std::thread::sleep(Duration::from_secs(2) + Duration::from_secs(1) * silence / SILENCES);
         world.signal("kyiv", Signal::STOP);
         let begun = Instant::now();
@@ -178,7 +179,7 @@ fn what_a_quiet_day_by_ssh_costs() {
     println!("the wallboard leaves a silent node after {:.2?}", took.collect::<Vec<_>>());
 }
 
-/// Opens a screen by its keys, and prints what it costs.
+/// Opens a screen with `keys` and prints its cost.
 fn look_at(mut console: Pane, sshd: &Sshd, screen: &str, keys: &str, path: &str) {
     console.resize(SIZE.0, SIZE.1);
     console.press(keys);
@@ -186,7 +187,7 @@ fn look_at(mut console: Pane, sshd: &Sshd, screen: &str, keys: &str, path: &str)
         let is_wide = text.lines().next().is_some_and(|line| line.chars().count() > 180);
         is_wide && text.lines().nth(2).is_some_and(|line| line.starts_with(path))
     });
-    // What was drawn for the first time does not count.
+    // Exclude the initial draw.
     std::thread::sleep(Duration::from_secs(2));
     let (begun, before) = (Instant::now(), Used::by(&console, sshd));
     std::thread::sleep(LOOK_FOR);

@@ -1,4 +1,4 @@
-//! Keys in hardware. No machine of these tests has one: `security_key.rs` is the device, and its driver.
+//! Tests hardware security keys, using `security_key.rs` as a software device and driver.
 
 use std::path::Path;
 
@@ -7,13 +7,13 @@ use test_support::Turn;
 use super::sshd::{STRICT, Sshd, obstacle, run};
 use crate::world::{World, json, text};
 
-/// The program into which OpenSSH loads drivers, where Debian has it.
+/// Debian's path for the helper that loads OpenSSH security key drivers.
 const HELPER: &str = "/usr/lib/openssh/ssh-sk-helper";
 const DRIVER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/by_ssh/security_key.rs");
 const STATUS: [&str; 4] = ["cluster", "status", "-o", "json"];
 
 #[test]
-fn who_touches_a_hardware_key_comes_in_as_its_owner() {
+fn hardware_key_with_touch_logs_in_as_owner() {
     if let Some(why) = obstacle() {
         return test_support::skip(why);
     }
@@ -23,8 +23,8 @@ fn who_touches_a_hardware_key_comes_in_as_its_owner() {
     let _turn = Turn::quiet();
     let world = World::found("hardware-key");
     let sshd = Sshd::start(&world);
-    // This takes a moment. If it were a crate, each change between rustc and Clippy would build all these tests again:
-    // Cargo keeps such a library once for both.
+    // Compile the driver here. As a crate, it would rebuild all these tests on every switch between
+    // rustc and Clippy, because Cargo keeps one copy of such a library for both.
     let driver = sshd.folder.join("driver.so").display().to_string();
     run("rustc", &["--edition", "2024", "--crate-type", "cdylib", "-o", &driver, DRIVER]);
     for (name, kind, needs) in [
@@ -40,7 +40,8 @@ fn who_touches_a_hardware_key_comes_in_as_its_owner() {
     }
     sshd.admit(&world, "operator", "olena");
 
-    // Each key is tried where it is enough, and where the PIN or a finger is a second factor.
+    // Try each key both where it suffices alone and where a PIN or fingerprint is required as a
+    // second factor.
     let driver = format!("SecurityKeyProvider={driver}");
     for (key, usual, strict) in [
         ("untouched", 255, 255),
@@ -59,7 +60,7 @@ fn who_touches_a_hardware_key_comes_in_as_its_owner() {
         }
     }
 
-    // One touch does for all commands of a connection, until the key is revoked.
+    // One touch covers all commands on a connection until the key is revoked.
     let path = format!("ControlPath={}", sshd.folder.join("shared").display());
     let shared = ["-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", &path];
     let shared = [&shared[..], &["-o", &driver]].concat();
@@ -71,7 +72,7 @@ fn who_touches_a_hardware_key_comes_in_as_its_owner() {
     assert!(text(&next.stderr).contains("E-SSH"), "{}", text(&next.stderr));
     sshd.ssh_with("touched", &[&shared[..], &["-O", "exit"]].concat(), &[]);
 
-    // A certificate lets in a key that nobody has registered, also this one.
+    // A certificate also admits an unregistered hardware key.
     sshd.certify("touched", "authority", ("operator", "operator"), "+1h");
     let came = sshd.ssh_with("touched", &["-o", &driver], &STATUS);
     assert_eq!(came.status.code(), Some(0), "{}\n{}", text(&came.stderr), sshd.log());

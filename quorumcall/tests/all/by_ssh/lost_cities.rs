@@ -1,4 +1,4 @@
-//! Sessions at the one city of three that is left.
+//! Tests sessions at the only surviving site of three.
 
 use serde_json::Value;
 
@@ -6,10 +6,10 @@ use super::sshd::Sshd;
 use crate::cities::Operator;
 use crate::world::{World, json, text};
 
-/// What a console says that shows old data.
+/// The console's banner for stale data.
 const OLD: &str = "NO QUORUM: this is what node 1 has";
 
-/// Olena and Vera have keys, Petro was revoked, and all three cities vote.
+/// Requires that Olena and Vera have keys, Petro is revoked, and all three sites are voters.
 pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     let lead = ["cluster", "transfer-leader", "--to", "2", "--yes", "--reason", "rehearsal"];
     let operator = Operator::at(world.identity.clone());
@@ -21,18 +21,18 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     let of_vera = ["audit", "list", "--principal", "vera"];
     let before = log_ins(&operator.until(&of_vera, |_| true));
 
-    // Without the other one, nobody can follow the leader that is killed.
+    // Kill the other follower first, so that no new leader can be elected.
     world.kill("dnipro");
     world.kill("lviv");
     olena.until(&[OLD]);
-    // Nobody can declare them lost, but they do not count as active either.
+    // Without a leader the sites cannot be declared lost, but they must not show as active.
     olena.until_so("two silent cities", |text| {
         let is_silent =
             |city: &str| text.lines().any(|line| line.contains(city) && line.contains("silent"));
         is_silent("lviv") && is_silent("dnipro")
     });
 
-    // Who comes only now is told the same, by a key or by a certificate of OpenSSH.
+    // A user who logs in now, by key or by certificate, sees the same.
     let vera = sshd.console("vera");
     let status = ["cluster", "status", "-o", "json"];
     let close = ["queue", "close", "billing", "--for", "1h", "--yes", "--reason", "rain"];
@@ -57,16 +57,18 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     assert!(text(&refused.stderr).contains("petro was revoked"), "{}", text(&refused.stderr));
     vera.until(&[OLD, "vera supervisor", "1 of 3 voters answer, 2 are needed"]);
 
-    // A line that breaks meanwhile leaves nothing behind, and is no matter to others.
+    // A dropped connection leaves no session behind and does not affect others.
     assert_eq!(sshd.sessions(), 2);
     vera.hang_up();
     sshd.until_only(1);
 
-    // Whoever came in without a majority, and stays, is in the audit trail as soon as there is one.
+    // A login made without a quorum is audited once the quorum returns, if the session is still
+    // open.
     let vera = sshd.console("vera");
     vera.until(&[OLD]);
 
-    // Two are a majority again. Only a leader declares a city lost; the symbol depends on the locale.
+    // Two sites restore the quorum. Only a leader declares a site lost; the symbol depends on the
+    // locale.
     world.start(&["run"], "dnipro");
     olena.until_so("a lost city", |text| text.contains("X lost") || text.contains("✖ lost"));
     olena.until_so("a leader", |text| !text.contains("NO QUORUM"));
@@ -74,7 +76,7 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     assert!(olena.quit() && vera.quit());
 }
 
-/// How many log-ins the audit trail has.
+/// Returns the number of logins in the audit log.
 fn log_ins(trail: &Value) -> usize {
     let is_one = |act: &&Value| act["command"] == "sign in";
     trail["acts"].as_array().map_or(0, |acts| acts.iter().filter(is_one).count())

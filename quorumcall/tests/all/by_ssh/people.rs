@@ -1,4 +1,4 @@
-//! Two people who work at the same time, each in a session of their own.
+//! Tests two users working concurrently in separate sessions.
 
 use serde_json::Value;
 
@@ -24,10 +24,10 @@ id = "petro"
 roles = ["viewer"]
 "#;
 
-/// Who closes which queue.
+/// Each user and the queue they close.
 const PEOPLE: [(&str, &str); 2] = [("olena", "post"), ("vera", "billing")];
 
-/// Whether the audit trail has this act of this person.
+/// Returns whether the audit log has this action by this user.
 pub fn did(trail: &Value, who: &str, what: &str, subject: &str) -> bool {
     let is_it = |act: &Value| {
         act["principal"] == who && act["command"] == what && act["subject"] == subject
@@ -44,7 +44,7 @@ pub fn each_acts_as_themselves(world: &World, sshd: &Sshd) {
         sshd.admit(world, who, who);
     }
 
-    // Each step is taken by both before the next one.
+    // Both users complete each step before the next.
     let mut consoles = PEOPLE.map(|(who, _)| sshd.console(who));
     for (console, (who, _)) in consoles.iter_mut().zip(PEOPLE) {
         console.until(&["Three cities", &format!("{who} supervisor")]);
@@ -71,7 +71,7 @@ pub fn each_acts_as_themselves(world: &World, sshd: &Sshd) {
         assert!(did(&trail, who, "sign in", "ssh from 127.0.0.1"), "{trail}");
     }
 
-    // The window of one of them becomes wider, and what is in it, too.
+    // Widening one user's window widens its contents.
     let [olena, vera] = consoles;
     vera.resize(40, 170);
     vera.until_so("a line of the new width", |text| {
@@ -79,7 +79,7 @@ pub fn each_acts_as_themselves(world: &World, sshd: &Sshd) {
     });
     assert!(olena.quit() && vera.quit());
 
-    // Another person's identity, in the environment and in the command, changes nothing.
+    // Another user's identity, given in the environment or on the command line, is ignored.
     let identity = world.identity.display().to_string();
     let environment = format!("SetEnv=QUORUMCALL_IDENTITY={identity}");
     let reopen = ["queue", "reopen", "billing", "--yes", "--identity", &identity];
@@ -89,7 +89,7 @@ pub fn each_acts_as_themselves(world: &World, sshd: &Sshd) {
     assert!(did(&trail, "vera", "queue reopen", "billing"), "{trail}");
     assert!(!did(&trail, "operator", "queue reopen", "billing"), "{trail}");
 
-    // Nor does she get another person's roles by a key of hers.
+    // Nor can she gain another user's roles by registering her key for them.
     let key = format!("'{}'", sshd.public("vera").trim());
     let refused = sshd.ssh("vera", &["identity", "ssh-key", "add", "operator", "--key", &key]);
     assert_eq!(refused.status.code(), Some(5), "{}", text(&refused.stderr));

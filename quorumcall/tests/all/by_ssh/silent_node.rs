@@ -1,4 +1,4 @@
-//! Sessions whose own machine's node does not answer.
+//! Tests sessions whose local node is unresponsive.
 
 use rustix::process::Signal;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ name = "Billing"
 "#;
 
 #[test]
-fn a_session_goes_on_at_the_nodes_of_other_machines() {
+fn session_fails_over_to_other_nodes() {
     if let Some(why) = obstacle() {
         return test_support::skip(why);
     }
@@ -53,7 +53,7 @@ fn a_session_goes_on_at_the_nodes_of_other_machines() {
     operator.until(&["identity", "list"], is_out);
     world.signal("kyiv", Signal::CONT);
 
-    // A drill of the own city is followed from elsewhere.
+    // A drill of the local site is followed through another node.
     let drill =
         ["drill", "run", "site-loss", "--site", "kyiv", "--duration", "5m", "--reason", "x"];
     let plan = [&drill[..], &["--dry-run"]].concat();

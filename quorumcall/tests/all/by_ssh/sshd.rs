@@ -1,4 +1,4 @@
-//! A real `sshd` on loopback, with the settings of `deploy/ssh`.
+//! A real `sshd` on loopback, configured from `deploy/ssh`.
 
 use std::fs::{self, Permissions};
 use std::net::Ipv4Addr;
@@ -10,33 +10,33 @@ use std::time::{Duration, Instant};
 use crate::console::pane::Pane;
 use crate::world::{PATIENCE, World, ok, until_listens};
 
-/// The settings that people get, but for where things are.
+/// The shipped configuration, used with only its paths changed.
 const SETTINGS: &str = include_str!("../../../../deploy/ssh/sshd.conf");
-/// Its example makes people use a second factor.
+/// The guide whose example requires a second factor.
 const GUIDE: &str = include_str!("../../../../docs/ssh.md");
-/// The example holds here for those who come from this address.
+/// The source address to which the second-factor example applies.
 pub const STRICT: &str = "127.0.0.2";
-/// Those who come from this address and answer no more are given up after seconds, not after a minute.
+/// The source address whose unresponsive clients are dropped after seconds instead of a minute.
 pub const HASTY: &str = "127.0.0.3";
-/// The account of these tests at the `sshd`.
+/// The account that the tests log in to.
 const ACCOUNT: &str = "root@127.0.0.1";
 
-/// An `sshd` that asks the first node of a world. It lets people in by the account of this test, which is root's: nobody is
-/// added to this machine.
+/// An `sshd` backed by the first node of a `World`. It uses the test's own account, root, so that
+/// no user is added to the machine.
 pub struct Sshd {
     process: Child,
     pub port: u16,
-    /// For what only root may write, as sshd wants it.
+    /// A directory writable only by root, as `sshd` requires.
     safe: PathBuf,
-    /// The keys, by their names.
+    /// The directory of key files.
     pub folder: PathBuf,
-    /// Where the node listens for those who log in.
+    /// The node's login socket.
     socket: String,
 }
 
 impl Drop for Sshd {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
         let _ = fs::remove_dir_all(&self.safe);
@@ -47,7 +47,7 @@ pub fn run(program: &str, args: &[&str]) -> String {
     ok(Command::new(program).args(args).stdin(Stdio::null()).output().expect("it starts"))
 }
 
-/// Why the test cannot run here.
+/// Returns why the test cannot run here, if it cannot.
 pub fn obstacle() -> Option<&'static str> {
     if !rustix::process::getuid().is_root() {
         return Some("only root can let people in");
@@ -68,7 +68,7 @@ impl Sshd {
         let port = address.port();
         let safe = Path::new("/run").join(format!("quorumcall-test-{port}"));
         fs::create_dir_all(&safe).expect("writable");
-        // The folders above the program may belong to anybody here.
+        // Use a wrapper, since the binary's parent directories may not be owned by root.
         let program = safe.join("quorumcall");
         let script = format!("#!/bin/sh\nexec {} \"$@\"\n", env!("CARGO_BIN_EXE_quorumcall"));
         fs::write(&program, script).expect("writable");
@@ -89,8 +89,8 @@ impl Sshd {
         let strict = GUIDE.split("```").find(|part| part.contains("Match User noc"));
         let strict = strict.expect("an example");
         let strict = strict.replace("User noc", &format!("User root Address {STRICT}"));
-        // Some machines take more of a visitor's environment than they should. On some, root's .bashrc starts dozens of
-        // programs, and bash reads it for each visitor unless another shell seems to have started it.
+        // Accept extra environment variables, as some hosts wrongly do. Set `SHLVL` so that bash
+        // skips root's .bashrc, which on some machines starts dozens of programs per login.
         let config = format!(
             "Port {port}\nListenAddress 127.0.0.1\nHostKey {}\nPidFile none\nUsePAM no\nPermitRootLogin yes\nAcceptEnv QUORUMCALL_*\nSetEnv SHLVL=1\nSubsystem sftp /usr/lib/openssh/sftp-server\n{hasty}{settings}{strict}",
             file("host")
@@ -98,7 +98,7 @@ impl Sshd {
         fs::write(folder.join("config"), config).expect("writable");
         fs::create_dir_all("/run/sshd").expect("writable");
         let log = fs::File::create(folder.join("log")).expect("writable");
-        // Newer ones keep an address out for a while after some failures.
+        // Newer versions temporarily block an address after several failures.
         const LENIENT: [&str; 2] = ["-o", "PerSourcePenalties=no"];
         let mut asked = Command::new("/usr/sbin/sshd");
         let asked = asked.args(["-t", "-f", &file("config")]).args(LENIENT).output();
@@ -114,24 +114,25 @@ impl Sshd {
         Self { process, port, safe, folder, socket }
     }
 
-    /// The number of its process, which starts those of the sessions.
+    /// Returns the id of the `sshd` process, which spawns the sessions.
     pub fn process(&self) -> u32 {
         self.process.id()
     }
 
-    /// The line of a public key.
+    /// Returns a public key line.
     pub fn public(&self, key: &str) -> String {
         fs::read_to_string(self.folder.join(key).with_extension("pub")).expect("made")
     }
 
-    /// Lets a person in by a key.
+    /// Registers a key for a principal.
     pub fn admit(&self, world: &World, principal: &str, key: &str) {
         let key = self.public(key);
         let add = ["identity", "ssh-key", "add", principal, "--key", &key, "--reason", "on call"];
         world.must(&add);
     }
 
-    /// Makes a certificate for a key, which `ssh` then offers with it. `names`: its key id, and its principal.
+    /// Issues a certificate that `ssh` then offers with `key`. `names` holds its key id and
+    /// principal.
     pub fn certify(&self, key: &str, authority: &str, names: (&str, &str), validity: &str) {
         let file = |name: &str| self.folder.join(name).display().to_string();
         let ((id, principal), key) = (names, file(&format!("{key}.pub")));
@@ -145,46 +146,46 @@ impl Sshd {
         let usual = ["-F", "none", "-i", &key, "-p", &port, "-o", "IdentitiesOnly=yes"];
         let quiet = ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null"];
         let quiet = [&quiet[..], &["-o", "LogLevel=ERROR", "-o", "BatchMode=yes"]].concat();
-        // The default takes a tenth of a second of processor time for the keys of each connection.
+        // The default key exchange costs 0.1 s of CPU time per connection.
         let quick = ["-o", "KexAlgorithms=curve25519-sha256"];
         let all = [&usual[..], &quiet, &quick, options, &[ACCOUNT], words].concat();
         all.into_iter().map(str::to_owned).collect()
     }
 
-    /// Runs a command as the owner of a key.
+    /// Runs a command as the owner of `key`.
     pub fn ssh(&self, key: &str, words: &[&str]) -> Output {
         self.ssh_with(key, &[], words)
     }
 
-    /// Does the same with more options of `ssh`.
+    /// Like `ssh`, with extra options.
     pub fn ssh_with(&self, key: &str, options: &[&str], words: &[&str]) -> Output {
         let mut ssh = Command::new("ssh");
         let ssh = ssh.args(self.arguments(key, options, words)).stdin(Stdio::null());
         ssh.output().expect("it starts")
     }
 
-    /// Opens the console in a terminal of its own.
+    /// Opens the console in a new terminal.
     pub fn console(&self, key: &str) -> Pane {
         self.terminal(key, &[], &[])
     }
 
-    /// Runs a command in a terminal of its own, with more options of `ssh`.
+    /// Runs a command in a new terminal, with extra `ssh` options.
     pub fn terminal(&self, key: &str, options: &[&str], words: &[&str]) -> Pane {
         Pane::program("ssh", &self.arguments(key, &[&["-t"][..], options].concat(), words))
     }
 
-    /// How many people are in.
+    /// Returns the number of open sessions.
     pub fn sessions(&self) -> usize {
         let processes = fs::read_dir("/proc").expect("a system with /proc");
         let lines = processes.filter_map(|entry| {
-            // Those that end meanwhile cannot be read.
+            // Processes that exit meanwhile cannot be read.
             let line = fs::read(entry.ok()?.path().join("cmdline")).ok()?;
             String::from_utf8(line).ok()
         });
         lines.filter(|line| line.contains("\0ssh\0enter\0") && line.contains(&self.socket)).count()
     }
 
-    /// Waits until no more than so many people are in.
+    /// Waits until at most `people` sessions are open.
     pub fn until_only(&self, people: usize) {
         let begun = Instant::now();
         while self.sessions() > people {
