@@ -101,7 +101,8 @@ pub(super) struct AgainstReport {
 pub(super) struct Machine {
     /// Sync latency for 4 KiB appends in the data directory, measured before the run.
     pub(super) disk_sync_ms: Option<Percentiles>,
-    /// Total CPU time of all nodes during the measurement.
+    /// Total CPU time of all nodes during the measurement. `client_cpu_s` is that of the load
+    /// generator.
     pub(super) nodes_cpu_s: Option<f64>,
     pub(super) client_cpu_s: Option<f64>,
     /// Total CPU time of all nodes per command.

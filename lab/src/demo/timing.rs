@@ -12,7 +12,8 @@ const WATCHED_FOR: Duration = Duration::from_millis(200);
 /// duration.
 const WAITS_MAX: Duration = Duration::from_millis(50);
 
-/// Returns the fastest-failing-over profile that still keeps a stable leader on this machine.
+/// Returns the timing profile with the fastest failover that still keeps a stable leader on this
+/// machine.
 pub(super) fn profile() -> &'static str {
     let threads = available_parallelism().map_or(1, NonZero::get);
     let waited = thread::scope(|scope| {
