@@ -1,10 +1,10 @@
-//! Errors for people, in three parts: the problem, the reason and the remedy.
+//! User-facing errors in three parts: problem, cause and remedy.
 
 use std::fmt;
 
 use language::Language;
 
-/// An error for people. Never contains a secret.
+/// A user-facing error. Never contains secrets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// A stable code with an entry in `docs/errors.md`.
@@ -25,7 +25,7 @@ impl Explanation {
     }
 }
 
-/// The error in three lines, for terminals.
+/// Formats the error as three lines for a terminal.
 impl fmt::Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { code, what, why, remedy } = self;
@@ -33,14 +33,17 @@ impl fmt::Display for Explanation {
     }
 }
 
-/// An error with a remedy.
+/// An error that can describe its cause and remedy.
 pub trait Explain: std::error::Error {
-    /// The error for its reader. Sentences with values are in their language already; the others, and the words of libraries
-    /// and of the system, are translated when they are printed.
+    /// Returns the user-facing form of the error.
+    ///
+    /// Sentences with interpolated values are already translated. Fixed sentences, and messages
+    /// from libraries and the OS, are translated when printed.
     fn explain(&self) -> Explanation;
 
-    /// The error in one line of English, for logs and other machines. A sentence with values that was made before the error stays
-    /// in the language of the process.
+    /// Returns the error as one line of English, for logs and other machines.
+    ///
+    /// A sentence that was formatted before the error was created stays in the process's language.
     fn line(&self) -> String {
         let Explanation { code, what, why, remedy } = Language::English.within(|| self.explain());
         format!("{what}: {why} ({code}; {remedy})")

@@ -1,4 +1,4 @@
-//! Helpers for a node's folder, before it is created or changed by a command.
+//! Helpers for commands that create or modify a node's directory.
 
 use std::fs::{self, Metadata, Permissions};
 use std::io;
@@ -7,25 +7,27 @@ use std::path::Path;
 
 use rustix::fs::Mode;
 
-/// A folder that new file systems contain.
+/// A directory that exists on newly created file systems.
 const LOST_AND_FOUND: &str = "lost+found";
-/// The folder with what a city did alone. A node that takes the place of another one on its disk hands it back.
+/// The directory that holds island data. A replacement node on the same disk merges it.
 pub const ISLANDS: &str = "island";
 
-/// Creates a folder for its owner only, unless it exists.
+/// Creates a directory accessible only to its owner, unless it already exists.
 pub fn make(path: &Path) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
-/// Has this program make no file or folder for other users, whatever shell has started it: customers' numbers and keys are in
-/// them. What its group may do is up to the umask, as of a service (`UMask=`).
+/// Adjusts the umask so that new files, which hold customer data and keys, are inaccessible to
+/// other users.
+///
+/// Group permissions still follow the inherited umask, such as a service's `UMask=`.
 pub fn keep_files_private() {
-    // The system tells the present one only when it is replaced.
+    // The current umask can be read only by replacing it.
     let asked = rustix::process::umask(Mode::RWXG | Mode::RWXO);
     rustix::process::umask(asked | Mode::RWXO);
 }
 
-/// Closes a folder to all other users but its group, as somebody may have made it by hand.
+/// Removes access for everyone but the owner and group, in case the directory was created manually.
 pub fn close(path: &Path) -> io::Result<()> {
     let mode = fs::metadata(path)?.permissions().mode();
     match mode & Mode::RWXO.as_raw_mode() {
@@ -34,8 +36,7 @@ pub fn close(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Whether a folder is empty, apart from the normal content of a new file system and files with
-/// these names.
+/// Returns whether a directory is empty, ignoring `lost+found` and the names in `but`.
 pub fn is_empty(path: &Path, but: &[&str]) -> io::Result<bool> {
     for entry in fs::read_dir(path)? {
         let name = entry?.file_name();
@@ -46,8 +47,10 @@ pub fn is_empty(path: &Path, but: &[&str]) -> io::Result<bool> {
     Ok(true)
 }
 
-/// Whether a folder belongs to another user than the one who runs this program, or would be made in a folder that only another
-/// user uses, such as the service's. That user's node could not read files that are written now.
+/// Returns whether a directory belongs to another user, or would be created inside another user's
+/// private directory, such as the service account's.
+///
+/// That user's node would be unable to read files written by this process.
 pub fn is_of_another_user(path: &Path) -> bool {
     let is_others = |found: &Metadata| found.uid() != rustix::process::geteuid().as_raw();
     match fs::metadata(path) {
@@ -65,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fresh_disk_is_empty() {
+    fn fresh_file_system_counts_as_empty() {
         let disk = tempfile::tempdir().unwrap();
         assert!(is_empty(disk.path(), &[]).unwrap());
         make(&disk.path().join(LOST_AND_FOUND)).unwrap();
@@ -76,14 +79,14 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_may_read_files_goes_on_to() {
+    fn umask_keeps_group_permissions() {
         let before = rustix::process::umask(Mode::WGRP);
         keep_files_private();
         assert_eq!(rustix::process::umask(before), Mode::WGRP | Mode::RWXO);
     }
 
     #[test]
-    fn a_folder_that_was_made_by_hand_is_closed_to_others() {
+    fn close_removes_access_for_others() {
         let disk = tempfile::tempdir().unwrap();
         let mode = || fs::metadata(disk.path()).unwrap().permissions().mode() & 0o7777;
         for (before, after) in [(0o755, 0o750), (0o2757, 0o2750), (0o700, 0o700)] {
@@ -94,11 +97,11 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_has_one_owner() {
+    fn directory_of_another_user_is_detected() {
         let own = tempfile::tempdir().unwrap();
         assert!(!is_of_another_user(own.path()));
         assert!(!is_of_another_user(&own.path().join("none")));
-        // Only root can give a folder away, and other users do not own the root folder.
+        // Only root can change a directory's owner; for other users, `/` is already foreign.
         let foreign = match rustix::process::geteuid().is_root() {
             true => {
                 fs::set_permissions(own.path(), Permissions::from_mode(0o700)).unwrap();
@@ -108,7 +111,7 @@ mod tests {
             false => Path::new("/"),
         };
         assert!(is_of_another_user(foreign));
-        // That folder is closed to others; the root folder is not.
+        // The temporary directory is private, whereas `/` is not.
         let within = foreign.join("none").join("deeper");
         assert_eq!(is_of_another_user(&within), foreign != Path::new("/"));
     }

@@ -1,28 +1,29 @@
-//! The daemon of Quorumcall: Raft, storage, peers, identity and the APIs around the state
-//! machine of the crate `acd`.
+//! The Quorumcall daemon: Raft, storage, peer networking, identity and the APIs around the `acd`
+//! state machine.
 //!
-//! A map from the top: modules use those below them.
+//! Modules depend only on those below them:
 //!
 //! ```text
-//! program     the commands of the daemon                         metrics     for Prometheus
-//! daemon      a node on this machine: folder, sockets, upkeep    setup       reads and checks its folder
-//! assemble    makes a node of its parts                          joining     lets nodes join, renews certificates
-//! api         services for clients                               ssh_login   log-ins by SSH on this machine
-//! peer_api    services for other nodes                           sessions    of people without a certificate
-//! island      a city that is cut off serves its own callers
-//! node        the handle of a running node                       quorum      whether heartbeats confirm a quorum
-//! streams     sessions of agents, streams of front ends          read_index  linearizable reads
-//! leader      the leader's own work                              submit      commands on their way into the log
-//! backup      a cluster in one file                              recovery    a new beginning from one survivor
-//! peers       Raft's network, the members, their clocks          founding    several nodes at once
-//! replica     the copy of the contact centre that Raft drives    rpc         gRPC over any byte stream
-//! storage     log, snapshots and records on disk                 drill       cuts a node off for a drill
-//! log_time    the clock that stamps entries                      identity    certificates, TLS
-//! config      `node.toml`                                        seams       disk, network and clock, from outside
-//! runtime     tokio, as real machines have it                    raft        Raft's types, and their stored form
+//! program     the daemon's command line                      metrics     Prometheus metrics
+//! daemon      runs a node: directory, sockets, maintenance   setup       loads and validates the directory
+//! assemble    builds a node from its components              joining     node joins, certificate renewal
+//! api         client services                                ssh_login   local SSH logins
+//! peer_api    peer services                                  sessions    sessions without a certificate
+//! island      island mode for a partitioned site
+//! node        handle to a running node                       quorum      quorum status from heartbeats
+//! streams     agent sessions and ingress streams             read_index  linearizable reads
+//! leader      leader tasks                                   submit      the path of commands into the log
+//! backup      backup and restore                             recovery    recovery from one surviving node
+//! peers       Raft transport, members, peer clocks           founding    cluster bootstrap
+//! replica     the replicated state machine                   rpc         gRPC over any byte stream
+//! storage     log, snapshots and records on disk             drill       node isolation for drills
+//! log_time    the clock that timestamps entries              identity    certificates and TLS
+//! config      `node.toml`                                    seams       injectable disk, network and clock
+//! runtime     the production tokio runtime                   raft        Raft types and their stored form
 //! ```
 //!
-//! All of them may use `explain` (errors for people), `folder`, `panics`, `shutdown`, `stopwatch` and `tally` (counters).
+//! Any module may use `explain` (user-facing errors), `folder`, `panics`, `shutdown`, `stopwatch`
+//! and `tally` (counters).
 
 pub mod api;
 mod assemble;

@@ -1,9 +1,9 @@
-//! The daemon as a separate program, equal to `quorumcall node`.
+//! The daemon as a standalone binary, equivalent to `quorumcall node`.
 
 use std::process::ExitCode;
 
-/// Returns freed memory in small steps. The system's allocator pauses for up to 16 ms after a large
-/// release, such as a snapshot's.
+/// mimalloc releases freed memory incrementally. The system allocator pauses for up to 16 ms after
+/// a large deallocation, such as that of a snapshot.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

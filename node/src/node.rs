@@ -1,4 +1,4 @@
-//! The handle of a running node, for the API, joining, metrics and the daemon.
+//! The handle to a running node, used by the API, joining, metrics and the daemon.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -28,27 +28,27 @@ use crate::storage::screens::ScreenStore;
 use crate::streams::Streams;
 use crate::submit::{Answer, CommandRouter, Inbox, SubmitTally, Submitted};
 
-/// The interval between checks whether a stopping node can end.
+/// Polling interval during shutdown.
 const LOOK_EVERY: Duration = Duration::from_millis(10);
-/// The time that a stopping node waits for another leader, and for pending commands.
+/// How long a stopping node waits for a leadership transfer, and for pending commands.
 const HAND_OVER: Duration = Duration::from_secs(1);
-/// The time for its island, which stops in the same way.
+/// How long a stopping node waits for its island, which shuts down the same way.
 const ISLAND_STOPS_WITHIN: Duration = Duration::from_secs(5);
 
-/// The most entries that an up-to-date replica may lack: as many as are proposed at one time.
+/// Maximum lag of an up-to-date replica: the number of entries that can be in flight.
 pub(crate) const LAG_USUAL: u64 = 32;
 
-/// The shortest time without confirmation after which a node reports its quorum as lost. It outlasts an election.
+/// Minimum time without confirmation before a node reports quorum loss. Longer than an election.
 const QUORUM_LOST_AFTER_MIN: Duration = Duration::from_secs(3);
 
-/// The role of a node in Raft.
+/// A node's Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// It leads the cluster.
+    /// The cluster's leader.
     Leader,
-    /// It votes, but does not lead.
+    /// A voter that is not the leader.
     Follower,
-    /// It gets the log, but does not vote.
+    /// A member that replicates the log but does not vote.
     Learner,
 }
 
@@ -58,30 +58,30 @@ pub struct Freshness {
     pub term: u64,
     pub leader: Option<NodeId>,
     pub applied: u64,
-    /// Entries that are committed, but not applied here.
+    /// The number of committed entries not yet applied on this node.
     pub lag: u64,
-    /// The time since this node last confirmed that the leader has a quorum. None: not since it
-    /// started.
+    /// The time since this node last confirmed that the leader has a quorum, or `None` if it has
+    /// not done so since startup.
     pub age: Option<Duration>,
-    /// Log time at that moment, as far as this node knows it.
+    /// The estimated log time of that confirmation.
     pub heard: Option<LogTime>,
 }
 
-/// Commands on their way into the log.
+/// The backlog of commands not yet applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Load {
     pub commands: usize,
     pub bytes: usize,
-    /// Entries that are proposed, but not applied yet.
+    /// The number of entries proposed but not yet applied.
     pub batches: usize,
 }
 
-/// A running node. Clones share it; [`Node::stop`] ends it.
+/// A shared handle to a running node. Call [`Node::stop`] to shut it down.
 pub struct Node<RT: AsyncRuntime> {
     inner: Arc<Inner<RT>>,
 }
 
-/// The parts behind the handle.
+/// The components behind the handle.
 pub(crate) struct Inner<RT: AsyncRuntime> {
     pub(crate) raft: Raft<RT>,
     pub(crate) node: NodeId,
@@ -98,7 +98,7 @@ pub(crate) struct Inner<RT: AsyncRuntime> {
     pub(crate) traces: Arc<ReadTraces>,
     pub(crate) rpc: Arc<RpcTally>,
     pub(crate) inbox: Arc<Inbox>,
-    /// Permits for entries on their way into the log; all are free when there are none.
+    /// One permit per in-flight entry. All are available when the node is idle.
     pub(crate) places: Arc<Semaphore>,
     pub(crate) places_max: usize,
     pub(crate) streams: Streams<RT>,
@@ -118,18 +118,18 @@ impl<RT: AsyncRuntime> Node<RT> {
         Self { inner: Arc::new(inner) }
     }
 
-    /// Submits a command of an authenticated principal and waits at most
-    /// [`COMMAND_DEADLINE`](crate::submit::COMMAND_DEADLINE) for its answer.
+    /// Submits an authenticated principal's command and waits up to
+    /// [`COMMAND_DEADLINE`](crate::submit::COMMAND_DEADLINE) for the answer.
     pub async fn call(&self, submission: &Submission) -> Answer {
         self.inner.router.call(submission).await
     }
 
-    /// Submits a command; the answer goes to its reply channel.
+    /// Submits a command without waiting. The answer is sent to its reply channel.
     pub fn submit(&self, submitted: Submitted) {
         self.inner.router.submit(submitted);
     }
 
-    /// This node's state, for local reads and for watches.
+    /// Returns this node's replica, for local reads and watches.
     pub fn state(&self) -> &State {
         &self.inner.state
     }
@@ -146,7 +146,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         };
         let applied = self.inner.state.last_applied();
         let committed = metrics.cluster_committed.max(metrics.local_committed);
-        // A new leader may lose its quorum before the first answer.
+        // A new leader may lose its quorum before the first response.
         let confirmed =
             answered.map(|(_, at)| at).filter(|_| leads).or_else(|| self.inner.clock.last_quorum());
         let age = confirmed.map(|at| RT::Instant::now().saturating_duration_since(at));
@@ -156,21 +156,21 @@ impl<RT: AsyncRuntime> Node<RT> {
         Freshness { role, term, leader, applied, lag, age, heard }
     }
 
-    /// Whether a quorum that was last confirmed `age` ago still counts as present.
+    /// Returns whether a quorum last confirmed `age` ago still counts as available.
     pub fn is_quorum_recent(&self, age: Option<Duration>) -> bool {
         age.is_some_and(|age| age <= QUORUM_LOST_AFTER_MIN.max(2 * self.inner.lead.silence))
     }
 
-    /// Whether this node leads a quorum, or follows a leader that does.
+    /// Returns whether this node leads a quorum or follows a leader that does.
     pub fn has_quorum(&self) -> bool {
         self.is_quorum_recent(self.freshness().age)
     }
 
-    /// The log time up to which a view of this node is valid, so that waiting times can be shown as
-    /// of then. Entries are half a minute apart on a quiet night, so it is the present time as long
-    /// as this node hears the leader (or the leader a quorum). On a node that is cut off, behind or
-    /// stopped, time stands still, as it cannot know who still waits. `known`: from before the
-    /// view.
+    /// Returns the log time up to which a view is known to be current, for computing waiting times.
+    ///
+    /// Entries can be half a minute apart when the centre is idle, so this advances with each
+    /// quorum confirmation. It stops on a partitioned, lagging or halted node, which cannot know
+    /// which contacts are still waiting. `known` must be read before the view is taken.
     pub fn holds_until(&self, known: Freshness, centre: &Centre) -> LogTime {
         let entry = centre.now();
         let keeps_up = known.lag <= LAG_USUAL && self.inner.state.halted().is_none();
@@ -183,17 +183,17 @@ impl<RT: AsyncRuntime> Node<RT> {
     ///
     /// # Errors
     ///
-    /// [`ReadError`]; local reads remain possible.
+    /// Returns a [`ReadError`] if the node cannot catch up. Local reads remain possible.
     pub async fn catch_up(&self) -> Result<View<'_>, ReadError> {
         self.inner.reads.catch_up().await
     }
 
-    /// The last committed index, by a leader with a majority.
+    /// Returns the commit index, as confirmed by a leader with a quorum.
     pub(crate) async fn committed(&self) -> Result<u64, ReadError> {
         self.inner.reads.committed().await
     }
 
-    /// Raft, for operations on the cluster and for tests.
+    /// Returns the Raft handle, for cluster operations and tests.
     pub fn raft(&self) -> &Raft<RT> {
         &self.inner.raft
     }
@@ -210,13 +210,13 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.router
     }
 
-    /// The leadership, for its state and for transfers.
+    /// Returns the handle for leadership status and transfers.
     pub fn lead(&self) -> &Leadership<RT> {
         &self.inner.lead
     }
 
-    /// Whether this node serves: it runs, knows a leader with a quorum, accepts streams, and is not
-    /// cut off for a drill.
+    /// Returns whether this node is serving: it is running, knows a leader with a quorum, accepts
+    /// streams and is not isolated by a drill.
     pub fn serves(&self) -> bool {
         if !self.has_quorum() {
             return false;
@@ -229,17 +229,17 @@ impl<RT: AsyncRuntime> Node<RT> {
         goes_on && !is_cut_off && knows_a_leader && self.inner.streams.have_begun()
     }
 
-    /// The fence that cuts this node off for a drill.
+    /// Returns the fence that isolates this node during a drill.
     pub fn fence(&self) -> &Fence {
         &self.inner.fence
     }
 
-    /// The sessions of agents and the streams of front ends.
+    /// Returns the agent sessions and ingress streams.
     pub fn streams(&self) -> &Streams<RT> {
         &self.inner.streams
     }
 
-    /// The sources of this node's vitals, including its credentials.
+    /// Returns the sources of this node's vitals, including its credentials.
     pub(crate) fn own_vitals(&self) -> &OwnVitals {
         &self.inner.vitals
     }
@@ -248,7 +248,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         self.inner.vitals.read::<RT>()
     }
 
-    /// The last answers of the peers about themselves: clocks, log positions, disks.
+    /// Returns the peers' latest status reports: clocks, log positions and disks.
     pub fn neighbours(&self) -> &Neighbours {
         &self.inner.neighbours
     }
@@ -257,32 +257,32 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.records
     }
 
-    /// The events of the last days.
+    /// Returns the store of recent days' events.
     pub fn events(&self) -> &Arc<EventStore> {
         &self.inner.events
     }
 
-    /// The screens that boards showed in the last month.
+    /// Returns the store of the last month's dashboard snapshots.
     pub fn screens(&self) -> &Arc<ScreenStore> {
         &self.inner.screens
     }
 
-    /// Who has read what is recorded of customers, until the log has it.
+    /// Returns the pending audit entries for reads of customer data.
     pub(crate) fn traces(&self) -> &Arc<ReadTraces> {
         &self.inner.traces
     }
 
-    /// Log time now, as far as this node knows it.
+    /// Returns this node's estimate of the current log time.
     pub fn now(&self) -> LogTime {
         self.inner.clock.reading()
     }
 
-    /// This node's wall clock, in ms since 1970.
+    /// Returns this node's wall-clock time in milliseconds since the Unix epoch.
     pub fn wall_ms(&self) -> u64 {
         self.inner.clock.wall_ms()
     }
 
-    /// Log time as this node would set it if it decided alone.
+    /// Returns log time as this node would set it from its own wall clock, without a quorum.
     pub(crate) fn time_alone(&self) -> LogTime {
         let clock = &self.inner.clock;
         clock.correction(clock.wall_ms()).unwrap_or_else(|| clock.reading())
@@ -292,14 +292,14 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.shutdown
     }
 
-    /// Commands on their way into the log.
+    /// Returns the current command backlog.
     pub fn load(&self) -> Load {
         let Inner { inbox, places, places_max, .. } = &*self.inner;
         let (commands, bytes) = inbox.load();
         Load { commands, bytes, batches: places_max.saturating_sub(places.available_permits()) }
     }
 
-    /// The outcomes of the commands that arrived at this node.
+    /// Returns outcome counters for the commands received by this node.
     pub fn commands(&self) -> &SubmitTally {
         self.inner.router.tally()
     }
@@ -308,9 +308,10 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.rpc
     }
 
-    /// Completes with the reason when this node cannot continue.
+    /// Waits until this node fails or stops, and returns the reason.
     pub async fn failed(&self) -> String {
-        // Not all metrics, as those change with each entry, and this task has its own thread.
+        // Watch only the server metrics: the full metrics change with every entry and would keep
+        // waking this task's thread.
         let mut roles = self.inner.raft.server_metrics();
         loop {
             let fatal = self.inner.raft.metrics().borrow_watched().running_state.clone().err();
@@ -322,7 +323,7 @@ impl<RT: AsyncRuntime> Node<RT> {
             }
             let halted = pin!(self.inner.state.until_halted());
             let changed = pin!(roles.changed());
-            // Only the full metrics tell that Raft has failed; both kinds end with Raft.
+            // Only the full metrics report a Raft failure, but both channels close when Raft stops.
             if let Select2::Second(Err(_)) = RT::select2(halted, changed).await {
                 let fatal = self.inner.raft.metrics().borrow_watched().running_state.clone().err();
                 return fatal.map_or("Raft has stopped".to_owned(), |fatal| fatal.to_string());
@@ -330,20 +331,20 @@ impl<RT: AsyncRuntime> Node<RT> {
         }
     }
 
-    /// Stops the node: hands over the leadership if it has it, answers pending commands if
-    /// possible, and leaves a disk from which it can start again.
+    /// Shuts the node down gracefully: transfers leadership, answers pending commands if possible,
+    /// and leaves the disk ready for a restart.
     pub async fn stop(&self) {
         if self.inner.raft.as_leader().is_ok()
             && let Some(to) = self.inner.lead.successor()
         {
-            // The node ends in either case.
+            // Shut down even if the transfer fails.
             let _ = self.hand_over_to(to).await;
         }
         self.inner.streams.close().await;
         self.inner.inbox.close();
-        // Pending commands get their answers, unless that takes too long.
+        // Give pending commands a bounded time to complete.
         let _ = RT::timeout(HAND_OVER, self.settled()).await;
-        // Watches get their end while their connections are still open.
+        // End watches while their connections are still open.
         self.inner.state.close();
         RT::sleep(LOOK_EVERY).await;
         self.inner.shutdown.pull();
@@ -353,18 +354,18 @@ impl<RT: AsyncRuntime> Node<RT> {
         }
     }
 
-    /// Completes when no command waits or is on its way into the log.
+    /// Waits until no command is queued or in flight.
     async fn settled(&self) {
         let Inner { inbox, places, places_max, .. } = &*self.inner;
         while !inbox.is_empty() || places.available_permits() < *places_max {
             RT::sleep(LOOK_EVERY).await;
         }
-        // Leaves time for sending the answers.
+        // Allow time for the answers to be sent.
         RT::sleep(LOOK_EVERY).await;
     }
 
-    /// Hands the leadership over. Returns whether another node leads within a second. No commands
-    /// are written meanwhile.
+    /// Transfers leadership, blocking writes in the meantime. Returns whether this node's
+    /// leadership ended within one second.
     pub async fn hand_over_to(&self, to: NodeId) -> bool {
         self.inner.lead.hand_over(to, HAND_OVER).await
     }

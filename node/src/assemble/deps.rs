@@ -1,4 +1,4 @@
-//! The external dependencies of a node, and the reasons why it may not start.
+//! A node's external dependencies and startup errors.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,15 +20,15 @@ use crate::storage::{DiskIdentity, StorageError};
 pub struct Deps<L> {
     pub config: NodeConfig,
     pub marker: DiskIdentity,
-    /// The members that it knows before it hears from a leader, including itself. With an empty log
-    /// and `founding` set, these are the first members.
+    /// The members known before a leader is contacted, including this node. With an empty log and
+    /// `founding` set, these form the initial membership.
     pub members: BTreeMap<NodeId, Member>,
-    /// The cluster to found. Only set for the first members.
+    /// The cluster to bootstrap. Set only on the initial members.
     pub founding: Option<Founding>,
     pub credentials: Credentials,
     pub keeper: Arc<dyn Keeper>,
     pub log: L,
-    /// The last stamp in the log, at which log time continues. 0 without entries.
+    /// The last timestamp in the log, from which log time resumes. 0 if the log is empty.
     pub last_stamp: LogTime,
     pub disk: Arc<dyn Disk>,
     pub records: RecordStore,
@@ -36,42 +36,43 @@ pub struct Deps<L> {
     /// Connects to other nodes.
     pub connector: Arc<dyn Connector>,
     pub listener: Box<dyn Listener>,
-    /// Accepts people on this machine, if enabled.
+    /// Accepts local logins, if enabled.
     pub threshold: Option<Box<dyn Threshold>>,
-    /// Folders for the islands of this node's city. None: it has none, as the node of an island itself.
+    /// Storage for this site's islands. `None` if island mode is unavailable, as on an island node
+    /// itself.
     pub islands: Option<Arc<dyn IslandFolders<L>>>,
     pub checkpoint_every: Duration,
-    /// The latest version of the rules that this software supports:
-    /// [`acd::limits::CLUSTER_VERSION_MAX`], or an earlier one under test.
+    /// The highest supported feature level: [`acd::limits::CLUSTER_VERSION_MAX`], or a lower level
+    /// in tests.
     pub rules: u32,
-    /// Observes everything under test.
+    /// Instrumentation hook for tests.
     pub observer: Option<Arc<dyn Observer>>,
 }
 
-/// The folders of islands, each like that of a node. Calls block.
+/// Manages island directories, each laid out like a node's data directory. All methods block.
 pub trait IslandFolders<L>: Send + Sync + 'static {
-    /// The islands that have a folder.
+    /// Returns the epochs of the islands that have a directory.
     fn epochs(&self) -> Result<Vec<u64>, StorageError>;
 
-    /// Makes an empty folder without a name. One that was left there is deleted.
+    /// Creates an empty staging directory, deleting any leftover one.
     fn make(&self) -> Result<IslandFolder<L>, StorageError>;
 
-    /// Durably gives the last folder that was made the name of its island. Nothing in it is open.
+    /// Durably renames the staging directory after its island. All files in it must be closed.
     fn keep(&self, epoch: u64) -> Result<(), StorageError>;
 
-    /// Opens the folder of an island.
+    /// Opens an island's directory.
     fn open(&self, epoch: u64) -> Result<IslandFolder<L>, StorageError>;
 
-    /// Deletes the folder of an island.
+    /// Deletes an island's directory.
     fn delete(&self, epoch: u64) -> Result<(), StorageError>;
 }
 
-/// The open folder of an island.
+/// An open island directory.
 pub struct IslandFolder<L> {
     pub disk: Arc<dyn Disk>,
     pub log: L,
     pub records: RecordStore,
-    /// Observes everything under test.
+    /// Instrumentation hook for tests.
     pub observer: Option<Arc<dyn Observer>>,
 }
 
@@ -79,15 +80,15 @@ pub struct IslandFolder<L> {
 pub enum StartError {
     #[error(transparent)]
     Storage(#[from] StorageError),
-    /// Raft's settings contradict each other.
+    /// The Raft configuration is inconsistent.
     #[error("settings of Raft refused: {0}")]
     Config(#[from] openraft::ConfigError),
     #[error("Raft does not start: {0}")]
     Raft(String),
-    /// The log says that this node must not continue.
+    /// Applying the log halted this node.
     #[error(transparent)]
     Halted(Halt),
-    /// The node's number does not form a valid principal.
+    /// The node id does not form a valid principal.
     #[error(transparent)]
     Principal(#[from] acd::rejection::Rejection),
 }

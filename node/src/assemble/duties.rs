@@ -1,4 +1,4 @@
-//! Starts the duties of a leader.
+//! Starts the leader's background tasks.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +13,7 @@ use crate::leader::{Duties, Leadership, Pulse};
 use crate::replica::SnapshotDue;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
-    /// Starts the duties that this node has whenever it leads.
+    /// Starts the tasks that run whenever this node is the leader.
     pub(super) fn begin_duties(
         &self,
         submissions: &Submissions<RT>,
@@ -54,7 +54,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             pulse: Pulse::default(),
             silence: self.silence(),
             site_delays,
-            // Raft waits for an answer for one heartbeat interval.
+            // Raft waits one heartbeat interval for a response.
             round_trip_max: Duration::from_millis(timing.heartbeat_ms / 2),
             fence: self.fence.clone(),
             keeper: self.keeper.clone(),

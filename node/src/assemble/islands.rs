@@ -1,4 +1,4 @@
-//! Makes the folders of islands, and starts the nodes on them.
+//! Creates island directories and starts island nodes on them.
 
 use std::collections::BTreeMap;
 use std::future::pending;
@@ -22,7 +22,7 @@ use crate::recovery::{FirstLog, write_snapshot};
 use crate::seams::{Accepted, Connector, Listener, WallClock};
 use crate::storage::DiskIdentity;
 
-/// What a node gives to those of its islands.
+/// The dependencies that a node shares with its island nodes.
 pub(super) struct Ground<L> {
     folders: Arc<dyn IslandFolders<L>>,
     config: NodeConfig,
@@ -36,7 +36,7 @@ pub(super) struct Ground<L> {
 }
 
 impl<L> Ground<L> {
-    /// None: the node keeps no islands.
+    /// Returns `None` if the node does not support island mode.
     pub(super) fn of(deps: &Deps<L>) -> Option<Self> {
         Some(Self {
             folders: deps.islands.clone()?,
@@ -52,7 +52,7 @@ impl<L> Ground<L> {
     }
 }
 
-/// Nobody connects to the node of an island.
+/// A listener that never accepts, since island nodes take no direct connections.
 struct Nobody;
 
 impl Listener for Nobody {
@@ -72,7 +72,7 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
             let ground = self.clone();
             let folder = RT::spawn_blocking(move || ground.folders.make()).await??;
             let IslandFolder { disk, mut log, records, .. } = folder;
-            // With that of its node, peers would take it for the node.
+            // Use a new incarnation, or peers would mistake the island for its host node.
             let incarnation = RT::thread_rng().random();
             let marker = DiskIdentity { incarnation, ..self.marker.clone() };
             let first = FirstLog {
@@ -86,7 +86,7 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
             let commands = encode_entry(stamp, [encode_submission(&isolated)]);
             first.write::<RT, L>(&mut log, commands).await?;
             RT::spawn_blocking(move || {
-                // Closes the log, so that it can be moved.
+                // Close the log so that the directory can be renamed.
                 drop((log, records));
                 marker.create(&*disk)?;
                 self.folders.keep(epoch)
@@ -105,7 +105,7 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
             if marker.cluster != self.marker.cluster {
                 return Err("it is of another cluster".into());
             }
-            // It may be of the node that was on this disk before.
+            // The island may belong to a node that previously used this disk.
             let node = acd::ids::NodeId(marker.node);
             let config = NodeConfig { node, ..self.config.clone() };
             let last_stamp = look_back::<RT, L>(&mut log).await?.stamp;

@@ -1,15 +1,15 @@
-//! The assembly of a node: creates its parts from the dependencies, connects them, and starts their
-//! tasks.
+//! Node assembly: builds the components from their dependencies, wires them together and starts
+//! their tasks.
 //!
 //! ```text
-//! deps → storage, Raft ─┬→ submissions   commands on their way into the log
-//!          │            ├→ duties        what the leader does
-//!          └→ news      ├→ upkeep        what every node does
-//!                       └→ serve         services, and the server
+//! deps → storage, Raft ─┬→ submissions   the path of commands into the log
+//!          │            ├→ duties        leader tasks
+//!          └→ news      ├→ upkeep        tasks of every node
+//!                       └→ serve         services and the server
 //! ```
 //!
-//! The node of an island is made of the same parts, but [beside](Beside) another one: that has the server and the earlier
-//! records, and renews the certificates which both show.
+//! An island node is built from the same components but runs [beside](Beside) a host node, which
+//! owns the server and the earlier records and renews the certificates that both present.
 
 mod deps;
 mod duties;
@@ -53,16 +53,17 @@ use crate::stopwatch::stopwatch;
 pub use self::deps::{Deps, IslandFolder, IslandFolders, StartError};
 
 impl<RT: AsyncRuntime> Node<RT> {
-    /// Starts a node with the data on its disk.
+    /// Starts a node from the data on its disk.
     ///
     /// # Errors
     ///
-    /// The reason why it cannot start, with a remedy. Nothing was changed then.
+    /// Returns the reason why the node cannot start, with a remedy. Nothing has been changed in
+    /// that case.
     pub async fn start<L: RaftLogStorage<Types<RT>>>(deps: Deps<L>) -> Result<Self, StartError> {
         Self::start_beside(deps, None).await
     }
 
-    /// Starts a node. `beside`: the one beside which it runs, if it is that of an island.
+    /// Starts a node. `beside` is the host node if this is an island node.
     async fn start_beside<L: RaftLogStorage<Types<RT>>>(
         deps: Deps<L>,
         beside: Option<Beside>,
@@ -135,12 +136,12 @@ impl<RT: AsyncRuntime> Node<RT> {
         let network = Network::new(peers.clone(), state.clone(), clock.clone(), lease);
         let raft = Raft::<RT>::new(node, Arc::new(raft_config), network, log, machine)
             .await
-            // Raft applies the committed entries again at its start.
+            // Raft replays committed entries at startup, which can halt the node.
             .map_err(|fatal| match state.halted() {
                 Some(halt) => StartError::Halted(halt.clone()),
                 None => StartError::Raft(fatal.to_string()),
             })?;
-        // It may have forgotten votes; see `went_back`.
+        // After a disk rollback the node may have forgotten its votes; see `went_back`.
         raft.runtime_config().elect(false);
         if founding.is_some() {
             initialize(&raft, members).await?;
@@ -205,7 +206,7 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 }
 
-/// The timeouts for peers.
+/// Returns the timeouts for peer connections.
 fn patience(timing: &Timing) -> Patience {
     let (_, election_max) = timing.election_ms;
     Patience {
@@ -216,8 +217,8 @@ fn patience(timing: &Timing) -> Patience {
     }
 }
 
-/// The common state of a node's parts, once Raft runs. Each method creates one part and starts its
-/// tasks.
+/// State shared by a node's components once Raft is running. Each method creates one component and
+/// starts its tasks.
 struct Assembly<RT: AsyncRuntime> {
     config: NodeConfig,
     /// The principal for this node's own commands.
@@ -238,9 +239,9 @@ struct Assembly<RT: AsyncRuntime> {
     timer: Timer<RT>,
     checkpoint_every: Duration,
     rules: u32,
-    /// None: it keeps no islands.
+    /// `None` if the node does not support island mode.
     islands: Option<Islands<RT>>,
-    /// The node beside this one. None: this one is a member of a cluster.
+    /// The host of an island node, or `None` for a cluster member.
     beside: Option<Beside>,
     shutdown: Shutdown,
     #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -256,21 +257,20 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         self.config.node.0
     }
 
-    /// The longest election timeout, which is the lease of a leader.
+    /// Returns the maximum election timeout, which is also the leader's lease.
     fn silence(&self) -> Duration {
         let (_, election_max) = self.config.timing.election_ms;
         Duration::from_millis(election_max)
     }
 }
 
-/// Makes the founding members the first ones of the cluster, unless the log has entries.
+/// Bootstraps the cluster with its initial members, unless the log already has entries.
 async fn initialize<RT: AsyncRuntime>(
     raft: &Raft<RT>,
     members: BTreeMap<NodeId, Member>,
 ) -> Result<(), StartError> {
     match raft.initialize(members).await {
-        // Every founding node does this. A node that heard of it from another one has a log
-        // already.
+        // Every bootstrap node does this, so another node may already have replicated its log here.
         Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
         Err(error) => Err(StartError::Raft(error.to_string())),
     }

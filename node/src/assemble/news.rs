@@ -1,4 +1,4 @@
-//! Connects a node's state machine with its clock and its fence.
+//! Connects the state machine to the node's clock and drill fence.
 
 use std::time::Duration;
 
@@ -10,20 +10,21 @@ use crate::log_time::LogClock;
 use crate::raft::NodeId;
 use crate::replica::TimeNews;
 
-/// Passes the time stamps of applied entries to log time.
+/// Returns a callback that updates the log clock from applied entries.
 pub(super) fn follow_time<RT: AsyncRuntime>(
     clock: LogClock<RT>,
     node: NodeId,
 ) -> impl Fn(TimeNews) + Send + Sync + 'static {
     move |news| match news {
         TimeNews::Set(to) => clock.set(to),
-        // For terms of this node, `leader::Terms` does this.
+        // `leader::Terms` handles this node's own terms.
         TimeNews::Led(leader) if leader.node_id == node => {}
         TimeNews::Led(leader) => clock.term_known(leader),
     }
 }
 
-/// Cuts this node off when a drill of its site is applied. `own_site`: none for an island, which takes part in no drill.
+/// Returns a callback that isolates this node when a drill of its site is applied. `own_site` is
+/// `None` for an island, which takes no part in drills.
 pub(super) fn follow_drills<RT: AsyncRuntime>(
     fence: Fence,
     clock: LogClock<RT>,
@@ -32,7 +33,7 @@ pub(super) fn follow_drills<RT: AsyncRuntime>(
     move |news| match news {
         DrillNews::Begun { drill, site, duration, until } => {
             if own_site.as_deref() == Some(site.as_str()) {
-                // After a pause of this node, its log time is behind.
+                // Log time lags behind if this node was paused.
                 let now = clock.reading().max(LogTime(clock.wall_ms()));
                 let left = duration.min(until.since(now));
                 fence.raise(drill, Duration::from_millis(left.0));

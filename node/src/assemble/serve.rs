@@ -1,4 +1,4 @@
-//! The services, and the server for them.
+//! Builds the services and starts the server.
 
 use std::sync::Arc;
 
@@ -28,7 +28,7 @@ use crate::storage::reads::ReadTraces;
 use crate::streams::Streams;
 use crate::submit::{self, CommandRouter, CommandsService};
 
-/// The largest message of a node in bytes.
+/// Maximum size of a peer message, in bytes.
 const PEER_MESSAGE_BYTES_MAX: usize = 32 << 20;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
@@ -44,7 +44,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         streams
     }
 
-    /// The service for other nodes.
+    /// Builds the peer service.
     pub(super) fn peer_service(
         &self,
         lead: &Leadership<RT>,
@@ -74,7 +74,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         })
     }
 
-    /// Starts to answer calls.
+    /// Starts serving requests.
     pub(super) fn serve(
         self,
         submissions: Submissions<RT>,

@@ -1,4 +1,4 @@
-//! Snapshots, records and the state machine.
+//! Opens the snapshot and record stores and the state machine.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::storage::records::RecordStore;
 use crate::storage::screens::ScreenStore;
 use crate::storage::{SnapshotStore, StorageError};
 
-/// The stores on disk, except for the log.
+/// The on-disk stores other than the Raft log.
 pub(super) struct Storage {
     pub(super) disk: Arc<dyn Disk>,
     pub(super) snapshots: Arc<SnapshotStore>,
@@ -27,7 +27,7 @@ pub(super) struct Storage {
 }
 
 impl Storage {
-    /// Opens the snapshots, events and screens, and starts the writer of records.
+    /// Opens the snapshot, event and dashboard stores, and starts the record writer.
     pub(super) fn open<RT: AsyncRuntime>(
         disk: Arc<dyn Disk>,
         records: RecordStore,
@@ -44,7 +44,7 @@ impl Storage {
         Ok(Self { disk, snapshots, records, segments, events, screens, snapshot_due })
     }
 
-    /// Opens the state machine, with the state of the latest snapshot.
+    /// Opens the state machine from the latest snapshot.
     pub(super) fn open_machine(
         &self,
         config: &NodeConfig,

@@ -1,4 +1,4 @@
-//! The path of commands: router, inbox, batcher.
+//! The command path: router, inbox and batcher.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,18 +12,19 @@ use crate::leader::{Progress, Terms};
 use crate::stopwatch::stopwatch;
 use crate::submit::{BatchLimits, Batcher, CommandRouter, Forwarder, Inbox, InboxLimits};
 
-/// The path of commands into the log.
+/// Handles to the command path.
 pub(super) struct Submissions<RT: AsyncRuntime> {
     pub(super) inbox: Arc<Inbox>,
     /// One permit for each batch that may be in flight.
     pub(super) places: Arc<Semaphore>,
     pub(super) router: CommandRouter<RT>,
-    /// Notified when this node may have started or stopped leading.
+    /// Notified when this node may have gained or lost leadership.
     pub(super) leadership: Arc<Notify>,
 }
 
 impl<RT: AsyncRuntime> Assembly<RT> {
-    /// Starts to accept commands, which it forwards to the leader or writes to the log in batches.
+    /// Starts accepting commands, which are forwarded to the leader or appended to the log in
+    /// batches.
     pub(super) fn take_submissions(&self) -> Submissions<RT> {
         let limits = self.config.limits;
         let inbox_limits =

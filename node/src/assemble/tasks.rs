@@ -1,4 +1,4 @@
-//! Tasks that end with their node.
+//! Tasks tied to the node's lifetime.
 
 use openraft_rt::AsyncRuntime;
 
@@ -7,7 +7,7 @@ use crate::replica::{Halt, State};
 use crate::shutdown::Shutdown;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
-    /// Spawns a task that must run until the shutdown.
+    /// Spawns a task that must run until shutdown.
     pub(super) fn until_shutdown(
         &self,
         task: &'static str,
@@ -18,8 +18,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     }
 }
 
-/// Spawns a task that must run as long as the node. If a bug ends the task earlier, the node ends,
-/// too.
+/// Spawns a task that must run for the node's lifetime. The node halts if the task ends early.
 pub(super) fn spawn_vital<RT: AsyncRuntime>(
     task: &'static str,
     state: &State,

@@ -1,4 +1,4 @@
-//! Starts the tasks that every node runs all the time.
+//! Starts the background tasks that run on every node.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use crate::peers::discover;
 use crate::replica::{expire_records, forget_events, keep_events, tend_index};
 
 impl<RT: AsyncRuntime> Assembly<RT> {
-    /// Starts the tasks that find peers, replicate the authority's key, and renew the certificates.
+    /// Starts peer discovery, CA key replication and certificate renewal.
     pub(super) fn watch_over_secrets_and_peers(&self, key_kept: &KeyKept) {
         let discovery = discover::<RT>(self.directory.clone(), self.peers.clone());
         self.until_shutdown("who gets to know peers", discovery);
@@ -40,7 +40,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         self.until_shutdown("the renewal of the certificate", renewal.watch());
     }
 
-    /// Starts the tasks that fetch missing records, delete expired ones and index the others.
+    /// Starts the tasks that fetch missing records, delete expired ones and maintain the index.
     pub(super) fn complete_records(&self, service: Arc<PeerService<RT>>) {
         let fill = async move { service.fill_records().await };
         drop(RT::spawn(self.shutdown.ends::<RT>(fill)));
@@ -53,7 +53,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     }
 
     /// Starts the tasks that write, expire and erase events, and that fetch missing events and
-    /// screens.
+    /// dashboard snapshots.
     pub(super) fn keep_events(&self, service: Arc<PeerService<RT>>) {
         let events = &self.storage.events;
         if events.is_kept() {
@@ -70,7 +70,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         drop(RT::spawn(self.shutdown.ends::<RT>(fill)));
     }
 
-    /// Asks other nodes what this one may have forgotten.
+    /// Starts disk rollback detection, which queries peers for what this node previously
+    /// acknowledged.
     pub(super) fn recall(&self) {
         let recall = self.past.clone().recall(
             self.raft.clone(),
@@ -81,7 +82,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         drop(RT::spawn(self.shutdown.ends::<RT>(recall)));
     }
 
-    /// Lifts the fence of a drill when its time is over.
+    /// Starts the task that lifts a drill's fence when it expires.
     pub(super) fn watch_fence(&self) {
         let fence = self.fence.clone();
         let watch = async move { fence.watch::<RT>().await };

@@ -1,4 +1,4 @@
-//! Errors of backups and restores.
+//! Backup and restore errors.
 
 use std::io;
 use std::path::PathBuf;
@@ -16,9 +16,9 @@ use crate::storage::StorageError;
 pub enum BackupError {
     Storage(#[from] StorageError),
     Identity(#[from] IdentityError),
-    /// The new beginning of the cluster failed.
+    /// Starting the cluster's new epoch failed.
     Recovery(#[from] RecoveryError),
-    /// A file or folder cannot be used.
+    /// A file or directory is inaccessible.
     File {
         path: PathBuf,
         error: io::Error,
@@ -33,7 +33,7 @@ pub enum BackupError {
         path: PathBuf,
         what: String,
     },
-    /// The folder to create is not empty.
+    /// The target directory is not empty.
     NotEmpty {
         path: PathBuf,
     },
@@ -41,22 +41,22 @@ pub enum BackupError {
     Passphrase {
         what: String,
     },
-    /// The key in the backup needs a passphrase, and none or a wrong one was given.
+    /// The CA key in the backup is sealed, and the passphrase is missing or wrong.
     Sealed {
         given: bool,
     },
-    /// The whole file is encrypted, and no passphrase or a wrong one was given.
+    /// The whole file is encrypted, and the passphrase is missing or wrong.
     Encrypted {
         given: bool,
     },
-    /// The first operator of the new authority is not valid.
+    /// The admin chosen for the new CA is invalid.
     Admin {
         what: String,
     },
 }
 
 impl BackupError {
-    /// Whether a later attempt may succeed.
+    /// Returns whether a retry may succeed.
     pub fn is_unavailable(&self) -> bool {
         match self {
             Self::File { .. } => true,

@@ -1,14 +1,14 @@
-//! Backups: a whole cluster in one file.
+//! Backup and restore of a whole cluster as a single file.
 //!
 //! ```text
 //! save     linearizable read ─▶ a snapshot at or after it ─▶ state ┐
-//!          segments of records up to there                ─────────┤─▶ pieces ─▶ client ─▶ file
-//!          the authority's key, sealed by a passphrase    ─────────┘
-//! restore  file, all of it checked ─▶ records, a new beginning, identity ─▶ a new node's folder
+//!          record segments up to that snapshot            ─────────┤─▶ chunks ─▶ client ─▶ file
+//!          the CA key, sealed with a passphrase           ─────────┘
+//! restore  verify the whole file ─▶ records, new epoch, identity ─▶ a new node's directory
 //! ```
 //!
-//! The key leaves a voter only towards another voter, or sealed. A restore is a new beginning, as
-//! after the loss of the quorum (crate::recovery), with a new node.
+//! The CA key leaves a voter only for another voter, or in sealed form. A restore starts a new
+//! epoch on a new node, like a recovery from quorum loss (`crate::recovery`).
 
 mod error;
 mod last;

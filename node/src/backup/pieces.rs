@@ -1,4 +1,4 @@
-//! A backup in pieces, for sending.
+//! Produces a backup as a stream of chunks.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,16 +19,16 @@ pub(crate) struct Parts {
     pub cluster: ClusterId,
     pub name: String,
     pub node: NodeId,
-    /// The wall time in ms since 1970.
+    /// Wall-clock time in milliseconds since the Unix epoch.
     pub taken_ms: u64,
     pub snapshot: Snapshot,
     pub disk: Arc<dyn Disk>,
-    /// The segments up to the state, oldest first, with their files.
+    /// The record segments up to the snapshot and their file names, oldest first.
     pub segments: Vec<(SegmentInfo, String)>,
     pub authority: Option<SealedAuthority>,
 }
 
-/// A backup that is being sent. Each piece is read on demand.
+/// A backup being streamed. Each chunk is read on demand.
 pub(crate) struct Pieces {
     writer: Writer,
     ready: VecDeque<Bytes>,
@@ -41,11 +41,11 @@ pub(crate) struct Pieces {
 }
 
 impl Pieces {
-    /// Begins a backup. Blocks: it opens every file of records.
+    /// Starts a backup. Blocks while it opens every record file.
     ///
     /// # Errors
     ///
-    /// [`StorageError::Io`].
+    /// Returns [`StorageError::Io`] if a file cannot be opened.
     pub fn begin(parts: Parts) -> Result<Self, StorageError> {
         let Parts { cluster, name, node, taken_ms, snapshot, disk, segments, authority } = parts;
         let mut record_bytes = 0;
@@ -78,11 +78,11 @@ impl Pieces {
         })
     }
 
-    /// The next piece. None: the backup is complete. Blocks.
+    /// Returns the next chunk, or `None` once the backup is complete. Blocks on I/O.
     ///
     /// # Errors
     ///
-    /// [`StorageError`], after which the backup cannot continue.
+    /// Returns a [`StorageError`] if reading fails, after which the backup cannot continue.
     pub fn piece(&mut self) -> Result<Option<Bytes>, StorageError> {
         if let Some(ready) = self.ready.pop_front() {
             return Ok(Some(ready));

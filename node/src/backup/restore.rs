@@ -1,4 +1,4 @@
-//! Creates the folder of a new node from a backup.
+//! Creates a new node's directory from a backup.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Seek};
@@ -36,38 +36,39 @@ use crate::storage::records::{
 use crate::storage::snapshots::SNAPSHOT_FOLDER;
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
-/// Marks a folder that is being restored. If this file is alone, the restore may start again.
+/// Marks a directory as being restored. If it exists without the disk marker, the restore may be
+/// restarted.
 const RESTORING: &str = "restoring";
-/// The files that a restore writes before the marker, which comes last.
+/// The files that a restore writes before the disk marker, which is written last.
 const FILES: [&str; 5] = [MARK, CONFIG_FILE, IDENTITY_FILE, AUTHORITY_FILE, OPERATOR_FILE];
 const FOLDERS: [&str; 4] = [LOG_FOLDER, SNAPSHOT_FOLDER, RECORD_FOLDER, SORTED_FOLDER];
 
-/// A backup, and the settings of the new node.
+/// The backup to restore and the settings of the new node.
 #[derive(Debug)]
 pub struct Request {
     pub file: PathBuf,
-    /// The folder of the new node, which must be missing, or empty but for [islands](folder::ISLANDS).
+    /// The new node's directory. It must not exist, or be empty apart from
+    /// [islands](folder::ISLANDS).
     pub data: PathBuf,
     pub site: SiteId,
     pub listen: String,
     pub address: String,
     pub profile: Profile,
-    /// The passphrase of the authority's key, and of the whole file if it is encrypted.
+    /// The passphrase for the CA key, and for the whole file if it is encrypted.
     pub passphrase: Option<Passphrase>,
-    /// The cluster's authority, if it was kept outside of the backup.
+    /// The cluster's CA, if it was stored separately from the backup.
     pub authority: Option<Authority>,
-    /// Whether to create a new authority although the backup has one.
+    /// Whether to create a new CA even if the backup contains one.
     pub new_authority: bool,
-    /// The person who gets an identity of a new authority. None: the first by name with the role
-    /// `admin`.
+    /// The admin who is issued an identity by a new CA. Defaults to the first admin by name.
     pub admin: Option<PrincipalId>,
-    /// The validity of new certificates.
+    /// The validity periods of new certificates.
     pub terms: Terms,
-    /// Random numbers: the incarnation of the disk, the epoch of the cluster, and the cluster's
-    /// number for a new authority.
+    /// Random values for the disk incarnation, the cluster epoch and, with a new CA, the cluster
+    /// id.
     pub chance: (u128, u64, u128),
     pub reason: Option<Label>,
-    /// Erased customers, including those who were erased after the backup.
+    /// Erased customers, including those erased after the backup was taken.
     pub erased: ErasedList,
 }
 
@@ -76,15 +77,15 @@ pub struct Restored {
     pub name: String,
     pub cluster: ClusterId,
     pub node: NodeId,
-    /// The time of the backup in ms since 1970, by the wall clock of the node that sent it.
+    /// When the backup was taken, in milliseconds since the Unix epoch by the sending node's clock.
     pub taken_ms: u64,
-    /// The last log entry in the backup.
+    /// The index of the last log entry in the backup.
     pub at: u64,
     pub state_hash: u128,
     /// The number of record files.
     pub segments: u64,
-    /// The person who got a new identity because of a new authority. None: all identities stay
-    /// valid.
+    /// The admin who was issued an identity by a new CA, or `None` if all existing identities
+    /// remain valid.
     pub operator: Option<PrincipalId>,
 }
 
@@ -96,13 +97,14 @@ struct Contents {
     authority: Option<SealedAuthority>,
 }
 
-/// Creates the folder of a new node with all data of a backup. The whole backup is verified before
-/// anything is created. After an interruption, this may be called again. `rng` draws the serial
-/// numbers of certificates; keys come from the system's entropy.
+/// Creates a new node's directory from a backup.
+///
+/// The whole backup is verified before anything is written, and an interrupted restore can be
+/// retried. `rng` generates certificate serial numbers; keys come from system entropy.
 ///
 /// # Errors
 ///
-/// [`BackupError`].
+/// Returns a [`BackupError`] if the backup is invalid or cannot be restored.
 pub async fn restore(
     mut request: Request,
     rng: &mut (impl Rng + ?Sized),
@@ -167,7 +169,7 @@ pub async fn restore(
             .map_err(|why| BackupError::bad(&path, why.to_string()))?,
     };
     let operator_is_new = operator.is_some();
-    // The hash is that of the backup's state.
+    // Capture this now, so that the hash reflects the backup's state.
     let restored = restored(head, authority.cluster(), node, at, centre, operator);
     let beginning = Beginning {
         centre,
@@ -192,7 +194,7 @@ pub async fn restore(
     Ok(restored)
 }
 
-/// An open backup. It is read twice: to verify it, and to extract its records.
+/// An open backup file. It is read twice: once to verify it and once to extract its records.
 struct Source<'a> {
     path: &'a Path,
     file: File,
@@ -208,7 +210,7 @@ impl<'a> Source<'a> {
     }
 }
 
-/// Passes the items of a backup to `each`, and verifies the whole file.
+/// Calls `each` on every item of a backup and verifies the whole file.
 fn items(
     source: &Source<'_>,
     mut each: impl FnMut(Item) -> Result<(), BackupError>,
@@ -243,7 +245,7 @@ fn items(
     reader.finish().map_err(|bad| BackupError::bad(path, bad.to_string()))
 }
 
-/// Reads a backup, without its records.
+/// Reads a backup, skipping its records.
 fn read(source: &Source<'_>) -> Result<Contents, BackupError> {
     let (mut head, mut authority) = (None, None);
     let mut restorer = Some(Restorer::new());
@@ -264,7 +266,7 @@ fn read(source: &Source<'_>) -> Result<Contents, BackupError> {
     let head: BackupHead = head.ok_or_else(|| bad("it has no head".into()))?;
     let at = head.log_id.map(log_id_from_stored);
     let at = at.ok_or_else(|| bad("it is of no place in the log".into()))?;
-    // The new beginning needs one more entry and one more term.
+    // The new epoch needs one more entry and one more term.
     if at.index == u64::MAX || at.committed_leader_id().term == u64::MAX {
         return Err(bad("its place in the log is the last there can be".into()));
     }
@@ -273,7 +275,8 @@ fn read(source: &Source<'_>) -> Result<Contents, BackupError> {
     Ok(Contents { head, at, centre, authority })
 }
 
-/// Takes those off the list whom the backup's state has as erased. They may have come again since, and these contacts stay.
+/// Removes from `erased` the customers already erased in the backup's state. They may have returned
+/// since, and those contacts are kept.
 fn take_off_known(centre: &Centre, erased: &mut ErasedList) {
     if erased.epoch == Some(centre.epoch()) {
         let known = centre.erasures();
@@ -281,7 +284,8 @@ fn take_off_known(centre: &Centre, erased: &mut ErasedList) {
     }
 }
 
-/// Ends the live contacts of erased customers. A callback, for example, has the customer's number.
+/// Ends the live contacts of erased customers, since a callback, for example, holds the customer's
+/// number.
 fn leave_out(centre: &mut Centre, erased: &ErasedList) {
     let Some(key) = erased.key else { return };
     centre.leave_out(|contact| {
@@ -290,7 +294,7 @@ fn leave_out(centre: &mut Centre, erased: &ErasedList) {
     });
 }
 
-/// The administrator who gets an identity of a new authority.
+/// Selects the admin who is issued an identity by a new CA.
 fn operator(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, BackupError> {
     let is_admin = |who: &PrincipalId| centre.roles_of(who).contains(Role::Admin);
     match named {
@@ -305,8 +309,8 @@ fn operator(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, 
     }
 }
 
-/// Completes an interrupted restore of the same backup if only its end was not recorded: the
-/// marker, which is written last, exists.
+/// Finishes an interrupted restore of the same backup that had already written the disk marker, its
+/// last file. Returns `None` if there is no such restore.
 fn complete(
     request: &Request,
     Contents { head, at, centre, .. }: &Contents,
@@ -348,7 +352,7 @@ fn restored(
     Restored { name, cluster, node, taken_ms, at: at.index, state_hash, segments, operator }
 }
 
-/// Creates the folder, or removes the remains of an interrupted restore.
+/// Creates the directory, or cleans up after an interrupted restore.
 fn prepare(path: &Path) -> Result<(), BackupError> {
     let failed = |error| BackupError::File { path: path.to_owned(), error };
     folder::make(path).map_err(failed)?;
@@ -373,7 +377,7 @@ fn gone(removed: io::Result<()>) -> io::Result<()> {
     }
 }
 
-/// Writes the files of records, and checks that they are complete.
+/// Writes the record files and verifies that they are complete.
 fn write_records(source: &Source<'_>, disk: &RealDisk, to: u64) -> Result<(), BackupError> {
     let path = source.path;
     let mut open: Option<(String, Box<dyn crate::seams::DiskFile>, u64)> = None;
@@ -420,7 +424,7 @@ fn write_records(source: &Source<'_>, disk: &RealDisk, to: u64) -> Result<(), Ba
     }
 }
 
-/// Removes customers who were erased since the backup, before any node gets their records.
+/// Removes the records of customers erased since the backup, before any node can replicate them.
 fn forget(
     disk: &RealDisk,
     centre: &Centre,
@@ -430,10 +434,11 @@ fn forget(
     let Some(key) = erased.key else { return Ok(()) };
     let store =
         RecordStore::open(Arc::new(disk.clone()), Box::new(SortedIndex::open(disk.clone())?))?;
-    // The backup's own records may still include customers whom its state has as erased.
+    // The backup's records may still include customers that its own state lists as erased.
     let known = Erasures::clone(centre.erasures());
     let whom = Forgotten::listed(known.with(key, erased.customers.keys().copied(), before));
-    // Live contacts of erased customers are left out, and no record tells whose notes and passages these are.
+    // Live contacts of erased customers have been dropped, so no record links their notes and
+    // history chunks to a customer.
     let unrecorded = || {
         let live = centre.tables().contacts().map(|contact| contact.id.clone());
         Unrecorded { index: before, contacts: live.collect() }

@@ -1,4 +1,4 @@
-//! The authority's key, sealed by a passphrase.
+//! Seals the CA key with a passphrase.
 
 use std::fmt;
 use std::path::Path;
@@ -24,11 +24,11 @@ impl fmt::Debug for Passphrase {
 }
 
 impl Passphrase {
-    /// A passphrase of 12 to 1,024 bytes.
+    /// Validates a passphrase.
     ///
     /// # Errors
     ///
-    /// [`BackupError::Passphrase`].
+    /// Returns [`BackupError::Passphrase`] unless it is 12 to 1,024 bytes long.
     pub fn new(text: &str) -> Result<Self, BackupError> {
         let bytes = text.len();
         let is_valid = |bytes| passphrase::BYTES.contains(&bytes);
@@ -38,7 +38,7 @@ impl Passphrase {
         Ok(Self(text.to_owned()))
     }
 
-    /// The spellings to try when a backup is opened.
+    /// Returns the spellings to try when opening a backup.
     pub(super) fn candidates(&self) -> Vec<String> {
         passphrase::candidates(&self.0)
     }
@@ -48,11 +48,11 @@ fn bound_to(cluster: ClusterId, iterations: u32, salt: &[u8]) -> Aad<Vec<u8>> {
     Aad::from([&cluster.0.to_be_bytes()[..], &iterations.to_be_bytes(), salt].concat())
 }
 
-/// Seals an authority with its key. Blocks for a third of a second.
+/// Encrypts the CA certificate and key. Blocks for about a third of a second.
 ///
 /// # Errors
 ///
-/// [`IdentityError`] if the system has no entropy.
+/// Returns an [`IdentityError`] if system entropy is unavailable.
 pub(crate) fn seal(
     authority: &Authority,
     passphrase: &Passphrase,
@@ -76,11 +76,13 @@ pub(crate) fn seal(
     })
 }
 
-/// Opens a sealed authority. Blocks for a third of a second. `path` is the backup's, for messages.
+/// Decrypts a sealed CA. Blocks for about a third of a second. `path` names the backup in error
+/// messages.
 ///
 /// # Errors
 ///
-/// [`BackupError::Sealed`] for a wrong passphrase; [`BackupError::Bad`] if the content is damaged.
+/// Returns [`BackupError::Sealed`] for a wrong passphrase and [`BackupError::Bad`] for damaged
+/// content.
 pub(super) fn open(
     sealed: &SealedAuthority,
     cluster: ClusterId,

@@ -1,4 +1,4 @@
-//! Restores a backup of a small cluster.
+//! Tests that restore the backup of a small cluster.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -33,7 +33,7 @@ use crate::storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 const NOW_MS: u64 = 1_790_000_000_000;
 const CLUSTER: ClusterId = ClusterId(0xc1);
 const CALLER: &str = "+380441234567";
-/// The key by which the cluster knows erased customers.
+/// The key for hashing erased customers.
 const KEY: u128 = 7;
 const SECRET: &str = "correct horse battery staple";
 
@@ -49,7 +49,7 @@ fn at() -> LogId {
     LogId::new(LeaderId { term: 5, node_id: 2 }, 40)
 }
 
-/// The caller waits to be called back.
+/// Returns the id of the caller's pending callback.
 fn callback() -> ContactId {
     ContactId::new("c-2").unwrap()
 }
@@ -75,7 +75,7 @@ fn centre() -> (Centre, Vec<LoggedRecord>) {
     let (principal, site) = (PrincipalId::new("edge").unwrap(), SiteId::new("kyiv").ok());
     let roles = Roles::of(&[Role::Ingress]);
     must("olena", ConfigCommand::PutPrincipal { principal, roles, site, expected: None }.into());
-    // The caller was erased, and came again.
+    // The caller is erased and then returns.
     let customers = vec![hashed(KEY, CALLER)];
     let (recordings, contacts) = (Vec::new(), Vec::new());
     must("olena", ClusterCommand::Erase { key: KEY, customers, recordings, contacts }.into());
@@ -120,12 +120,12 @@ impl World {
         self.folder.path().join(name)
     }
 
-    /// A normal backup.
+    /// Writes a valid backup.
     fn save(&self, passphrase: Option<&str>) -> PathBuf {
         self.save_as(passphrase, at(), |_| true)
     }
 
-    /// An invalid backup: with another log position, or without some of the records.
+    /// Writes a backup with a custom log position or with some records omitted.
     fn save_as(&self, passphrase: Option<&str>, at: LogId, has: impl Fn(u64) -> bool) -> PathBuf {
         let source = self.path("source");
         let _ = fs::remove_dir_all(&source);
@@ -188,10 +188,10 @@ impl World {
 }
 
 #[tokio::test]
-async fn a_restored_node_has_the_state_the_records_and_the_authority() {
+async fn restore_recovers_state_records_and_ca() {
     let world = World::new();
     let file = world.save(Some(SECRET));
-    // A new file system.
+    // Simulate a freshly created file system.
     fs::create_dir_all(world.path("restored/lost+found")).unwrap();
     let restored = restore(world.request(&file, Some(SECRET)), &mut chance()).await.unwrap();
     let (centre, records) = centre();
@@ -212,7 +212,7 @@ async fn a_restored_node_has_the_state_the_records_and_the_authority() {
     let disk = Arc::new(RealDisk::new(&data));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     assert_eq!(store.records(0..=40).unwrap(), records, "the audit trail is back");
-    // The same authority still knows earlier identities.
+    // The CA is unchanged, so existing identities remain valid.
     let authority = Authority::load(&data.join("authority.pem")).unwrap();
     assert_eq!(authority.certificate(), world.authority.certificate());
     let identity = Identity::load(&data.join("node.identity")).unwrap();
@@ -221,7 +221,7 @@ async fn a_restored_node_has_the_state_the_records_and_the_authority() {
 }
 
 #[tokio::test]
-async fn without_the_authority_a_new_one_is_made_and_an_operator_gets_an_identity() {
+async fn restore_without_ca_creates_one_and_admin_identity() {
     let world = World::new();
     let file = world.save(None);
     let named = PrincipalId::new("petro").unwrap();
@@ -238,7 +238,7 @@ async fn without_the_authority_a_new_one_is_made_and_an_operator_gets_an_identit
 }
 
 #[tokio::test]
-async fn an_authority_that_was_kept_elsewhere_is_as_good() {
+async fn restore_accepts_separately_stored_ca() {
     let world = World::new();
     let file = world.save(None);
     let load = |authority: &Authority| {
@@ -253,7 +253,7 @@ async fn an_authority_that_was_kept_elsewhere_is_as_good() {
 }
 
 #[tokio::test]
-async fn the_key_takes_its_passphrase() {
+async fn ca_key_requires_passphrase() {
     let world = World::new();
     let file = world.save(Some(SECRET));
     let none = restore(world.request(&file, None), &mut chance()).await.unwrap_err();
@@ -269,13 +269,13 @@ async fn the_key_takes_its_passphrase() {
     for secret in [SECRET.as_bytes(), b"PRIVATE KEY", &pem.as_bytes()[pem.len() - 80..]] {
         assert!(!bytes.windows(secret.len()).any(|window| window == secret));
     }
-    // Without the passphrase, there is a new authority.
+    // A lost passphrase can be worked around with a new CA.
     let forgotten = Request { new_authority: true, ..world.request(&file, None) };
     assert!(restore(forgotten, &mut chance()).await.unwrap().operator.is_some());
 }
 
 #[tokio::test]
-async fn an_encrypted_backup_tells_nothing_without_its_passphrase() {
+async fn encrypted_backup_is_unreadable_without_passphrase() {
     let world = World::new();
     let file = world.save(Some(SECRET));
     let has_caller = |bytes: &[u8]| bytes.windows(CALLER.len()).any(|at| at == CALLER.as_bytes());
@@ -298,7 +298,7 @@ async fn an_encrypted_backup_tells_nothing_without_its_passphrase() {
 }
 
 #[tokio::test]
-async fn a_backup_that_was_cut_or_changed_makes_nothing() {
+async fn truncated_or_modified_backup_restores_nothing() {
     let world = World::new();
     let file = world.save(None);
     let whole = fs::read(&file).unwrap();
@@ -318,7 +318,7 @@ async fn a_backup_that_was_cut_or_changed_makes_nothing() {
 }
 
 #[tokio::test]
-async fn a_folder_with_something_in_it_is_left_alone_unless_a_restore_left_it() {
+async fn non_empty_directory_is_rejected_unless_left_by_restore() {
     let world = World::new();
     let file = world.save(None);
     let data = world.path("restored");
@@ -338,7 +338,7 @@ async fn a_folder_with_something_in_it_is_left_alone_unless_a_restore_left_it() 
 }
 
 #[tokio::test]
-async fn a_restore_that_was_killed_at_its_very_end_is_found_complete() {
+async fn restore_interrupted_at_last_step_is_completed() {
     let world = World::new();
     let file = world.save(None);
     let data = world.path("restored");
@@ -356,7 +356,7 @@ async fn a_restore_that_was_killed_at_its_very_end_is_found_complete() {
 }
 
 #[tokio::test]
-async fn a_backup_of_the_end_of_all_numbers_or_with_a_hole_in_its_records_is_refused() {
+async fn backup_at_maximum_log_id_or_with_gap_is_rejected() {
     let world = World::new();
     let last_index = LogId::new(at().leader_id, u64::MAX);
     let last_term = LogId::new(LeaderId { term: u64::MAX, node_id: 2 }, 40);
@@ -373,10 +373,10 @@ async fn a_backup_of_the_end_of_all_numbers_or_with_a_hole_in_its_records_is_ref
 }
 
 #[tokio::test]
-async fn who_was_erased_after_a_backup_does_not_come_back_with_it() {
+async fn customer_erased_after_backup_stays_erased() {
     let world = World::new();
     let file = world.save(None);
-    // Nor is a recording forgotten that a connector has yet to delete.
+    // A recording that a connector has yet to delete must stay on the list.
     let recording = "kyiv:2026-12-21/c-1-*";
     let caller = hashed(KEY, CALLER);
     let erased = ErasedList {
@@ -401,7 +401,7 @@ async fn who_was_erased_after_a_backup_does_not_come_back_with_it() {
 }
 
 #[tokio::test]
-async fn who_was_erased_before_a_backup_and_came_again_comes_back_with_it() {
+async fn customer_who_returned_after_erasure_is_restored() {
     let world = World::new();
     let file = world.save(None);
     let erased = ErasedList {

@@ -1,12 +1,12 @@
-//! The limits of a node, with their arithmetic. All limits of the daemon that an operator may
-//! change are here; those of the contact centre are in [`acd::limits`].
+//! Operator-configurable node limits and the reasoning behind their defaults. Contact centre limits
+//! are in [`acd::limits`].
 
 use acd::limits::{COMMANDS_PER_ENTRY_MAX, SNAPSHOT_ITEM_BYTES_MAX};
 
 const KIB: u64 = 1 << 10;
 const MIB: u64 = 1 << 20;
 
-/// A setting with its limits.
+/// The allowed range and default of a setting.
 pub(super) struct Bound {
     pub key: &'static str,
     pub least: u64,
@@ -14,23 +14,24 @@ pub(super) struct Bound {
     pub default: u64,
 }
 
-/// Commands that wait for a batch. At 175,000 a second between cities 80 ms apart, 16,384 are in
-/// flight; this is twice that.
+/// Commands waiting to be batched. The default is twice the 16,384 in flight at 175,000 commands
+/// per second between sites 80 ms apart.
 pub(super) const INBOUND_COMMANDS: Bound =
     Bound { key: "inbound_commands", least: 64, most: 1_000_000, default: 32_768 };
 
-/// The bytes of these commands. A command has some 200 to 400 bytes, and at most 4 KiB with all
-/// attributes. This is enough for 32,768 of 2 KiB.
+/// Total size of waiting commands. A command takes 200 to 400 bytes, or at most 4 KiB with all
+/// attributes. The default holds 32,768 commands of 2 KiB.
 pub(super) const INBOUND_BYTES: Bound =
     Bound { key: "inbound_bytes", least: MIB, most: 4_096 * MIB, default: 64 * MIB };
 
-/// Commands in one log entry. There are more than 256 only if more wait than the entries in flight
-/// can hold. Applying 1,024 takes 2.5 ms at 400,000 a second, for which other commands wait.
+/// Commands per log entry. Entries exceed 256 commands only when more are waiting than the
+/// in-flight entries can hold. At 400,000 per second, applying 1,024 delays other commands by 2.5
+/// ms.
 pub(super) const BATCH_COMMANDS: Bound =
     Bound { key: "batch_commands", least: 1, most: COMMANDS_PER_ENTRY_MAX as u64, default: 1_024 };
 
-/// Bytes of one log entry: 1,024 commands of 256 bytes, a quarter of a message to a peer. The
-/// largest single command, a calendar, must fit.
+/// Bytes per log entry. The default holds 1,024 commands of 256 bytes and is a quarter of a peer
+/// message. The largest single command, a calendar, must fit.
 pub(super) const BATCH_BYTES: Bound = Bound {
     key: "batch_bytes",
     least: SNAPSHOT_ITEM_BYTES_MAX as u64,
@@ -38,54 +39,55 @@ pub(super) const BATCH_BYTES: Bound = Bound {
     default: 256 * KIB,
 };
 
-/// Entries that are proposed and not yet applied. With a round trip of 80 ms, 32 allow 400 batches
-/// a second: 400,000 commands in full batches, and a wait of 2.5 ms for a batch. They need 8 MiB at
-/// most.
+/// Entries proposed but not yet applied. With an 80 ms round trip, 32 allow 400 batches per second:
+/// 400,000 commands in full batches, with a 2.5 ms wait per batch. They take at most 8 MiB.
 pub(super) const BATCHES_IN_FLIGHT: Bound =
     Bound { key: "batches_in_flight", least: 1, most: 1_024, default: 32 };
 
-/// Events kept in memory for watches that reconnect. A command makes one or two of some 200 bytes.
-/// So 131,072 take 26 MB, and cover 6 s at 10,000 contacts' commands a second, or minutes of a
-/// normal day.
+/// Events kept in memory for reconnecting watches. A command produces one or two events of about
+/// 200 bytes, so 131,072 take 26 MB and cover 6 s at 10,000 contact commands per second, or minutes
+/// on a normal day.
 pub(super) const WATCH_EVENTS: Bound =
     Bound { key: "watch_events", least: 1_024, most: 16_777_216, default: 131_072 };
 
-/// Bytes of log after which a snapshot is taken. A starting node applies the log after the last
-/// snapshot: 64 MiB are 350,000 commands of 190 bytes (a contact needs 330 and 50), which take 0.7 s
-/// at 500,000 a second. Restoring 100,000 contacts takes up to 0.5 s. Together this is within the 2 s
-/// in which a node must serve again. The cost is 43 MB of snapshot for 64 MiB of log.
+/// Log bytes between snapshots.
+///
+/// At startup a node replays the log after the last snapshot. 64 MiB is 350,000 commands averaging
+/// 190 bytes (a contact needs 330 and 50), which take 0.7 s at 500,000 per second, and restoring
+/// 100,000 contacts takes up to 0.5 s. Together this meets the 2 s restart target, at the cost of a
+/// 43 MB snapshot per 64 MiB of log.
 pub(super) const SNAPSHOT_AFTER_BYTES: Bound =
     Bound { key: "snapshot_after_bytes", least: 64 * KIB, most: 4_096 * MIB, default: 64 * MIB };
 
-/// Entries kept in the log although a snapshot covers them, for followers that were away briefly: 8
-/// s at 1,000 batches a second. They take 2 GiB if all have the largest size.
+/// Entries retained behind a snapshot for briefly disconnected followers: 8 s at 1,000 batches per
+/// second. They take 2 GiB if all have the maximum size.
 pub(super) const KEPT_ENTRIES: Bound =
     Bound { key: "kept_entries", least: 0, most: 1_000_000, default: 8_192 };
 
-/// The age in hours up to which events stay on disk, so that a receiver can be away for a long
+/// Hours for which events are kept on disk. The default lets a consumer be offline for a long
 /// weekend.
 pub(super) const EVENT_HOURS: Bound =
     Bound { key: "keep_hours", least: 1, most: 8_760, default: 72 };
 
-/// The size of these events in bytes. A contact makes some 10 events of 2 KB together, so 4 GiB
-/// hold two million contacts.
+/// Maximum size of the events on disk. A contact produces about 10 events totalling 2 KB, so 4 GiB
+/// holds two million contacts.
 pub(super) const EVENT_BYTES: Bound =
     Bound { key: "keep_bytes", least: 0, most: 1 << 40, default: 4_096 * MIB };
 
-/// Limits of queues and caches in memory. A node refuses what exceeds them instead of growing.
+/// Limits on in-memory queues and caches. A node rejects excess load rather than growing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Commands that wait for a batch. Default: 32,768.
+    /// Maximum number of commands waiting to be batched. Default: 32,768.
     pub inbound_commands: usize,
-    /// The bytes of these commands. Default: 64 MiB.
+    /// Maximum total size of waiting commands, in bytes. Default: 64 MiB.
     pub inbound_bytes: usize,
-    /// Commands in one log entry. Default: 1,024.
+    /// Maximum number of commands per log entry. Default: 1,024.
     pub batch_commands: usize,
-    /// Bytes of one log entry. Default: 256 KiB. A single command always fits.
+    /// Maximum size of a log entry, in bytes. A single command always fits. Default: 256 KiB.
     pub batch_bytes: usize,
-    /// Entries that are proposed and not yet applied. Default: 32.
+    /// Maximum number of entries proposed but not yet applied. Default: 32.
     pub batches_in_flight: usize,
-    /// Events kept for watches that reconnect. Default: 131,072.
+    /// Number of events kept for reconnecting watches. Default: 131,072.
     pub watch_events: usize,
 }
 
@@ -102,12 +104,12 @@ impl Default for Limits {
     }
 }
 
-/// Settings of Raft's log: snapshots, and the entries kept after them.
+/// Snapshot and compaction settings of the Raft log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogSettings {
-    /// Bytes of log after which a snapshot is taken. Default: 64 MiB.
+    /// Log bytes between snapshots. Default: 64 MiB.
     pub snapshot_after_bytes: u64,
-    /// Entries kept although a snapshot covers them. Default: 8,192.
+    /// Number of entries retained behind a snapshot. Default: 8,192.
     pub kept_entries: u64,
 }
 
@@ -120,13 +122,13 @@ impl Default for LogSettings {
     }
 }
 
-/// Events on disk, which watches and the timeline read.
+/// Retention of on-disk events, which watches and the timeline read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventSettings {
-    /// The age in hours up to which they are kept. Default: 72.
+    /// Maximum age of events, in hours. Default: 72.
     pub keep_hours: u64,
-    /// Their size in bytes, after which the oldest are deleted. Default: 4 GiB. 0: no events are
-    /// kept on disk.
+    /// Total size in bytes above which the oldest events are deleted. 0 disables on-disk events.
+    /// Default: 4 GiB.
     pub keep_bytes: u64,
 }
 

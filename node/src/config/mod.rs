@@ -1,36 +1,36 @@
-//! The configuration of a node: `node.toml`.
+//! Node configuration (`node.toml`).
 //!
 //! ```toml
-//! node = 1                           # its number; never changes, never reused
+//! node = 1                           # node id; never changed or reused
 //! site = "kyiv"
-//! listen = "0.0.0.0:7400"            # where it waits for connections
-//! address = "kyiv-1.example:7400"    # where others find it
-//! # source = "10.1.0.1"              # where its connections to others come from; absent: the
-//!                                    # system chooses
-//! data = "."                         # its data folder; relative to this file's folder
-//! profile = "metro"                  # or "city", "wan"; or a [timing] of its own
-//! # threads = 2                      # absent: by the machine's cores
+//! listen = "0.0.0.0:7400"            # bind address
+//! address = "kyiv-1.example:7400"    # advertised address
+//! # source = "10.1.0.1"              # source address of outbound connections; by default
+//!                                    # chosen by the system
+//! data = "."                         # data directory, relative to this file
+//! profile = "metro"                  # or "city" or "wan"; or use [timing]
+//! # threads = 2                      # default: 1
 //!
 //! # [timing]                         # instead of a profile
-//! # rtt_ms = 20                      # the longest round trip between nodes it is meant for
+//! # rtt_ms = 20                      # maximum expected round trip between nodes
 //! # heartbeat_ms = 60                # at least twice the round trip
-//! # election_ms = [300, 450]         # the shortest at least three times the heartbeat
+//! # election_ms = [300, 450]         # the minimum is at least three heartbeats
 //!
 //! # [log]
 //! # snapshot_after_bytes = 67108864
 //! # kept_entries = 8192
 //!
-//! # [events]                         # what happened, for watches and the timeline
+//! # [events]                         # event retention, for watches and the timeline
 //! # keep_hours = 72
-//! # keep_bytes = 4294967296          # 0: none are kept on disk
+//! # keep_bytes = 4294967296          # 0 disables on-disk events
 //!
 //! # [limits]                         # see Limits
 //!
-//! # [metrics]                        # absent: no metrics are served
-//! # listen = "127.0.0.1:9464"        # where they are: plain HTTP, so an address that is private
+//! # [metrics]                        # metrics are disabled if omitted
+//! # listen = "127.0.0.1:9464"        # plain HTTP, so use a private address
 //! ```
 //!
-//! Unknown keys are errors, as a misspelt setting would silently have its default.
+//! Unknown keys are errors, since a misspelt setting would otherwise silently keep its default.
 
 mod limits;
 mod parse;
@@ -52,34 +52,33 @@ pub use timing::{Profile, SiteDelays, Timing, TimingError};
 
 use crate::explain::{Explain, Explanation};
 
-/// The longest address, host:port: a host name has at most 253 characters.
+/// Maximum length of a `host:port` address. A host name has at most 253 characters.
 pub const ADDRESS_BYTES_MAX: usize = 259;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeConfig {
     pub node: NodeId,
     pub site: SiteId,
-    /// The address to listen at: host:port.
+    /// The bind address, as `host:port`.
     pub listen: String,
-    /// The address for other nodes and clients: host:port.
+    /// The address advertised to other nodes and clients, as `host:port`.
     pub address: String,
-    /// The local address for connections to other nodes. None: the system chooses.
+    /// The source address of connections to other nodes, or `None` to let the system choose.
     pub source: Option<IpAddr>,
     pub data: PathBuf,
     pub timing: Timing,
-    /// The threads for connections, Raft and the state. None: chosen by the number of cores.
+    /// Number of threads for connections, Raft and the state machine, or `None` for the default.
     pub threads: Option<usize>,
     pub log: LogSettings,
     pub events: EventSettings,
     pub limits: Limits,
-    /// None: no metrics are served.
+    /// `None` if metrics are disabled.
     pub metrics: Option<MetricsSettings>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MetricsSettings {
-    /// The address for scrapes: host:port. Everybody who can connect to it can read the metrics,
-    /// without TLS.
+    /// The scrape address, as `host:port`. The endpoint has no TLS or authentication.
     pub listen: String,
 }
 
@@ -90,16 +89,16 @@ pub enum ConfigError {
         path: PathBuf,
         error: std::io::Error,
     },
-    /// The file is not TOML, lacks a key, or has an unknown one.
+    /// The file is not valid TOML, or has a missing or unknown key.
     Syntax {
         path: PathBuf,
-        /// The line, from 1, if known.
+        /// The 1-based line number, if known.
         line: Option<usize>,
         what: String,
     },
     Value {
         path: PathBuf,
-        /// The line, from 1, if known.
+        /// The 1-based line number, if known.
         line: Option<usize>,
         key: &'static str,
         what: String,
@@ -147,8 +146,8 @@ impl Explain for ConfigError {
 }
 
 impl NodeConfig {
-    /// A node at a site with the timing of a profile. All other settings have their defaults, and
-    /// it listens at its public address.
+    /// Creates a default configuration with the timing of `profile` that listens on its advertised
+    /// address.
     pub fn new(node: NodeId, site: SiteId, address: &str, data: PathBuf, profile: Profile) -> Self {
         Self {
             node,
@@ -170,17 +169,17 @@ impl NodeConfig {
         Self::parse(&read_file(path)?, path)
     }
 
-    /// Parses `node.toml`. `path` is for messages, and `data` is relative to its folder.
+    /// Parses `node.toml`. `path` is used in error messages and to resolve `data`.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
         parse::parse(text, path)
     }
 
-    /// The text of `node.toml`, without default values.
+    /// Serialises the configuration as `node.toml`, omitting defaults.
     pub fn to_toml(&self) -> String {
         write::to_toml(self)
     }
 
-    /// Raft's settings. `cluster` is only for its log lines.
+    /// Returns the Raft configuration. `cluster` is used only in log messages.
     pub fn to_raft_config(&self, cluster: &str) -> openraft::Config {
         let Timing { heartbeat_ms, election_ms: (shortest, longest), .. } = self.timing;
         openraft::Config {
@@ -188,22 +187,21 @@ impl NodeConfig {
             heartbeat_interval: heartbeat_ms,
             election_timeout_min: shortest,
             election_timeout_max: longest,
-            // A returning node must not raise the term of a healthy leader.
+            // A rejoining node must not disrupt a healthy leader by raising the term.
             enable_pre_vote: Some(true),
             // A leader that can send but not receive is replaced after the lease and one election.
             // This is the lowest value that openraft accepts.
             quorum_loss_probe_interval: Some(2 * longest),
-            // A restarted leader must ask for votes like any other node. A leader sends entries
-            // while it still syncs them. After a power cut, its disk may lack entries that other
-            // nodes have, and in its old term it would write different ones under the same log ids.
-            // The log would fork silently (`chaos-tests` shows it:
-            // `a_leader_that_goes_on_in_its_old_term…`).
+            // A restarted leader must stand for election like any other node. Leaders replicate
+            // entries before syncing them, so after a power failure a leader's disk may lack
+            // entries that its followers have. Resuming its old term would write different entries
+            // under the same log ids and silently fork the log. `chaos-tests` reproduces this.
             enable_leader_restore: Some(false),
-            // A follower whose disk went back gets what it lost again. Otherwise the leader would believe
-            // for ever that the follower still has it.
+            // Resend the entries that a follower lost in a disk rollback. Otherwise the leader
+            // would assume forever that the follower still has them.
             allow_log_reversion: Some(true),
-            // Snapshots depend on bytes, not on entries, as an entry has between one and a thousand
-            // commands.
+            // Snapshots are triggered by bytes rather than entries, since an entry holds between
+            // one and a thousand commands.
             snapshot_policy: SnapshotPolicy::Never,
             // 54 MB for 100,000 contacts: 43 s at 10 Mbit/s, 4 min at 2.
             install_snapshot_timeout: SNAPSHOT_TIMEOUT_MS,
@@ -217,6 +215,6 @@ impl NodeConfig {
     }
 }
 
-/// The timeout for sending a snapshot to a peer, including the records before it. Data that has
-/// arrived by then is not sent again.
+/// Timeout for sending a snapshot and its preceding records to a peer, in milliseconds. Data
+/// already received is not resent.
 pub const SNAPSHOT_TIMEOUT_MS: u64 = 600_000;

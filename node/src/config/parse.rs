@@ -16,7 +16,7 @@ use super::{
     NodeConfig, Profile, Timing, TimingError,
 };
 
-/// The largest settings file, in bytes.
+/// Maximum size of a configuration file, in bytes.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 #[derive(Deserialize)]
@@ -79,7 +79,7 @@ struct WrittenMetrics {
     listen: Spanned<String>,
 }
 
-/// A text with its file.
+/// The contents and path of a configuration file.
 pub(crate) struct Source<'a> {
     pub(crate) text: &'a str,
     pub(crate) path: &'a Path,
@@ -90,7 +90,7 @@ pub(crate) fn read_file(path: &Path) -> Result<String, ConfigError> {
         .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
-/// Whether a text is host:port. Port `0` is only allowed for listeners.
+/// Returns whether `text` is a valid `host:port`. `port_zero` permits port 0, for listeners.
 pub fn is_address(text: &str, port_zero: bool) -> bool {
     let whole_host = |host: &str| {
         // An IPv6 address contains colons, and so needs brackets.
@@ -109,8 +109,7 @@ pub fn is_address(text: &str, port_zero: bool) -> bool {
         })
 }
 
-/// Whether an address to listen at means all addresses of the machine, so that other machines
-/// cannot dial it.
+/// Returns whether `address` is a wildcard bind address, which other machines cannot dial.
 pub fn is_unspecified(address: &str) -> bool {
     let host = address.rsplit_once(':').map_or(address, |(host, _)| host);
     let bare = host.strip_prefix('[').and_then(|h| h.strip_suffix(']')).unwrap_or(host);
@@ -118,7 +117,7 @@ pub fn is_unspecified(address: &str) -> bool {
 }
 
 impl Source<'_> {
-    /// The line of a byte offset, from 1.
+    /// Returns the 1-based line number of a byte offset.
     fn line(&self, at: usize) -> usize {
         1 + self.text.bytes().take(at).filter(|b| *b == b'\n').count()
     }
@@ -158,7 +157,7 @@ impl Source<'_> {
         })
     }
 
-    /// Checks host:port. Port `0` is only allowed for listeners.
+    /// Validates a `host:port` address. `port_zero` permits port 0, for listeners.
     pub(crate) fn address(
         &self,
         key: &'static str,
@@ -176,8 +175,8 @@ impl Source<'_> {
         ))
     }
 
-    /// Checks an IP address without a port. The unspecified address is refused, as a connection
-    /// cannot come from it.
+    /// Validates an IP address without a port. Rejects the unspecified address, which cannot be a
+    /// source address.
     fn ip(&self, key: &'static str, ip: &Spanned<String>) -> Result<IpAddr, ConfigError> {
         match ip.as_ref().parse::<IpAddr>() {
             Ok(ip) if !ip.is_unspecified() => Ok(ip),

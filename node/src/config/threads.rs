@@ -1,19 +1,20 @@
-//! The number of threads for connections, Raft and the state.
+//! The number of threads for connections, Raft and the state machine.
 
 use super::limits::Bound;
 
-/// The default, on machines of all sizes. On two cores, hand-overs between them mostly cost more than a
-/// second thread gains (`docs/benchmarks.md`). The log and long answers have threads of their own.
+/// The default on machines of any size. On two cores, cross-thread hand-offs usually cost more than
+/// a second thread gains (`docs/benchmarks.md`). The log and expensive reads have their own
+/// threads.
 const USUAL: usize = 1;
 
-/// More than any machine needs.
+/// Upper bound, well above what any machine needs.
 const MOST: u64 = 64;
 
 pub(super) fn bound() -> Bound {
     Bound { key: "threads", least: 1, most: MOST, default: USUAL as u64 }
 }
 
-/// The configured number of threads, or the default.
+/// Returns the configured number of threads, or the default.
 pub fn threads(told: Option<usize>) -> usize {
     told.unwrap_or(USUAL)
 }

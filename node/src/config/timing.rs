@@ -1,75 +1,76 @@
-//! Raft's timing.
+//! Raft timing.
 //!
-//! A heartbeat without an answer within one heartbeat interval counts as lost (openraft's deadline
-//! for it). So the interval must be well above the round trip. Otherwise the leader never has a
-//! lease, and refuses writes for ever. A follower must miss several heartbeats before it asks for
-//! votes. Failover takes the longest election timeout (the lease of the old leader) plus a random
-//! one between the shortest and the longest.
+//! openraft treats a heartbeat as lost if it is not acknowledged within one heartbeat interval, so
+//! the interval must be well above the round-trip time. Otherwise the leader never obtains a lease
+//! and rejects all writes. A follower must miss several heartbeats before it starts an election.
+//! Failover takes the maximum election timeout (the old leader's lease) plus a random timeout
+//! between the minimum and the maximum.
 //!
-//! The delays after which a silent site is suspect or lost follow from the same values.
+//! The delays after which an unreachable site becomes suspect or lost derive from the same values.
 
 use std::time::Duration;
 
 use language::tr;
 use serde::{Deserialize, Serialize};
 
-/// The fewest round trips in a heartbeat interval.
+/// Minimum heartbeat interval, in round trips.
 const HEARTBEAT_PER_RTT_MIN: u64 = 2;
-/// The fewest heartbeat intervals in the shortest election timeout.
+/// Minimum election timeout, in heartbeat intervals.
 const ELECTION_PER_HEARTBEAT_MIN: u64 = 3;
-/// The longest reasonable election timeout: a minute without a leader.
+/// Maximum election timeout: one minute without a leader.
 const ELECTION_MS_MAX: u64 = 60_000;
 
-/// The least silence after which a site is suspect. An offer to a lost agent costs the caller this
-/// much time. A process that pauses briefly is back before.
+/// Minimum time for which a site must be unreachable to become suspect. An offer to a lost agent
+/// delays the caller by this much, while a briefly paused process recovers sooner.
 const SUSPECT_AFTER_MIN: Duration = Duration::from_millis(500);
-/// The fewest unanswered heartbeats after which a site is suspect. `city` with 5 × 40 ms and
-/// `metro` with 5 × 60 ms stay below half a second; `wan` takes 5 × 250 ms. A new leader allows one
-/// heartbeat to a site that has not answered it at all.
+/// Minimum number of missed heartbeats before a site becomes suspect.
+///
+/// This stays below half a second for `city` (5 × 40 ms) and `metro` (5 × 60 ms); `wan` takes 5 ×
+/// 250 ms. A new leader allows only one heartbeat for a site that has never responded to it.
 const SUSPECT_AFTER_HEARTBEATS: u32 = 5;
-/// The least silence after which a site is lost. Its agents need longer to log in elsewhere than
-/// most interruptions last, and a restarted node is back sooner.
+/// Minimum time for which a site must be unreachable to be declared lost. Most interruptions and
+/// node restarts are over before its agents could log in elsewhere.
 const LOST_AFTER_MIN: Duration = Duration::from_secs(3);
-/// The fewest round trips of silence after which a site is lost. 10 × 80 ms are less than
-/// [`LOST_AFTER_MIN`] in every profile.
+/// Minimum number of round trips before an unreachable site is declared lost. At 10 × 80 ms or
+/// less, this is below [`LOST_AFTER_MIN`] in every profile.
 const LOST_AFTER_ROUND_TRIPS: u32 = 10;
-/// A site is suspect for at least half of the time until it is lost: 2 × 1.25 s in `wan`.
+/// Minimum ratio of the lost delay to the suspect delay: 2 × 1.25 s in `wan`.
 const LOST_PER_SUSPECT_MIN: u32 = 2;
 
-/// The times of silence after which the leader acts on a site.
+/// How long a site must be unreachable before the leader acts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SiteDelays {
-    /// The site becomes suspect, and gets no new offers.
+    /// Delay until the site becomes suspect and gets no new offers.
     pub suspect: Duration,
-    /// The site is lost, and its agents are unreachable.
+    /// Delay until the site is declared lost and its agents unreachable.
     pub lost: Duration,
 }
 
-/// Raft's timing in milliseconds.
+/// Raft timing, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timing {
-    /// The longest round trip between nodes that these times allow.
+    /// The maximum round-trip time between nodes that this timing supports.
     pub rtt_ms: u64,
-    /// The interval of a leader's heartbeats.
+    /// The leader's heartbeat interval.
     pub heartbeat_ms: u64,
-    /// The silence after which a follower asks for votes: a random time within this range.
+    /// The range from which a follower randomly picks its election timeout.
     pub election_ms: (u64, u64),
 }
 
-/// Timings for different distances between cities.
+/// Timing presets for different distances between sites.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Profile {
-    /// Round trips of up to 5 ms. A new leader in 0.4 to 0.5 s.
+    /// Round trips of up to 5 ms. Failover takes 0.4 to 0.5 s.
     City,
-    /// Round trips of up to 20 ms. A new leader in 0.75 to 0.9 s.
+    /// Round trips of up to 20 ms. Failover takes 0.75 to 0.9 s.
     Metro,
-    /// Round trips of up to 80 ms. A new leader in 2.5 to 3 s.
+    /// Round trips of up to 80 ms. Failover takes 2.5 to 3 s.
     Wan,
 }
 
 impl Profile {
-    /// All profiles, the fastest first.
+    /// All profiles, fastest first.
     pub const ALL: [Self; 3] = [Self::City, Self::Metro, Self::Wan];
 
     pub const fn timing(self) -> Timing {
@@ -89,7 +90,7 @@ impl Profile {
     }
 }
 
-/// The reasons why a timing gives no stable leader.
+/// Why a timing cannot sustain a stable leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TimingError {
     /// The heartbeat is too short for the round trip.
@@ -113,13 +114,13 @@ pub enum TimingError {
         shortest = shortest_ms, longest = longest_ms
     ))]
     Range { shortest_ms: u64, longest_ms: u64 },
-    /// A time is too long, or 0.
+    /// A value is zero or too large.
     #[error("{}", tr!("times are from 1 ms to {max} ms", max = ELECTION_MS_MAX))]
     Bounds,
 }
 
 impl TimingError {
-    /// The key of the wrong setting.
+    /// Returns the key of the invalid setting.
     pub fn key(&self) -> &'static str {
         match self {
             Self::Heartbeat { .. } => "heartbeat_ms",
@@ -163,14 +164,14 @@ impl Timing {
         if shortest_ms < heartbeat_ms * ELECTION_PER_HEARTBEAT_MIN {
             return Err(TimingError::Election { shortest_ms, heartbeat_ms });
         }
-        // Two candidates must be able to differ by a round trip.
+        // Two candidates' timeouts must be able to differ by a round trip.
         if longest_ms < shortest_ms + rtt_ms {
             return Err(TimingError::Range { shortest_ms, longest_ms });
         }
         Ok(self)
     }
 
-    /// The times of silence after which the leader acts on a site.
+    /// Returns how long a site must be unreachable before the leader acts.
     pub fn site_delays(self) -> SiteDelays {
         let heartbeat = Duration::from_millis(self.heartbeat_ms);
         let round_trip = Duration::from_millis(self.rtt_ms);
@@ -179,7 +180,7 @@ impl Timing {
         SiteDelays { suspect, lost: lost.max(LOST_PER_SUSPECT_MIN * suspect) }
     }
 
-    /// The profile with this timing. None: there is none.
+    /// Returns the profile with this timing, if any.
     pub fn profile(self) -> Option<Profile> {
         Profile::ALL.into_iter().find(|profile| profile.timing() == self)
     }
@@ -190,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_profile_can_hold_a_leader() {
+    fn every_profile_is_valid() {
         for profile in Profile::ALL {
             assert_eq!(profile.timing().check(), Ok(profile.timing()));
             assert_eq!(profile.timing().profile(), Some(profile));
@@ -198,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_site_is_suspect_after_five_heartbeats_and_lost_after_seconds() {
+    fn site_delays_derive_from_timing() {
         let delays = |timing: Timing| {
             let SiteDelays { suspect, lost } = timing.site_delays();
             (suspect.as_millis(), lost.as_millis())
@@ -212,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn times_that_cannot_hold_a_leader_are_refused() {
+    fn unstable_timings_are_rejected() {
         let timing = |rtt_ms, heartbeat_ms, shortest, longest| {
             Timing { rtt_ms, heartbeat_ms, election_ms: (shortest, longest) }.check()
         };

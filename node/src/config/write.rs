@@ -4,7 +4,7 @@ use std::fmt::{self, Write};
 
 use super::{EventSettings, Limits, LogSettings, MetricsSettings, NodeConfig, Timing};
 
-/// A string in TOML's notation.
+/// Formats `text` as a TOML string.
 fn quoted(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
 }

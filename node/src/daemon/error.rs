@@ -1,4 +1,4 @@
-//! Errors that prevent a node's start on this machine.
+//! Errors that prevent a node from starting on this machine.
 
 use std::io;
 
@@ -15,20 +15,20 @@ use language::tr;
 pub enum DaemonError {
     Storage(#[from] StorageError),
     Identity(#[from] IdentityError),
-    /// Neither the log nor a founding names any members.
+    /// Neither the log nor a bootstrap configuration lists any members.
     Alone {
         folder: String,
     },
-    /// The address for metrics is not available.
+    /// The metrics address cannot be bound.
     Metrics {
         listen: String,
         error: io::Error,
     },
-    /// The log says that the node must not continue.
+    /// Applying the log halted the node.
     Halted {
         why: String,
     },
-    /// A recovery of the data folder was started and not completed.
+    /// A recovery of the data directory was started but not completed.
     Recovery(#[from] RecoveryError),
     Raft {
         why: String,

@@ -1,5 +1,5 @@
-//! The folders of islands: `island/EPOCH` in the data folder, and laid out like it. One without a marker is half made or half
-//! deleted.
+//! Island directories, stored as `island/EPOCH` in the data directory and laid out like it. A
+//! directory without a marker is partially created or deleted.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -12,21 +12,21 @@ use crate::storage::records::{MemoryIndex, RecordIndex};
 use crate::storage::{FileLog, LogSettings, RecordStore, SortedIndex, StorageError};
 use crate::{IslandFolder, IslandFolders, TokioRuntime, folder};
 
-/// The one that is being made.
+/// Name of the staging directory.
 const NEW: &str = "new";
-/// The time for a node that has stopped to close its log.
+/// Maximum time to wait for a stopped node to close its log.
 const CLOSED_WITHIN: Duration = Duration::from_secs(5);
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
 type Log = FileLog<TokioRuntime>;
 
-/// The islands of a data folder.
+/// The islands of a data directory.
 pub struct Islands {
     folder: PathBuf,
 }
 
 impl Islands {
-    /// `data`: the data folder of a node.
+    /// Returns the islands of the data directory `data`.
     pub fn of(data: &Path) -> Self {
         Self { folder: data.join(folder::ISLANDS) }
     }
@@ -66,7 +66,7 @@ impl IslandFolders<Log> for Islands {
         folder::make(&new).map_err(failed("create", &new))?;
         let disk = RealDisk::new(new);
         let log = FileLog::open_or_create(&disk, LogSettings::default())?;
-        // Nothing is recorded before it is opened under its name.
+        // Nothing is recorded until the island is reopened under its final name.
         opened(disk, log, Box::new(MemoryIndex::default()))
     }
 
@@ -75,7 +75,7 @@ impl IslandFolders<Log> for Islands {
         sync(&new)?;
         fs::rename(&new, disk.root()).map_err(failed("rename", &new))?;
         sync(&self.folder)?;
-        // This may be its first one.
+        // The `island` directory itself may be new.
         self.folder.parent().map_or(Ok(()), sync)
     }
 
@@ -88,7 +88,8 @@ impl IslandFolders<Log> for Islands {
 
     fn delete(&self, epoch: u64) -> Result<(), StorageError> {
         let disk = self.of_epoch(epoch);
-        // A log that is closed later would leave a file. What is wrong with it does not matter any more.
+        // Wait for the log to close, since closing it later would leave a file behind. Verification
+        // errors no longer matter.
         let _ = when_closed(|| Log::verify(&disk));
         disk.remove(MARKER).map_err(failed("delete", &disk.root().join(MARKER)))?;
         sync(disk.root())?;
@@ -106,13 +107,13 @@ fn opened(
     Ok(IslandFolder { disk, log, records, observer: None })
 }
 
-/// The island of a folder with this name.
+/// Parses an island's epoch from its directory name.
 fn epoch_of(name: &str) -> Option<u64> {
     let epoch = u64::from_str_radix(name, 16).ok()?;
     (format!("{epoch:016x}") == name).then_some(epoch)
 }
 
-/// Tries something again for as long as an earlier node of this process has the log.
+/// Retries `attempt` while a previous node in this process still has the log open.
 fn when_closed<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Result<T, StorageError> {
     let began = Instant::now();
     loop {
@@ -125,7 +126,7 @@ fn when_closed<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Result<T, St
     }
 }
 
-/// Removes a folder, unless there is none.
+/// Removes a directory if it exists.
 fn remove(folder: &Path) -> Result<(), StorageError> {
     match fs::remove_dir_all(folder) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
@@ -135,7 +136,7 @@ fn remove(folder: &Path) -> Result<(), StorageError> {
     }
 }
 
-/// Makes names in a folder durable.
+/// Makes a directory's entries durable.
 fn sync(folder: &Path) -> Result<(), StorageError> {
     RealDisk::new(folder).sync_folder("").map_err(failed("sync", folder))
 }
@@ -150,7 +151,7 @@ mod tests {
     use crate::storage::DiskIdentity;
 
     #[test]
-    fn an_island_counts_from_when_it_has_its_name_until_its_marker_is_gone() {
+    fn island_exists_from_rename_until_marker_removal() {
         let data = tempfile::tempdir().unwrap();
         let islands = Islands::of(data.path());
         assert!(islands.epochs().unwrap().is_empty());

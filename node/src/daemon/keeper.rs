@@ -1,4 +1,4 @@
-//! Stores a node's secrets as files in its folder.
+//! Stores a node's secrets as files in its directory.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::founding::{AUTHORITY_FILE, IDENTITY_FILE, P256_FILE};
 use crate::identity::{Authority, Credentials, Identity, IdentityError, Keeper, KeyKind};
 
-/// Stores secrets in `node.identity`, `node-p256.identity` and `authority.pem`, readable only for
+/// Stores secrets in `node.identity`, `node-p256.identity` and `authority.pem`, readable only by
 /// their owner.
 #[derive(Clone, Debug)]
 pub struct FolderKeeper {
@@ -42,8 +42,10 @@ impl FolderKeeper {
         Ok(())
     }
 
-    /// The node's identity for clients without Ed25519. An invalid one counts as missing: the node
-    /// works without it, and gets a new one when the authority's key is available.
+    /// Loads the node's identity for clients that lack Ed25519 support.
+    ///
+    /// An invalid file is treated as missing: the node works without it and gets a new identity
+    /// once the CA key is available.
     pub fn p256(&self, own: &Identity) -> Option<Identity> {
         let path = self.folder.join(P256_FILE);
         let error = match Identity::load(&path) {
@@ -66,8 +68,8 @@ impl FolderKeeper {
 }
 
 impl Keeper for FolderKeeper {
-    /// An authority that did not sign this node's certificate belongs to another cluster, and was
-    /// put here by mistake. It counts as missing, and the right one replaces it.
+    /// Loads the CA. A CA that did not sign this node's certificate belongs to another cluster; it
+    /// is treated as missing, so that the correct CA replaces it.
     fn authority(&self) -> Result<Option<Authority>, IdentityError> {
         match Authority::load(&self.authority_file()) {
             Ok(authority) => {
@@ -122,7 +124,7 @@ mod tests {
     use crate::identity::{ClusterId, Validity};
 
     #[test]
-    fn the_authority_of_another_cluster_counts_as_none() {
+    fn ca_of_another_cluster_is_ignored() {
         let folder = tempfile::tempdir().unwrap();
         let keeper = FolderKeeper::new(folder.path());
         let (mut chance, valid) = (StdRng::seed_from_u64(7), Validity::lasting(1_700_000_000_000));
@@ -137,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn the_second_identity_is_of_the_same_node_or_counts_as_none() {
+    fn p256_identity_of_another_node_is_ignored() {
         let folder = tempfile::tempdir().unwrap();
         let keeper = FolderKeeper::new(folder.path());
         let (mut chance, valid) = (StdRng::seed_from_u64(7), Validity::lasting(1_700_000_000_000));

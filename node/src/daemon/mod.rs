@@ -1,10 +1,11 @@
-//! A node on this machine: its folder, sockets, tokio, and tasks for its disk.
+//! Runs a node on a real machine, providing its directory, sockets, tokio runtime and disk
+//! maintenance tasks.
 //!
 //! ```text
-//! Setup (node.toml, identity, founding) → open the data folder → Node::start → upkeep → stop
+//! Setup (node.toml, identity, bootstrap) → open the data directory → Node::start → upkeep → stop
 //! ```
 //!
-//! Simulations assemble a [`Node`] themselves; everything that needs a real machine is here.
+//! Simulations assemble a [`Node`] themselves; everything that needs a real machine lives here.
 
 mod error;
 mod islands;
@@ -58,12 +59,12 @@ pub struct Last {
     pub leader: Option<u64>,
 }
 
-/// Creates the data folder of a node that has joined, with its new disk identity. An existing
-/// folder with that identity stays as it is.
+/// Creates the data directory of a newly joined node. Does nothing if the directory already has
+/// this disk identity.
 ///
 /// # Errors
 ///
-/// The reason why it cannot be created. The caller may try again.
+/// Fails if the directory cannot be created or has another identity. The call may be retried.
 pub async fn make_disk(config: &NodeConfig, marker: &DiskIdentity) -> Result<(), DaemonError> {
     let disk = RealDisk::new(&config.data);
     match DiskIdentity::open(&disk) {
@@ -78,22 +79,23 @@ pub async fn make_disk(config: &NodeConfig, marker: &DiskIdentity) -> Result<(),
 }
 
 impl Daemon {
-    /// Opens the data folder and starts the node, which serves at `listener`. Metrics are served at
-    /// the configured address; if its port is not available, this fails before anything is opened.
+    /// Opens the data directory and starts the node on `listener`.
+    ///
+    /// The metrics port is bound first, so that a conflict is detected before anything is opened.
     ///
     /// # Errors
     ///
-    /// The reason why the node cannot start, with a remedy.
+    /// Returns the reason why the node cannot start, with a remedy.
     pub async fn start(setup: Setup, listener: TcpAcceptor) -> Result<Self, DaemonError> {
         Self::start_knowing(setup, listener, CLUSTER_VERSION_MAX).await
     }
 
-    /// Like [`start`](Self::start), with software that supports no later version of the rules than
-    /// `rules`, for tests of upgrades.
+    /// Like [`start`](Self::start), but supports feature levels only up to `rules`. Used to test
+    /// upgrades.
     ///
     /// # Errors
     ///
-    /// Those of [`Daemon::start`].
+    /// See [`Daemon::start`].
     pub async fn start_knowing(
         setup: Setup,
         listener: TcpAcceptor,
@@ -173,7 +175,7 @@ impl Daemon {
         Ok(Self { node, log, metrics, upkeep })
     }
 
-    /// The address of the metrics, with the port that the system chose if it was 0.
+    /// Returns the bound metrics address, including the assigned port if port 0 was configured.
     pub fn metrics_address(&self) -> Option<SocketAddr> {
         self.metrics
     }
@@ -196,8 +198,8 @@ impl Daemon {
     }
 }
 
-/// The socket for people who log in by SSH, if the system provides a runtime folder for this
-/// service. Without it the node works, but nobody can log in this way.
+/// Binds the socket for SSH logins, if the system provides a runtime directory for this service.
+/// Without it the node still runs, but SSH login is unavailable.
 fn threshold() -> Option<Box<dyn Threshold>> {
     let folders = std::env::var("RUNTIME_DIRECTORY").ok()?;
     let path = Path::new(folders.split(':').next()?).join(SOCKET);

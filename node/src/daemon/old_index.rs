@@ -1,7 +1,7 @@
-//! The record index of releases that know no later rules than version 2.
+//! Cleans up the record index used by releases up to feature level 2.
 //!
-//! It stays until the cluster has later rules: until then the operator may return to the old
-//! release, which continues to use it and adds newer records itself.
+//! The index is kept until the cluster's feature level is higher, because until then the operator
+//! can downgrade to an old release, which resumes using and updating it.
 
 use std::fs;
 use std::path::PathBuf;
@@ -10,11 +10,11 @@ use std::time::Duration;
 use crate::storage::records::OLD_INDEX_FOLDER;
 use crate::{Node, TokioRuntime};
 
-/// The first version of the rules that no release with the old index supports.
+/// The first feature level that no release with the old index supports.
 const NEEDLESS_SINCE_RULES: u32 = 3;
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Removes the old index from a data folder once no release can need it.
+/// Removes the old index from the data directory once no release can need it.
 pub(super) async fn remove_when_needless(node: Node<TokioRuntime>, data: PathBuf) {
     let folder = data.join(OLD_INDEX_FOLDER);
     if !folder.exists() {
@@ -28,7 +28,7 @@ pub(super) async fn remove_when_needless(node: Node<TokioRuntime>, data: PathBuf
         Ok(Err(error)) => {
             tracing::warn!(%error, "the record index of older programs cannot be removed");
         }
-        // An error means that the node ends. The next start does it.
+        // The node is shutting down; the next start will retry.
         Err(_) => {}
     }
 }

@@ -1,5 +1,5 @@
-//! Opens a data folder: its identity, the log, the records, and the latest stamp and members in the
-//! log.
+//! Opens a data directory: its disk identity, log and records, and the log's latest timestamp and
+//! membership.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -30,7 +30,7 @@ pub(super) struct Opened {
     pub members: BTreeMap<NodeId, Member>,
 }
 
-/// Opens the data folder of a node, or creates it for a founder.
+/// Opens a node's data directory, or creates it for a bootstrap node.
 pub(super) async fn open(setup: &Setup) -> Result<Opened, DaemonError> {
     let disk = RealDisk::new(&setup.config.data);
     if recovery::is_unfinished(disk.root()) {
@@ -67,7 +67,7 @@ pub(super) async fn open(setup: &Setup) -> Result<Opened, DaemonError> {
     let told = || setup.joined.as_ref().map(|joined| joined.raft_members());
     let own = setup.config.node.0;
     let stored = stored.filter(|members| !members.is_empty()).map(|mut members| {
-        // A membership from before this node joined may name only nodes that no longer exist.
+        // A membership that predates this node may list only nodes that no longer exist.
         if !members.contains_key(&own) {
             members.extend(told().into_iter().flatten());
         }
@@ -85,7 +85,7 @@ async fn make(
 ) -> Result<(DiskIdentity, FileLog<TokioRuntime>), DaemonError> {
     let no_marker = || StorageError::NoMarker { file: MARKER.into() };
     let founder = setup.founding.as_ref().and_then(|founding| founding.member(setup.config.node));
-    // The setup was checked, so a founding includes this node.
+    // The setup has been validated, so the bootstrap configuration includes this node.
     let founder = founder.ok_or_else(no_marker)?;
     let marker = DiskIdentity {
         cluster: setup.identity.cluster().0,
@@ -97,8 +97,8 @@ async fn make(
     Ok((marker, log))
 }
 
-/// Creates a data folder. The log comes first and the marker last: a folder with a marker must have
-/// a log, so a lost one is detected.
+/// Creates a data directory. The marker is written after the log, so that a marker without a log
+/// reveals that the log was lost.
 pub(super) async fn create(
     disk: &RealDisk,
     marker: &DiskIdentity,
@@ -107,7 +107,7 @@ pub(super) async fn create(
     let state = log.get_log_state().await.map_err(|error| unreadable(disk, error))?;
     let vote = log.read_vote().await.map_err(|error| unreadable(disk, error))?;
     if state.last_log_id.is_some() || vote.is_some() {
-        // The log of another node, whose marker was removed.
+        // This is the log of another node whose marker was removed.
         return Err(StorageError::NoMarker { file: MARKER.into() }.into());
     }
     let (to_create, disk) = (marker.clone(), disk.clone());
@@ -115,7 +115,7 @@ pub(super) async fn create(
     Ok(log)
 }
 
-/// Checks that the marker belongs to the node of this setup.
+/// Checks that the marker matches the configured node.
 fn check(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError> {
     let DiskIdentity { cluster, node, incarnation, site } = marker;
     let founder = setup.founding.as_ref().and_then(|founding| founding.member(setup.config.node));
@@ -145,21 +145,22 @@ async fn blocking<T: Send + 'static>(
 ) -> Result<T, StorageError> {
     match tokio::task::spawn_blocking(work).await {
         Ok(result) => result,
-        // The task has panicked, which ends the process, or the runtime is shutting down.
+        // The task panicked, which ends the process, or the runtime is shutting down.
         Err(error) => Err(StorageError::io("open", "the data folder")(io::Error::other(error))),
     }
 }
 
-/// Extracts the storage's error from an error of the log's reader.
+/// Converts an error from the log reader into a `StorageError`.
 fn unreadable(disk: &RealDisk, error: io::Error) -> StorageError {
     error.downcast::<StorageError>().unwrap_or_else(|error| {
         StorageError::io("read", &disk.root().join(LOG_FOLDER).display().to_string())(error)
     })
 }
 
-/// Purges a log that ends before the last entry that the snapshot covers. A node may stop between the installation of a
-/// peer's snapshot and the purge that follows. openraft repeats that purge, but not if the log ends in a later term
-/// than the snapshot.
+/// Purges a log that ends before the snapshot does.
+///
+/// A node can stop between installing a peer's snapshot and the subsequent purge. openraft repeats
+/// that purge, except when the log ends in a later term than the snapshot.
 async fn purge_covered(log: &mut FileLog<TokioRuntime>, covered: Option<LogId>) -> io::Result<()> {
     let last = log.get_log_state().await?.last_log_id;
     match covered.filter(|covered| last.is_none_or(|last| last.index < covered.index)) {
@@ -182,12 +183,12 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_log_that_ends_before_the_snapshot_goes_on_behind_it() {
+    async fn log_ending_before_snapshot_is_purged() {
         let folder = tempfile::tempdir().unwrap();
         let disk = RealDisk::new(folder.path());
         let mut log = open_log(&disk, FileLog::open_or_create).await.unwrap();
         let id = |term, index| LogId::new(LeaderId { term, node_id: 1 }, index);
-        // A leader of term 3 wrote the last two entries here alone.
+        // The last two entries were written in term 3 and never replicated.
         let ids = [id(1, 0), id(3, 1), id(3, 2)];
         let entries = ids.map(|log_id| Entry { log_id, payload: Payload::Blank });
         let (tell, flushed) = Types::<TokioRuntime>::oneshot();
@@ -207,14 +208,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_end_of_a_log_says_the_time_and_who_is_a_member() {
+    async fn log_tail_yields_timestamp_and_members() {
         let folder = tempfile::tempdir().unwrap();
         let disk = RealDisk::new(folder.path());
         let mut log = open_log(&disk, FileLog::open_or_create).await.unwrap();
         let empty = look_back(&mut log).await.unwrap();
         assert_eq!((empty.stamp, empty.members), (LogTime(0), None));
 
-        // Two memberships, the later one far from the end, and a last entry without a stamp.
+        // Two memberships, the later one far from the end, and a last entry without a timestamp.
         let first = Membership::new_with_defaults(vec![[1].into()], []);
         let members = BTreeMap::from([(1, member("a:1")), (2, member("b:2"))]);
         let second = Membership::new(vec![[1, 2].into()], members.clone()).unwrap();

@@ -1,4 +1,4 @@
-//! Tasks for a node's disk, and for people who read its messages.
+//! Background tasks for disk maintenance and diagnostic logging.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -11,16 +11,17 @@ use crate::storage::FileLog;
 use crate::tally::Counter;
 use crate::{Node, TokioRuntime, founding};
 
-/// The interval of checks whether the founding is complete while no entries are applied.
+/// Polling interval for bootstrap completion and new snapshots.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The interval of the task that detects pauses of the process.
+/// Tick interval of the process stall detector.
 const BREATHES_EVERY: Duration = Duration::from_millis(250);
-/// The interval of checks whether others find this node. What is so at two of them is logged.
+/// Interval between checks that peers can reach this node. A problem is logged when two consecutive
+/// checks find it.
 const CHECKS_PLACE_EVERY: Duration = Duration::from_secs(10);
-/// A delay beyond this counts as a pause: a site may be suspect after the same time.
+/// Delay above which the process counts as stalled. A site can become suspect after the same time.
 const STOOD_STILL: Duration = Duration::from_millis(500);
 
-/// Logs each change of the leader, and counts them.
+/// Logs and counts leader changes.
 pub(super) async fn tell_who_leads(node: Node<TokioRuntime>, leaders: Arc<Counter>) {
     let mut metrics = node.raft().server_metrics();
     let mut last = None;
@@ -50,8 +51,7 @@ pub(super) async fn tell_who_leads(node: Node<TokioRuntime>, leaders: Arc<Counte
     }
 }
 
-/// Logs pauses of this process. Another node may lead afterwards, and the reason would be visible
-/// nowhere else.
+/// Logs stalls of this process, which can cause leader changes that nothing else would explain.
 pub(super) async fn tell_of_standing_still() {
     loop {
         let before = Instant::now();
@@ -66,7 +66,7 @@ pub(super) async fn tell_of_standing_still() {
     }
 }
 
-/// Logs when others do not find this node at its address.
+/// Logs a warning when peers cannot reach this node at its advertised address.
 pub(super) async fn tell_who_is_not_found(node: Node<TokioRuntime>) {
     let (mut before, mut told) = (None, None);
     loop {
@@ -99,7 +99,7 @@ pub(super) async fn mark_log(node: Node<TokioRuntime>, log: FileLog<TokioRuntime
     // An existing snapshot was covered when the log was opened.
     let mut last = metrics.borrow_watched().snapshot;
     loop {
-        // The metrics change with each entry, so this polls instead of waiting.
+        // Poll rather than subscribe, since the metrics change with every entry.
         tokio::time::sleep(LOOK_EVERY).await;
         let snapshot = metrics.borrow_watched().snapshot;
         if snapshot != last {
@@ -109,8 +109,10 @@ pub(super) async fn mark_log(node: Node<TokioRuntime>, log: FileLog<TokioRuntime
     }
 }
 
-/// Saves the log's durable position. A failure only makes the detection of later losses less
-/// complete. Errors that matter for the log itself reach Raft.
+/// Saves the log's durable position.
+///
+/// A failure only weakens the detection of later data loss; errors that affect the log itself are
+/// reported through Raft.
 pub(super) async fn mark(log: &FileLog<TokioRuntime>) {
     let log = log.clone();
     match tokio::task::spawn_blocking(move || log.mark()).await {
@@ -120,21 +122,24 @@ pub(super) async fn mark(log: &FileLog<TokioRuntime>) {
     }
 }
 
-/// Closes the founding once this node has applied all of it. The first command alone is not enough:
-/// if the cluster stopped then, no node would write the rest.
+/// Completes the bootstrap once this node has applied all of its entries.
+///
+/// The first command is not enough: if the cluster stopped at that point, no node would write the
+/// rest.
 pub(super) async fn close_founding(node: Node<TokioRuntime>, folder: PathBuf, founders: usize) {
     let state = node.state();
     loop {
         let applied = state.next_applied();
         let is_done = {
             let view = state.view();
-            // Founders are written last. Some may have been removed since.
+            // The initial members are added last. Compare ids, since some may have been removed
+            // since.
             view.centre().cluster().is_some() && view.centre().last_node() >= founders as u64
         };
         if is_done {
             break;
         }
-        // Installing a snapshot applies no entries, so this also checks at intervals.
+        // Also poll, because installing a snapshot applies no entries.
         let _ = tokio::time::timeout(LOOK_EVERY, applied).await;
     }
     match tokio::task::spawn_blocking(move || founding::close(&folder)).await {
@@ -144,7 +149,7 @@ pub(super) async fn close_founding(node: Node<TokioRuntime>, folder: PathBuf, fo
             "founding.toml cannot be renamed; move it out of the node's folder: with it a lost \
              disk would pass for a new one"
         ),
-        // An error means that the node ends. The next start does it.
+        // The node is shutting down; the next start will retry.
         Err(_) => {}
     }
 }

@@ -1,4 +1,4 @@
-//! The fence of a drill, which cuts this node off from all others while it is up.
+//! The drill fence, which isolates this node from all others while it is raised.
 
 use std::fmt;
 use std::pin::pin;
@@ -18,7 +18,7 @@ use crate::stopwatch::Stopwatch;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActiveFence {
     pub drill: DrillId,
-    /// The longest remaining time.
+    /// The maximum remaining time.
     pub left: Duration,
 }
 
@@ -34,39 +34,39 @@ impl fmt::Display for ActiveFence {
     }
 }
 
-/// Whether this node takes part in the cluster. Clones share it.
+/// Tracks whether a drill has isolated this node. Clones share the same state.
 #[derive(Clone)]
 pub struct Fence {
     shared: Arc<Shared>,
 }
 
-/// Reads the last entry that this node has applied.
+/// Returns the last entry applied on this node.
 type LastApplied = Box<dyn Fn() -> Option<LogId> + Send + Sync>;
 
 struct Shared {
     now: Stopwatch,
-    /// Set once there is a state.
+    /// Set once the state machine exists.
     applied: OnceLock<LastApplied>,
-    /// A fast check for each call, false while the fence is down.
+    /// Lock-free fast path for per-call checks. `false` while the fence is down.
     may_be_up: AtomicBool,
     known: Mutex<Known>,
-    /// Notified when the fence goes up, so that open connections are cut.
+    /// Notified when the fence is raised, to close open connections.
     raised: Arc<Notify>,
     changed: Notify,
 }
 
 #[derive(Default)]
 struct Known {
-    /// The drill of a raised fence, and its end.
+    /// The drill and expiry time of the raised fence.
     up: Option<(DrillId, Duration)>,
-    /// Drills up to this number have ended.
+    /// All drills up to this id have ended.
     over: u64,
-    /// The last applied entry before the last fence came down.
+    /// The last fenced drill, and the last entry applied before its fence was lifted.
     cut_off: Option<(DrillId, Option<LogId>)>,
 }
 
 impl Fence {
-    /// A fence that is down. `now` is this node's own clock.
+    /// Creates a lowered fence. `now` is this node's local clock.
     pub fn new(now: Stopwatch) -> Self {
         let shared = Shared {
             now,
@@ -79,23 +79,23 @@ impl Fence {
         Self { shared: Arc::new(shared) }
     }
 
-    /// Sets the function that reads the last applied entry, for the expiry of a fence. Only the
-    /// first call counts.
+    /// Sets the callback that reads the last applied entry when the fence expires. Only the first
+    /// call has an effect.
     pub fn begin(&self, applied: impl Fn() -> Option<LogId> + Send + Sync + 'static) {
-        // A further one would read the same state.
+        // A later callback would read the same state.
         let _ = self.shared.applied.set(Box::new(applied));
     }
 
     fn known(&self) -> MutexGuard<'_, Known> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code panics midway under this lock.
         self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Raises the fence for `left`, as a drill of this node's city has begun, unless the drill has
-    /// ended already. May be called while the state changes.
+    /// Raises the fence for `left`, unless the drill has already ended. Safe to call while an entry
+    /// is being applied.
     pub fn raise(&self, drill: DrillId, left: Duration) {
         if left.is_zero() {
-            // The drill did not cut this node off.
+            // The drill expired before it could isolate this node.
             return;
         }
         let until = (self.shared.now)() + left;
@@ -104,7 +104,7 @@ impl Fence {
             if known.over >= drill.0 {
                 return;
             }
-            // A repeat must not extend the first time.
+            // A repeated call must not extend the original deadline.
             let until = match known.up {
                 Some((up, first)) if up == drill => first.min(until),
                 _ => until,
@@ -118,8 +118,8 @@ impl Fence {
         self.shared.changed.notify_waiters();
     }
 
-    /// Lifts the fence of this drill and all before it. `applied` is the last applied entry. May be
-    /// called while the state changes.
+    /// Lifts the fence of this drill or any earlier one. `applied` is the last applied entry. Safe
+    /// to call while an entry is being applied.
     pub fn lift(&self, drill: DrillId, applied: Option<LogId>) {
         let mut known = self.known();
         known.over = known.over.max(drill.0);
@@ -128,10 +128,11 @@ impl Fence {
         }
     }
 
-    /// Lifts the fence at the end of its time.
+    /// Lifts the fence on expiry.
     fn expire(&self, up: (DrillId, Duration)) {
-        // Read while the fence is still up, so that nothing has arrived from other nodes. Read
-        // before locking `known`, as the state machine reports drills while it changes the state.
+        // Read this while the fence is still up, so that nothing can have arrived from peers, and
+        // before locking `known`, because the state machine reports drills while it holds the
+        // state.
         let applied = self.shared.applied.get().and_then(|applied| applied());
         let mut known = self.known();
         if known.up == Some(up) {
@@ -148,8 +149,8 @@ impl Fence {
         }
     }
 
-    /// The drill that cuts this node off. None: the node takes part. Must not be called while the
-    /// state changes.
+    /// Returns the active fence, or `None` if the node is not isolated. Must not be called while an
+    /// entry is being applied.
     pub fn standing(&self) -> Option<ActiveFence> {
         if !self.shared.may_be_up.load(Ordering::Acquire) {
             return None;
@@ -158,31 +159,33 @@ impl Fence {
         let (drill, until) = up?;
         let left = until.saturating_sub((self.shared.now)());
         if left.is_zero() {
-            // The first caller after the end lifts the fence.
+            // The first caller after expiry lifts the fence.
             self.expire((drill, until));
             return None;
         }
         Some(ActiveFence { drill, left })
     }
 
-    /// The last applied entry before the fence of a drill came down. Nothing arrived from other
-    /// nodes meanwhile, so it covers every operation that this node can have acknowledged before.
-    /// None: the node was not cut off, still is, or has restarted since.
+    /// Returns the last entry applied before a drill's fence was lifted.
+    ///
+    /// Nothing arrives from peers while the fence is up, so this entry covers every operation that
+    /// the node can have acknowledged. Returns `None` if the node was not isolated, still is, or
+    /// has restarted since.
     pub fn cut_off_at(&self, drill: DrillId) -> Option<LogId> {
         self.known().cut_off.filter(|(last, _)| *last == drill)?.1
     }
 
-    /// Completes when the fence goes up after this call.
+    /// Returns a future that completes the next time the fence is raised.
     pub fn raised(&self) -> BoxFuture<'static, ()> {
         Box::pin(self.shared.raised.clone().notified_owned())
     }
 
-    /// Completes when the fence goes up or down.
+    /// Returns a future that completes when the fence is raised or lifted.
     pub fn changed(&self) -> tokio::sync::futures::Notified<'_> {
         self.shared.changed.notified()
     }
 
-    /// Lifts the fence at the end of its time, even if no caller checks it.
+    /// Lifts the fence on expiry, even if no caller checks it.
     pub async fn watch<RT: AsyncRuntime>(self) {
         loop {
             let mut changed = pin!(self.shared.changed.notified());
@@ -225,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn it_comes_down_by_itself_whatever_becomes_of_anybody() {
+    fn fence_expires_on_its_own() {
         let (fence, clock) = fence();
         assert_eq!(fence.standing(), None);
         fence.begin(|| id(9));
@@ -242,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_never_up_for_longer_than_was_said_first() {
+    fn raising_again_does_not_extend_fence() {
         let (fence, clock) = fence();
         fence.raise(DrillId(1), 10 * SECOND);
         clock.store(105, Ordering::Relaxed);
@@ -251,12 +254,12 @@ mod tests {
     }
 
     #[test]
-    fn a_drill_that_is_over_does_not_raise_it() {
+    fn ended_drill_does_not_raise_fence() {
         let (fence, _) = fence();
         fence.raise(DrillId(1), 10 * SECOND);
         fence.lift(DrillId(1), id(7));
         assert_eq!((fence.standing(), fence.cut_off_at(DrillId(1))), (None, id(7)));
-        // The end of the drill arrives before its beginning is applied.
+        // The end of the drill arrives before its start is applied.
         fence.lift(DrillId(2), id(8));
         fence.raise(DrillId(2), 10 * SECOND);
         assert_eq!((fence.standing(), fence.cut_off_at(DrillId(2))), (None, None));
@@ -266,13 +269,13 @@ mod tests {
     }
 
     #[test]
-    fn whoever_waits_for_it_is_told_when_it_goes_up() {
+    fn waiters_are_notified_when_fence_is_raised() {
         let (fence, _) = fence();
         let mut cut = fence.raised();
         assert!((&mut cut).now_or_never().is_none());
         fence.raise(DrillId(1), SECOND);
         assert!(cut.now_or_never().is_some());
-        // No time is left, so open connections are not cut.
+        // No time is left, so open connections stay open.
         fence.lift(DrillId(1), None);
         fence.raise(DrillId(2), Duration::ZERO);
         assert_eq!(fence.standing(), None);

@@ -1,16 +1,16 @@
-//! Fault injection for drills: the nodes of the chosen city cut themselves off, and return.
+//! Fault injection for drills: the nodes of the chosen site isolate themselves and later rejoin.
 //!
 //! ```text
-//! DrillStarted applied ─▶ the fence is up: connections are cut, calls refused, nobody is called
-//!                            │ its time is over, by this node's own clock
-//!                            ├ a member says that the drill is over (`EndDrill`)
+//! DrillStarted applied ─▶ fence raised: connections closed, calls rejected, no outbound calls
+//!                            │ the fence expires, by this node's own clock
+//!                            ├ a member reports that the drill is over (`EndDrill`)
 //!                            └ the end of the drill is applied
-//!                         ◀─ the fence is down: the node dials and answers as after a broken line
+//!                         ◀─ fence lifted: the node reconnects as after a network partition
 //! ```
 //!
-//! Raft on this node continues without being heard, as behind a broken link, and nothing needs a
-//! restart. Each check of the fence compares its end with the clock, so the fence comes down even
-//! if a task fails.
+//! Raft keeps running on the isolated node, as it would behind a broken link, so nothing needs a
+//! restart. Every check compares the fence's deadline with the clock, so the fence expires even if
+//! a task fails.
 
 mod fence;
 pub(crate) mod island_service;
@@ -25,14 +25,14 @@ use acd::time::{LogTime, Millis};
 
 use crate::raft::LogId;
 
-/// News of a drill in the log.
+/// A drill transition observed in the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DrillNews {
-    /// From now on, a city counts as lost.
+    /// The simulated loss of a site has started.
     Begun {
         drill: DrillId,
         site: SiteId,
-        /// The longest duration.
+        /// The maximum duration.
         duration: Millis,
         until: LogTime,
     },
@@ -41,7 +41,7 @@ pub enum DrillNews {
 }
 
 impl DrillNews {
-    /// Reads an event. None: it is not about a drill.
+    /// Extracts the transition from an event, or returns `None` for other events.
     pub fn of(event: &Event, applied: LogId) -> Option<Self> {
         match event {
             Event::DrillStarted { drill, site, duration, until } => Some(Self::Begun {
@@ -57,7 +57,7 @@ impl DrillNews {
         }
     }
 
-    /// Reads a restored state.
+    /// Derives the status of the latest drill from a restored state.
     pub fn in_state(centre: &Centre, applied: Option<LogId>) -> Option<Self> {
         let drill = centre.drills().last()?;
         Some(match drill.phase(centre.now()) {

@@ -1,4 +1,4 @@
-//! Errors of founding a cluster.
+//! Cluster bootstrap errors.
 
 use std::io;
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ pub enum FoundingError {
     Plan(#[from] ConfigError),
     /// An identity cannot be created or written.
     Identity(#[from] IdentityError),
-    /// The folder is not empty.
+    /// The directory is not empty.
     NotEmpty {
         path: PathBuf,
     },

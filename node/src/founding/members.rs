@@ -1,5 +1,5 @@
-//! The list of members in `founding.toml` and `joined.toml`. Only programs should write these
-//! files.
+//! The member list in `founding.toml` and `joined.toml`. These files are generated and should not
+//! be edited by hand.
 
 use acd::ids::NodeId;
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ pub(crate) struct WrittenMember {
 }
 
 impl WrittenMember {
-    /// `remedy` tells how to repair the file.
+    /// Validates the member. `remedy` is the repair advice included in errors.
     pub(crate) fn read(&self, source: &Source<'_>, remedy: &str) -> Result<Founder, ConfigError> {
         Ok(Founder {
             node: NodeId(*self.node.as_ref()),
@@ -44,7 +44,7 @@ impl WrittenMember {
     }
 }
 
-/// A random number in these files' notation.
+/// Formats a 128-bit id as 32 hex digits.
 pub(crate) fn number_to_write(number: u128) -> String {
     format!("{number:032x}")
 }

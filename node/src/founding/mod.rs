@@ -1,22 +1,21 @@
-//! Founding a cluster with several nodes at once.
+//! Bootstraps a cluster of one or more nodes.
 //!
-//! A [`Plan`] names the members and their sites. [`Founded::from_plan`] creates everything else:
-//! the cluster's number and authority, each node's number, disk incarnation and identity, and an
-//! identity for the first operator. [`Founded::write`] writes one folder per node, to be copied to
-//! its machine:
+//! A [`Plan`] lists the members and their sites. [`Founded::from_plan`] generates everything else:
+//! the cluster id and CA, each node's id, disk incarnation and identity, and an identity for the
+//! first operator. [`Founded::write`] writes one directory per node, to be copied to its machine:
 //!
 //! ```text
-//! ca.pem                  the authority with its key: its owner can pass for anybody
-//! operator.identity       the first operator's identity, with the nodes' addresses
-//! node-1/node.toml        the node's settings
-//! node-1/node.identity    the node's identity
+//! ca.pem                     the CA certificate and key, which can impersonate any principal
+//! operator.identity          the first operator's identity, with the nodes' addresses
+//! node-1/node.toml           the node's configuration
+//! node-1/node.identity       the node's identity
 //! node-1/node-p256.identity  its identity for clients without Ed25519
-//! node-1/founding.toml    the cluster's founders: a Founding
+//! node-1/founding.toml       the initial members: a Founding
 //! ```
 //!
-//! A node with an empty log takes Raft's first membership from its `founding.toml`. All nodes have
-//! the same one, so they agree whichever starts first. Once the node has begun, [`close`] renames
-//! that file.
+//! A node with an empty log takes the initial Raft membership from `founding.toml`. The file is
+//! identical on all nodes, so they agree regardless of start order. [`close`] renames it once the
+//! bootstrap is complete.
 
 mod error;
 mod members;
@@ -38,31 +37,31 @@ use crate::config::NodeConfig;
 use crate::folder;
 use crate::identity::{Authority, ClusterId, Identity, Validity, write_private};
 
-/// The configuration, in a node's folder.
+/// File name of the node's configuration.
 pub const CONFIG_FILE: &str = "node.toml";
-/// The identity, in a node's folder.
+/// File name of the node's identity.
 pub const IDENTITY_FILE: &str = "node.identity";
-/// The identity for clients without Ed25519, in a node's folder.
+/// File name of the node's identity for clients without Ed25519.
 pub const P256_FILE: &str = "node-p256.identity";
-/// The cluster's authority with its key, in a voter's folder.
+/// File name of the CA certificate and key on a voter.
 pub const AUTHORITY_FILE: &str = "authority.pem";
-/// The identity of the first operator.
+/// File name of the first operator's identity.
 pub const OPERATOR_FILE: &str = "operator.identity";
-/// The founding, in the folder of a founder that has not yet begun.
+/// File name of the bootstrap configuration, present until the bootstrap is complete.
 pub const FOUNDING_FILE: &str = "founding.toml";
-/// The name of `founding.toml` after the node has begun.
+/// The name to which `founding.toml` is renamed after the bootstrap.
 pub const FOUNDED_FILE: &str = "founding.done.toml";
 
-/// The validity of a founding's certificates.
+/// Validity periods of the certificates issued at bootstrap.
 #[derive(Clone, Copy, Debug)]
 pub struct Terms {
-    /// The nodes' certificates. They are short where nodes renew them automatically.
+    /// For node certificates, which are short-lived when nodes renew them automatically.
     pub nodes: Validity,
-    /// The certificates of the authority and the first operator.
+    /// For the CA and the first operator.
     pub others: Validity,
 }
 
-/// The same validity for all.
+/// Uses the same validity for all certificates.
 impl From<Validity> for Terms {
     fn from(all: Validity) -> Self {
         Self { nodes: all, others: all }
@@ -74,7 +73,7 @@ impl From<Validity> for Terms {
 pub struct Founded {
     pub founding: Founding,
     pub authority: Authority,
-    /// The nodes by number from 1, with their configurations and identities.
+    /// The configuration and identity of each node, in id order starting at 1.
     pub nodes: Vec<(NodeConfig, Identity)>,
     /// The nodes' identities for clients without Ed25519.
     pub p256: Vec<Identity>,
@@ -82,7 +81,7 @@ pub struct Founded {
 }
 
 impl Founded {
-    /// Creates the cluster of a plan. Numbers come from `rng`, and keys from the system's entropy.
+    /// Generates a cluster from a plan. Ids come from `rng`, and keys from system entropy.
     pub fn from_plan(
         plan: &Plan,
         terms: impl Into<Terms>,
@@ -126,10 +125,10 @@ impl Founded {
         Ok(Self { founding, authority, nodes, p256, operator })
     }
 
-    /// Writes everything into a folder, for its owner only. Creates the folder if necessary.
+    /// Writes all files into a directory accessible only to its owner, creating it if necessary.
     ///
-    /// Fails for a folder that is not empty ([`FoundingError::NotEmpty`]). Files that were written
-    /// before an error stay.
+    /// Returns [`FoundingError::NotEmpty`] if the directory is not empty. Files written before an
+    /// error are not removed.
     pub fn write(&self, folder: &Path) -> Result<(), FoundingError> {
         let failed = |path: &Path, error| FoundingError::Folder { path: path.to_owned(), error };
         make_empty_folder(folder)?;
@@ -143,10 +142,9 @@ impl Founded {
         Ok(())
     }
 
-    /// Writes everything into the folder of the cluster's only node, which keeps the authority's
-    /// key.
+    /// Writes all files, including the CA key, into the directory of a single-node cluster.
     ///
-    /// Fails like [`Founded::write`].
+    /// Fails in the same cases as [`Founded::write`].
     pub fn write_alone(&self, folder: &Path) -> Result<(), FoundingError> {
         make_empty_folder(folder)?;
         self.authority.save(&folder.join(AUTHORITY_FILE))?;
@@ -185,9 +183,10 @@ fn make_empty_folder(path: &Path) -> Result<(), FoundingError> {
     }
 }
 
-/// Ends the founding for a node, durably. From now on, an empty log means a lost disk instead of a
-/// new cluster, in which the node would vote again on matters that it has voted on. Must be called
-/// once the node has applied all entries of the founding. A repeat does nothing.
+/// Durably marks the bootstrap as complete. Idempotent.
+///
+/// From then on, an empty log means a lost disk rather than a new cluster, which keeps the node
+/// from voting twice. Must be called once the node has applied all bootstrap entries.
 pub fn close(folder: &Path) -> io::Result<()> {
     match fs::rename(folder.join(FOUNDING_FILE), folder.join(FOUNDED_FILE)) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),

@@ -1,15 +1,15 @@
-//! The plan of a new cluster, written by its founder.
+//! The operator-written plan for a new cluster.
 //!
 //! ```toml
-//! cluster = "Three cities"      # the name people see
+//! cluster = "Three cities"      # display name
 //! admin = "olena"               # the first operator
-//! profile = "metro"             # round trips between the nodes: city 5 ms, metro 20, wan 80
-//! replay = false                # true: clients move the cluster's time; for replays and tests
+//! profile = "metro"             # round trip between nodes: city 5 ms, metro 20, wan 80
+//! replay = false                # if true, clients advance log time; for replays and tests
 //!
 //! [[nodes]]
 //! site = "kyiv"
-//! address = "kyiv-1.example:7400"   # where others find it
-//! listen = "0.0.0.0:7400"           # where it waits for connections; else the address
+//! address = "kyiv-1.example:7400"   # advertised address
+//! listen = "0.0.0.0:7400"           # bind address; defaults to the advertised address
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,14 +24,14 @@ use toml::Spanned;
 use crate::config::{ConfigError, Profile, Source, read_file};
 use crate::identity::node_of;
 
-/// The most founders. More voters make writes slower, and do not survive more failures than two at
-/// once; further nodes join as learners.
+/// Maximum number of initial members. Five voters tolerate two simultaneous failures and more would
+/// slow down writes, so further nodes join as learners.
 pub const VOTERS_MAX: usize = 5;
 
 /// The plan of a new cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// The name for people.
+    /// The cluster's display name.
     pub cluster: Label,
     /// The first operator.
     pub admin: PrincipalId,
@@ -45,9 +45,9 @@ pub struct Plan {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlannedNode {
     pub site: SiteId,
-    /// The address for other nodes and clients: host:port.
+    /// The address advertised to other nodes and clients, as `host:port`.
     pub address: String,
-    /// The address to listen at: host:port.
+    /// The bind address, as `host:port`.
     pub listen: String,
 }
 
@@ -75,7 +75,7 @@ impl Plan {
         Self::parse(&read_file(path)?, path)
     }
 
-    /// Parses a plan. `path` is for messages.
+    /// Parses a plan. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
         let source = Source { text, path };
         let written: Written = source.read()?;
@@ -115,8 +115,8 @@ impl Plan {
         Ok(Self { cluster, admin, profile: written.profile, replay: written.replay, nodes })
     }
 
-    /// Warnings about failures that the cluster would not survive. Empty if it survives the loss of
-    /// any one site.
+    /// Returns warnings about the plan's fault tolerance: sites whose loss breaks the quorum, and
+    /// an even number of nodes.
     pub fn warnings(&self) -> Vec<String> {
         let mut sites = BTreeMap::new();
         for node in &self.nodes {

@@ -1,4 +1,4 @@
-//! The founding of a cluster, as saved on all its nodes: `founding.toml`.
+//! The bootstrap configuration stored on each initial member (`founding.toml`).
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,17 +15,17 @@ use crate::config::{ConfigError, Source, read_file};
 use crate::identity::ClusterId;
 use crate::raft::Member;
 
-/// The founding of a cluster. It is the same on all founders.
+/// A cluster's bootstrap configuration, identical on all initial members.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Founding {
     pub cluster: ClusterId,
-    /// The name for people.
+    /// The cluster's display name.
     pub name: Label,
     /// The first operator.
     pub admin: PrincipalId,
     /// Whether clients control log time.
     pub replay: bool,
-    /// The founders, by number from 1 without gaps.
+    /// The initial members, with consecutive ids starting at 1.
     pub members: Vec<Founder>,
 }
 
@@ -33,9 +33,9 @@ pub struct Founding {
 pub struct Founder {
     pub node: NodeId,
     pub site: SiteId,
-    /// The address for other nodes and clients: host:port.
+    /// The address advertised to other nodes and clients, as `host:port`.
     pub address: String,
-    /// The incarnation of its disk.
+    /// The incarnation of the node's disk.
     pub incarnation: u128,
 }
 
@@ -59,7 +59,7 @@ struct Written {
 }
 
 impl Founder {
-    /// The node's number, and its entry for Raft.
+    /// Returns the node's id and Raft membership entry.
     pub fn to_member(&self) -> (u64, Member) {
         let Self { node, site, address, incarnation } = self;
         let (address, site) = (address.clone(), site.to_string());
@@ -72,14 +72,15 @@ impl Founding {
         self.members.iter().find(|member| member.node == node)
     }
 
-    /// The first membership, with which Raft is initialised.
+    /// Returns the initial Raft membership.
     pub fn raft_members(&self) -> BTreeMap<u64, Member> {
         self.members.iter().map(Founder::to_member).collect()
     }
 
-    /// The first command of the log. It creates the first site with node 1. The administrator's
-    /// commands add the others, in order. `rules` is the initial version of the rules, the latest
-    /// that this software supports.
+    /// Returns the log's first command, which creates the first site and node 1. The remaining
+    /// members are added in order by commands submitted as the admin.
+    ///
+    /// `rules` is the initial feature level, the highest that this binary supports.
     pub fn init_command(&self, rules: u32) -> Option<Command> {
         let first = self.members.first()?;
         Some(Command::Cluster(ClusterCommand::Init {
@@ -87,12 +88,12 @@ impl Founding {
             site: first.site.clone(),
             admin: self.admin.clone(),
             replay: self.replay,
-            // Omitted for version 1, as in releases that have no other.
+            // Omitted for level 1, for compatibility with releases that support no other level.
             rules: Some(rules).filter(|rules| *rules > 1),
         }))
     }
 
-    /// The text of `founding.toml`.
+    /// Serialises the configuration as `founding.toml`.
     pub fn to_toml(&self) -> String {
         let members = self.members.iter().map(|member| {
             let Founder { node, site, address, incarnation } = member;
@@ -105,7 +106,8 @@ impl Founding {
             replay: self.replay,
             members: members.collect(),
         };
-        // The record has only strings, numbers, a flag and a final table, which TOML supports.
+        // Serialisation cannot fail: the record has only strings, numbers, a flag and a trailing
+        // table.
         let text = toml::to_string(&record).expect("TOML");
         format!("# Who founded this cluster. The same on all of its nodes; never changed.\n{text}")
     }
@@ -114,7 +116,7 @@ impl Founding {
         Self::parse(&read_file(path)?, path)
     }
 
-    /// Parses `founding.toml`. `path` is for messages.
+    /// Parses `founding.toml`. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
         const REMEDY: &str = "restore the file as `quorumcall-node found` wrote it";
         let source = Source { text, path };

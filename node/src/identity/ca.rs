@@ -1,4 +1,4 @@
-//! The authority of a cluster.
+//! The cluster's certificate authority (CA).
 
 use std::fmt;
 use std::path::Path;
@@ -18,12 +18,11 @@ use super::names::{self, ClusterId};
 use super::request::{NewKey, SigningRequest, Subject, fingerprint};
 use super::{Identity, IdentityError, KeyKind, Validity};
 
-/// The prefix of an authority's name; the cluster's number follows.
+/// Prefix of the CA's common name, followed by the cluster id.
 const AUTHORITY: &str = "Quorumcall ";
 const CLUSTER_DIGITS: usize = 32;
 
-/// The certificate authority of a cluster: its certificate and its key. The key's owner can pass
-/// for anybody in the cluster.
+/// A cluster's CA certificate and key. The key allows impersonating any principal in the cluster.
 pub struct Authority {
     cluster: ClusterId,
     certificate: CertificateDer<'static>,
@@ -37,8 +36,8 @@ impl fmt::Debug for Authority {
 }
 
 impl Authority {
-    /// Creates the authority of a cluster. Keys come from the system's entropy; `rng` only draws
-    /// the serial number.
+    /// Creates a cluster's CA. The key comes from system entropy; `rng` generates only the serial
+    /// number.
     pub fn create(
         cluster: ClusterId,
         validity: Validity,
@@ -56,12 +55,12 @@ impl Authority {
         self.cluster
     }
 
-    /// The certificate, which is public.
+    /// Returns the CA certificate.
     pub fn certificate(&self) -> &CertificateDer<'static> {
         &self.certificate
     }
 
-    /// Issues an identity to a node, valid for a client of its peers and for a server under
+    /// Issues a node identity, valid as a client towards peers and as a server under
     /// [`node_name`](super::node_name).
     pub fn issue_to_node(
         &self,
@@ -72,7 +71,7 @@ impl Authority {
         self.issue(&NewKey::generate()?, &Subject::Node(node), validity, rng)
     }
 
-    /// Issues the identity that a node shows to clients without Ed25519.
+    /// Issues the identity that a node presents to clients without Ed25519.
     pub fn issue_p256_to_node(
         &self,
         node: NodeId,
@@ -83,9 +82,11 @@ impl Authority {
         self.issue(&key, &Subject::Node(node), validity, rng)
     }
 
-    /// Issues a client's identity to a person or a machine that is no node. Its key is P-256.
+    /// Issues a P-256 client identity to a user or a machine other than a node.
     ///
-    /// Refused: [`IdentityError::ReservedName`] for names that begin with `node-`.
+    /// # Errors
+    ///
+    /// Returns [`IdentityError::ReservedName`] for names that start with `node-`.
     pub fn issue_to(
         &self,
         principal: &PrincipalId,
@@ -96,9 +97,11 @@ impl Authority {
         self.issue(&key, &Subject::Client(principal.clone()), validity, rng)
     }
 
-    /// Issues an identity with the given key.
+    /// Issues an identity for the given key.
     ///
-    /// Refused: as in [`Authority::sign`].
+    /// # Errors
+    ///
+    /// See [`Authority::sign`].
     pub fn issue(
         &self,
         key: &NewKey,
@@ -111,11 +114,14 @@ impl Authority {
         key.identity(certificate, self.certificate.clone())
     }
 
-    /// Signs a certificate for a member of a running cluster, valid from now on for as long as
-    /// those of nodes are ([`Validity::of_node`]). A repeated request for the same key in the same
-    /// second gets the same certificate.
+    /// Signs a certificate for a member of a running cluster, valid from now for the node lifetime
+    /// ([`Validity::of_node`]).
     ///
-    /// Refused: [`IdentityError::BadValidity`], if the clock is far off.
+    /// Repeating the request for the same key within the same second yields the same certificate.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`IdentityError::BadValidity`] if the clock is far off.
     pub fn certify(
         &self,
         node: NodeId,
@@ -123,7 +129,7 @@ impl Authority {
         now_ms: u64,
     ) -> Result<CertificateDer<'static>, IdentityError> {
         let validity = Validity::of_node(now_ms);
-        // A certificate with another date needs another number.
+        // Certificates with different validity need different serial numbers.
         let number = serial(fingerprint(&[
             &node.0.to_be_bytes(),
             &request.fingerprint().to_be_bytes(),
@@ -132,10 +138,12 @@ impl Authority {
         self.sign(&Subject::Node(node), request, number, validity)
     }
 
-    /// Signs a certificate. The same arguments give the same certificate, byte for byte, on every
-    /// node with the authority's key.
+    /// Signs a certificate. The same arguments yield a byte-identical certificate on every node
+    /// that has the CA key.
     ///
-    /// Refused: [`IdentityError::ReservedName`] as in [`Authority::issue_to`],
+    /// # Errors
+    ///
+    /// Returns [`IdentityError::ReservedName`] as [`Authority::issue_to`] does, or
     /// [`IdentityError::BadValidity`].
     pub fn sign(
         &self,
@@ -171,12 +179,13 @@ impl Authority {
         Ok(params.signed_by(request.key(), &self.issuer)?.der().clone())
     }
 
-    /// Writes certificate and key to one file that only its owner may read. Replaces the file.
+    /// Writes the certificate and key to a file readable only by its owner, replacing any existing
+    /// file.
     pub fn save(&self, path: &Path) -> Result<(), IdentityError> {
         write_private(path, self.to_pem().as_bytes())
     }
 
-    /// Certificate and key in the file's format: a secret.
+    /// Encodes the certificate and private key as PEM. The result is secret.
     pub fn to_pem(&self) -> String {
         to_pem(&[
             (CERTIFICATE, self.certificate.as_ref()),
@@ -184,17 +193,21 @@ impl Authority {
         ])
     }
 
-    /// Reads a file that [`Authority::save`] wrote.
+    /// Loads a file written by [`Authority::save`].
     ///
-    /// Refused: a file that cannot be read, that others may read, or that is not the certificate
-    /// and the key of a cluster's authority.
+    /// # Errors
+    ///
+    /// Fails if the file is unreadable, is accessible to other users, or does not hold a cluster
+    /// CA's certificate and key.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
         Self::from_pem(path, &read_private(path)?)
     }
 
-    /// Reads a text that [`Authority::to_pem`] wrote; `path` is for messages.
+    /// Parses the output of [`Authority::to_pem`]. `path` is used in error messages.
     ///
-    /// Refused: a text that is not the certificate and the key of a cluster's authority.
+    /// # Errors
+    ///
+    /// Fails if `text` is not a cluster CA's certificate and key.
     pub fn from_pem(path: &Path, text: &[u8]) -> Result<Self, IdentityError> {
         let malformed = |what| IdentityError::Malformed { path: path.to_owned(), what };
         let mut parts = parse_pem(path, text)?.into_iter();
@@ -209,8 +222,7 @@ impl Authority {
         let key = KeyPair::try_from(key).map_err(|_| malformed("its key is of no known kind"))?;
         let anchor = anchor_from_trusted_cert(&certificate)
             .map_err(|_| malformed("its certificate cannot be read"))?;
-        // The trust anchor's fields come without their outer tags, so the comparison is of their
-        // ends.
+        // Trust anchor fields lack their outer DER tag, so compare suffixes.
         if !key.subject_public_key_info().ends_with(anchor.subject_public_key_info.as_ref()) {
             return Err(malformed("its key does not belong to its certificate"));
         }
@@ -220,7 +232,8 @@ impl Authority {
     }
 }
 
-/// The cluster whose authority has this certificate, if it is an authority's. Verifies nothing.
+/// Returns the cluster id in a CA certificate, or `None` for any other certificate. Does not verify
+/// the certificate.
 pub fn authority_cluster(certificate: &CertificateDer<'_>) -> Option<ClusterId> {
     cluster_of(anchor_from_trusted_cert(certificate).ok()?.subject.as_ref())
 }
@@ -229,7 +242,7 @@ fn authority_name(cluster: ClusterId) -> String {
     format!("{AUTHORITY}{cluster}")
 }
 
-/// Extracts an authority's cluster from its encoded name, which ends with the cluster's number.
+/// Extracts the cluster id from the end of a CA's encoded subject.
 fn cluster_of(subject: &[u8]) -> Option<ClusterId> {
     let at = subject.len().checked_sub(CLUSTER_DIGITS)?;
     let (before, digits) = subject.split_at(at);
@@ -237,8 +250,8 @@ fn cluster_of(subject: &[u8]) -> Option<ClusterId> {
     std::str::from_utf8(digits).ok()?.parse().ok()
 }
 
-/// The parameters of an authority's certificate, without dates and serial number. They are the same
-/// each time, so issuing needs no parsing of the stored certificate.
+/// Returns the CA certificate's parameters, without validity and serial number. They are
+/// deterministic, so issuing does not need to parse the stored certificate.
 fn authority_params(cluster: ClusterId) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = common_name(&authority_name(cluster));
@@ -254,12 +267,12 @@ fn common_name(text: &str) -> DistinguishedName {
 }
 
 fn ascii(text: String) -> Ia5String {
-    // Slugs, digits and fixed words.
+    // The input consists only of slugs, digits and fixed ASCII text.
     Ia5String::try_from(text).expect("ASCII")
 }
 
-/// Makes a serial number of any number: 16 bytes whose first one is 0x40–0x7f, so that all are
-/// positive and of one length (RFC 5280, section 4.1.2.2, allows up to 20).
+/// Converts any number into a 16-byte serial number whose first byte is 0x40–0x7f, so that all
+/// serial numbers are positive and equally long (RFC 5280, section 4.1.2.2, allows up to 20 bytes).
 pub fn serial(number: u128) -> u128 {
     number & !(0xc0 << 120) | 0x40 << 120
 }

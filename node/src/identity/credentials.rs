@@ -1,4 +1,4 @@
-//! The identities of a running node. They can be replaced; later connections show the new ones.
+//! The identities of a running node. Replacements take effect on new connections.
 
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -9,7 +9,7 @@ use super::tls::{client_config, joining_config, server_config};
 use super::{Identity, IdentityError, KeyKind};
 use crate::seams::WallClock;
 
-/// A node's present identities. Clones share them.
+/// A node's current identities, shared between clones.
 #[derive(Clone)]
 pub struct Credentials {
     clock: Arc<dyn WallClock>,
@@ -17,14 +17,14 @@ pub struct Credentials {
     held: Arc<RwLock<Arc<Held>>>,
 }
 
-/// A node's identities, and the TLS configurations that show them.
+/// A node's identities and the TLS configurations that present them.
 pub struct Held {
     pub identity: Identity,
-    /// The identity for clients without Ed25519, once there is one.
+    /// The identity for clients without Ed25519, if it has been issued.
     pub p256: Option<Identity>,
     pub client: Arc<ClientConfig>,
     pub server: Arc<ServerConfig>,
-    /// For callers that have no identity yet.
+    /// The server configuration for callers that have no identity yet.
     pub joining: Arc<ServerConfig>,
 }
 
@@ -50,11 +50,11 @@ impl Held {
         }
     }
 
-    /// The earliest end of its certificates, in seconds since 1970.
+    /// Returns the earliest certificate expiry, in seconds since the Unix epoch.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::BadCertificate`].
+    /// Returns [`IdentityError::BadCertificate`] if a certificate cannot be parsed.
     pub fn expires_s(&self) -> Result<u64, IdentityError> {
         let first = self.identity.expires_s()?;
         let second = self.p256.as_ref().map(Identity::expires_s).transpose()?;
@@ -71,22 +71,23 @@ impl fmt::Debug for Credentials {
 }
 
 impl Credentials {
-    /// Begins with one identity. `clock` decides whether the certificates of others are valid.
+    /// Creates credentials with a single identity. `clock` is used to validate peer certificates.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`].
+    /// Returns [`IdentityError::Crypto`] if the TLS configuration cannot be built.
     pub fn new(identity: Identity, clock: Arc<dyn WallClock>) -> Result<Self, IdentityError> {
         let held = Arc::new(Held::new(identity, None, &clock)?);
         Ok(Self { clock, kinds: &[KeyKind::Ed25519], held: Arc::new(RwLock::new(held)) })
     }
 
-    /// Adds a second identity for clients without Ed25519, which may exist already. A simulation
-    /// has none, as signatures with P-256 differ in length.
+    /// Enables a second identity for clients without Ed25519, using `p256` if it already exists.
+    ///
+    /// Simulations omit this, because P-256 signatures vary in length.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`].
+    /// Returns [`IdentityError::Crypto`] if the TLS configuration cannot be built.
     pub fn and_p256(mut self, p256: Option<Identity>) -> Result<Self, IdentityError> {
         self.kinds = &[KeyKind::Ed25519, KeyKind::P256];
         if let Some(p256) = p256 {
@@ -99,17 +100,18 @@ impl Credentials {
         self.held.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The kinds of keys for which the node needs an identity.
+    /// Returns the key kinds for which the node needs an identity.
     pub fn kinds(&self) -> &'static [KeyKind] {
         self.kinds
     }
 
-    /// Replaces the identity that has the same kind of key with another one of the same principal.
+    /// Replaces the identity of the same key kind. The new identity must be for the same principal.
     /// Open connections keep the old one.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`]; the old identity stays.
+    /// Returns [`IdentityError::Crypto`] if the TLS configuration cannot be built; the old identity
+    /// stays in use.
     pub fn replace(&self, identity: Identity) -> Result<(), IdentityError> {
         let mut held = self.held.write().unwrap_or_else(PoisonError::into_inner);
         let (identity, p256) = match identity.key_kind() {

@@ -1,4 +1,4 @@
-//! Errors of identities.
+//! Identity errors.
 
 use std::io;
 use std::path::PathBuf;
@@ -9,22 +9,22 @@ use language::tr;
 use super::ClusterId;
 use crate::explain::{Explain, Explanation};
 
-/// The reason why an identity cannot be created, stored, read or used.
+/// An error while creating, storing, loading or using an identity.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]
 pub enum IdentityError {
     /// A file cannot be read or written.
     File {
         path: PathBuf,
-        /// "read", "written" or "removed".
+        /// The failed operation: "read", "written" or "removed".
         tried: &'static str,
         error: io::Error,
     },
-    /// Other users than the owner may read or write a file with a key.
+    /// A key file is accessible to users other than its owner.
     Exposed { path: PathBuf, mode: u32 },
-    /// A file has the wrong content. The message does not show the content, which may be a key.
+    /// A file has invalid content. The message omits the content, which may be a key.
     Malformed { path: PathBuf, what: &'static str },
-    /// The bytes are no X.509 certificate.
+    /// The data is not an X.509 certificate.
     BadCertificate,
     /// A certificate names no principal, or several.
     NoPrincipal,
@@ -33,27 +33,27 @@ pub enum IdentityError {
         /// The cluster that the certificate names.
         theirs: ClusterId,
     },
-    /// A certificate was not signed by the authority beside it.
+    /// A certificate was not signed by the CA bundled with it.
     NotSigned { principal: PrincipalId },
-    /// A certificate is not valid at this time.
+    /// A certificate has expired or is not yet valid.
     OutOfDate {
         principal: PrincipalId,
-        /// The certificate's end, or its begin if that is still to come; RFC 3339.
+        /// The violated validity bound, in RFC 3339 format.
         limit: String,
-        /// This machine's time; RFC 3339.
+        /// This machine's time, in RFC 3339 format.
         now: String,
-        /// Whether the certificate has expired. Otherwise it has not begun.
+        /// `true` if the certificate has expired, `false` if it is not yet valid.
         over: bool,
     },
-    /// Only nodes may have this name.
+    /// The name is reserved for nodes.
     ReservedName { principal: PrincipalId },
-    /// The validity ends before it begins, or after the year 9999.
+    /// The validity period ends before it starts, or after the year 9999.
     BadValidity,
-    /// A request for a certificate is malformed.
+    /// A certificate signing request is malformed.
     BadRequest { what: &'static str },
-    /// The cryptographic library refused.
+    /// The cryptographic library returned an error.
     Crypto { reason: String },
-    /// The other end of a connection showed no certificate.
+    /// The peer presented no certificate.
     NoCertificate,
 }
 

@@ -1,7 +1,7 @@
-//! Identities as PEM files that only their owner may read.
+//! Identities stored as PEM files readable only by their owner.
 //!
-//! An identity is one file with its certificate, the authority's certificate and the private key,
-//! in this order, so that the three cannot be mixed up.
+//! Each file holds the certificate, the CA certificate and the private key, in that order, so that
+//! they cannot be mismatched.
 
 use std::fmt;
 use std::fs::{self, File, OpenOptions};
@@ -24,10 +24,10 @@ use super::{IdentityError, KeyKind, Validity};
 pub(super) const CERTIFICATE: &str = "CERTIFICATE";
 pub(super) const PRIVATE_KEY: &str = "PRIVATE KEY";
 
-/// The largest file that is read, in bytes: three parts of at most some 1 KiB each, with room.
+/// Maximum file size, in bytes. Ample for three PEM blocks of about 1 KiB each.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
 
-/// A certificate of a cluster, with its key.
+/// A cluster certificate and its private key.
 #[derive(Clone)]
 pub struct Identity {
     cluster: ClusterId,
@@ -67,7 +67,7 @@ impl Identity {
         &self.principal
     }
 
-    /// The node that the identity names, if it names one.
+    /// Returns the node id, if this is a node's identity.
     pub fn node(&self) -> Option<NodeId> {
         names::node_of(&self.principal)
     }
@@ -80,7 +80,7 @@ impl Identity {
         self.kind
     }
 
-    /// The certificate of the cluster's authority, which verifies other certificates.
+    /// Returns the cluster's CA certificate.
     pub fn authority(&self) -> &CertificateDer<'static> {
         &self.authority
     }
@@ -89,9 +89,12 @@ impl Identity {
         self.key.clone_key()
     }
 
-    /// Checks that others would accept the identity at a time, in milliseconds since 1970.
+    /// Checks that peers would accept this identity at `now_ms`, in milliseconds since the Unix
+    /// epoch.
     ///
-    /// Refused: [`IdentityError::NotSigned`], [`IdentityError::OutOfDate`].
+    /// # Errors
+    ///
+    /// Returns [`IdentityError::NotSigned`] or [`IdentityError::OutOfDate`].
     pub fn check(&self, now_ms: u64) -> Result<(), IdentityError> {
         let now = UnixTime::since_unix_epoch(Duration::from_millis(now_ms));
         self.verify(now)?.map_err(|error| match error {
@@ -111,25 +114,25 @@ impl Identity {
         })
     }
 
-    /// The end of its certificate, in seconds since 1970.
+    /// Returns the certificate's expiry, in seconds since the Unix epoch.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::BadCertificate`].
+    /// Returns [`IdentityError::BadCertificate`] if the certificate cannot be parsed.
     pub fn expires_s(&self) -> Result<u64, IdentityError> {
         Ok(Validity::of(&self.certificate)?.not_after_ms / 1_000)
     }
 
-    /// The begin of its certificate's validity, in seconds since 1970.
+    /// Returns the start of the certificate's validity, in seconds since the Unix epoch.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::BadCertificate`].
+    /// Returns [`IdentityError::BadCertificate`] if the certificate cannot be parsed.
     pub fn begins_s(&self) -> Result<u64, IdentityError> {
         Ok(Validity::of(&self.certificate)?.not_before_ms / 1_000)
     }
 
-    /// Verifies the identity as others would at a time.
+    /// Verifies the certificate as a peer would at time `at`.
     fn verify(&self, at: UnixTime) -> Result<Result<(), webpki::Error>, IdentityError> {
         let certificate = EndEntityCert::try_from(&self.certificate)
             .map_err(|_| IdentityError::BadCertificate)?;
@@ -149,13 +152,13 @@ impl Identity {
         Ok(verified)
     }
 
-    /// Writes the identity to a file that only its owner may read. Replaces the file.
+    /// Writes the identity to a file readable only by its owner, replacing any existing file.
     pub fn save(&self, path: &Path) -> Result<(), IdentityError> {
         self.save_with_endpoints(path, &[])
     }
 
-    /// Like [`save`](Self::save), but for a client of the nodes, with their addresses: a line
-    /// `endpoint: HOST:PORT` for each, before the rest, where readers of PEM ignore it.
+    /// Like [`save`](Self::save), but prepends an `endpoint: HOST:PORT` line for each node address.
+    /// PEM parsers ignore these lines.
     pub fn save_with_endpoints(
         &self,
         path: &Path,
@@ -164,7 +167,7 @@ impl Identity {
         write_private(path, self.to_text(endpoints).as_bytes())
     }
 
-    /// The content of an identity file, including the private key.
+    /// Returns the contents of an identity file, including the private key.
     pub(crate) fn to_text(&self, endpoints: &[String]) -> String {
         let mut text: String =
             endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect();
@@ -176,9 +179,12 @@ impl Identity {
         text
     }
 
-    /// Reads a file that [`Identity::save`] wrote. [`Identity::check`] checks dates and signatures.
+    /// Loads a file written by [`Identity::save`]. Use [`Identity::check`] to verify its dates and
+    /// signature.
     ///
-    /// Refused: a file that cannot be read, that others may read, or that is not an identity.
+    /// # Errors
+    ///
+    /// Fails if the file is unreadable, is accessible to other users, or is not an identity.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
         let malformed = |what| IdentityError::Malformed { path: path.to_owned(), what };
         let mut parts = parse_pem(path, &read_private(path)?)?.into_iter();
@@ -211,18 +217,18 @@ impl Identity {
     }
 }
 
-/// Formats parts, as (label, bytes), as a PEM file.
+/// Encodes `(label, bytes)` pairs as PEM.
 pub(super) fn to_pem(parts: &[(&str, &[u8])]) -> String {
     let parts: Vec<_> = parts.iter().map(|(label, bytes)| Pem::new(*label, *bytes)).collect();
     pem::encode_many_config(&parts, EncodeConfig::new().set_line_ending(LineEnding::LF))
 }
 
-/// The certificates and keys of a PEM file, in order.
+/// Parses the certificates and keys of a PEM file, in order.
 pub(super) fn parse_pem(
     path: &Path,
     text: &[u8],
 ) -> Result<Vec<(&'static str, Vec<u8>)>, IdentityError> {
-    // The parser's messages may quote the file.
+    // Discard the parser's errors, which may quote secret content.
     let malformed = |what| IdentityError::Malformed { path: path.to_owned(), what };
     let text = proto::text_file::decode(text.to_vec()).map_err(|_| malformed("it is no PEM"))?;
     let parts = pem::parse_many(text).map_err(|_| malformed("it is no PEM"))?;
@@ -238,12 +244,14 @@ pub(super) fn parse_pem(
 
 /// Reads a secret file of at most 64 KiB.
 ///
-/// Refused: [`IdentityError::File`], [`IdentityError::Exposed`] when other users than its owner
-/// have any right to it.
+/// # Errors
+///
+/// Returns [`IdentityError::File`] on I/O errors, and [`IdentityError::Exposed`] if users other
+/// than the owner have any access.
 pub fn read_private(path: &Path) -> Result<Vec<u8>, IdentityError> {
     let failed = |error| IdentityError::File { path: path.to_owned(), tried: "read", error };
     let file = proto::files::open(path).map_err(failed)?;
-    // The mode of the open file, not of the path, so that the checked file is the one that is read.
+    // Check the open file rather than the path, to avoid a race.
     let metadata = file.metadata().map_err(failed)?;
     let mode = metadata.mode() & 0o777;
     if mode & 0o077 != 0 {
@@ -257,8 +265,7 @@ pub fn read_private(path: &Path) -> Result<Vec<u8>, IdentityError> {
     Ok(bytes)
 }
 
-/// Durably writes a file that only its owner may read: after a crash, either the old file or the
-/// new one exists.
+/// Atomically and durably writes a file readable only by its owner.
 pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), IdentityError> {
     replace(path, bytes).map_err(|error| IdentityError::File {
         path: path.to_owned(),
@@ -274,12 +281,12 @@ fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     };
     let mut unfinished = path.as_os_str().to_owned();
     unfinished.push(".new");
-    // A crash may have left one behind.
+    // A crash may have left a temporary file behind.
     match fs::remove_file(&unfinished) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}
     }
-    // A new file is private from the first moment on, and no process has it open already.
+    // A newly created file is private from the start and cannot already be open in another process.
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&unfinished)?;
     file.write_all(bytes)?;
     file.sync_all()?;
@@ -287,7 +294,7 @@ fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-/// A time in RFC 3339.
+/// Formats a time as RFC 3339.
 pub(super) fn written(time: UnixTime) -> String {
     let seconds = time.as_secs();
     let Some(at) =

@@ -1,4 +1,4 @@
-//! The reasons why handshakes fail.
+//! TLS handshake errors.
 
 use std::io;
 
@@ -13,42 +13,43 @@ use crate::explain::{Explain, Explanation};
 #[error("{}", self.line())]
 pub enum HandshakeError {
     Nameless,
-    /// The other end's certificate is from another authority.
+    /// The peer's certificate was issued by another CA.
     OtherAuthority,
-    /// The other end belongs to another cluster.
+    /// The peer belongs to another cluster.
     OtherCluster {
         theirs: ClusterId,
     },
-    /// The other end is not the node that was dialled.
+    /// The peer is not the node that was dialled.
     OtherName {
         dialled: String,
         shown: String,
     },
-    /// The other end's certificate is not valid at this time.
+    /// The peer's certificate has expired or is not yet valid.
     OutOfDate {
-        /// The certificate's end, or its begin if that is still to come; RFC 3339, if known.
+        /// The violated validity bound in RFC 3339 format, if known.
         limit: String,
-        /// This node's time; RFC 3339, if known.
+        /// This node's time in RFC 3339 format, if known.
         now: String,
-        /// Whether the certificate has expired. Otherwise it has not begun.
+        /// `true` if the certificate has expired, `false` if it is not yet valid.
         over: bool,
     },
-    /// The other end does not speak TLS 1.3, or no TLS at all.
+    /// The peer does not support TLS 1.3, or does not use TLS.
     OtherProtocol,
-    /// The other end refused this one.
+    /// The peer rejected the handshake.
     Refused {
         reason: &'static str,
     },
-    /// The connection broke, or a rarer error happened.
+    /// The connection failed, or an uncommon error occurred.
     Broken {
         reason: String,
     },
 }
 
 impl HandshakeError {
-    /// Finds the reason in the error of a TLS stream, from its handshake or, on the client, from
-    /// its first read: a server checks the client's certificate after the client has finished (RFC
-    /// 8446, section 4.6.2).
+    /// Classifies an error from a TLS handshake or, on the client, from the first read.
+    ///
+    /// A server checks the client's certificate only after the client has finished its handshake
+    /// (RFC 8446, section 4.6.2).
     pub fn of(error: &io::Error) -> Self {
         match error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) {
             Some(inner) => Self::of_tls(inner),

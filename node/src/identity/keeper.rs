@@ -4,34 +4,34 @@ use super::ca::Authority;
 use super::error::IdentityError;
 use super::files::Identity;
 
-/// Stores a node's identities and, for a voter, the key of the cluster's authority. Calls block for
-/// one read or durable write of a small file.
+/// Stores a node's identities and, on voters, the CA key. Each method blocks for one read or
+/// durable write of a small file.
 pub trait Keeper: Send + Sync + 'static {
-    /// The authority with its key, if this node has it.
+    /// Returns the CA, if this node has its key.
     ///
     /// # Errors
     ///
-    /// The stored key is not readable.
+    /// Fails if the stored key is unreadable.
     fn authority(&self) -> Result<Option<Authority>, IdentityError>;
 
-    /// Stores the authority's key durably, and unreadable for other users.
+    /// Durably stores the CA key, unreadable by other users.
     ///
     /// # Errors
     ///
-    /// The write failed, and the key is not stored.
+    /// Fails if the write fails, in which case the key is not stored.
     fn keep_authority(&self, authority: &Authority) -> Result<(), IdentityError>;
 
-    /// Deletes the authority's key.
+    /// Deletes the CA key.
     ///
     /// # Errors
     ///
-    /// The removal failed, and the key still exists.
+    /// Fails if the removal fails, in which case the key still exists.
     fn forget_authority(&self) -> Result<(), IdentityError>;
 
-    /// Durably replaces the node's identity with the same kind of key.
+    /// Durably replaces the node's identity of the same key kind.
     ///
     /// # Errors
     ///
-    /// The write failed, and the old identity remains.
+    /// Fails if the write fails, in which case the old identity remains.
     fn keep_identity(&self, identity: &Identity) -> Result<(), IdentityError>;
 }

@@ -1,17 +1,17 @@
-//! Whether this node has the key of the cluster's authority.
+//! Tracks whether this node holds the CA key.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::keeper::Keeper;
 
-/// Whether this node had the authority's key at the last check. Peers are told, as nobody may
-/// delete the last copy. Clones share it.
+/// Whether this node held the CA key when last checked. Reported to peers so that the last copy is
+/// never deleted. Shared between clones.
 #[derive(Clone, Debug)]
 pub struct KeyKept(Arc<AtomicBool>);
 
 impl KeyKept {
-    /// Checks at a node's start. Reads a small file.
+    /// Performs the initial check at startup. Reads a small file.
     pub fn look(keeper: &dyn Keeper) -> Self {
         Self(Arc::new(AtomicBool::new(matches!(keeper.authority(), Ok(Some(_))))))
     }

@@ -1,29 +1,30 @@
-//! The kinds of keys for which the authority signs.
+//! The key types that the CA certifies.
 
 use std::fmt;
 
 use rcgen::{PKCS_ECDSA_P256_SHA256, PKCS_ED25519, PublicKeyData, SignatureAlgorithm};
 
-/// Bytes of a public key on P-256: a point, not compressed (SEC 1, section 2.3.3).
+/// Length of an uncompressed P-256 public key, in bytes (SEC 1, section 2.3.3).
 const P256_BYTES: usize = 65;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyKind {
-    /// For nodes among themselves.
+    /// Used between nodes.
     Ed25519,
-    /// For people and machines, and for nodes towards clients without Ed25519: BoringSSL, and so
-    /// gRPC for Python, C++, Ruby and PHP, does not offer Ed25519 in a handshake.
+    /// Used by clients, and by nodes towards clients without Ed25519. BoringSSL, which gRPC uses
+    /// for Python, C++, Ruby and PHP, does not offer Ed25519 in handshakes.
     P256,
 }
 
 impl KeyKind {
-    /// None: a kind that is not supported.
+    /// Returns the kind of `key`, or `None` if it is unsupported.
     pub(super) fn of(key: &impl PublicKeyData) -> Option<Self> {
         let algorithm = key.algorithm();
         if algorithm == &PKCS_ED25519 {
             Some(Self::Ed25519)
         } else if algorithm == &PKCS_ECDSA_P256_SHA256 && key.der_bytes().len() == P256_BYTES {
-            // A request's algorithm is that of its signature, which does not name the curve.
+            // A CSR's algorithm is that of its signature, which does not identify the curve; hence
+            // the length check.
             Some(Self::P256)
         } else {
             None

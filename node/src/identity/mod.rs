@@ -1,28 +1,28 @@
-//! Identities: a cluster's certificate authority, the certificates that it issues, and mutual TLS
-//! with them.
+//! Identities: the cluster's certificate authority (CA), the certificates it issues, and mutual
+//! TLS.
 //!
-//! Each cluster has its own authority ([`Authority`]), so certificates of other clusters are
-//! worthless here. A certificate names exactly one principal of exactly one cluster
-//! ([`principal_of`]). The principal's rights are state of the contact centre and not in the
-//! certificate. A node's peers check whether it is still a member.
+//! Each cluster has its own CA ([`Authority`]), so certificates of other clusters are never
+//! trusted. A certificate names exactly one principal in one cluster ([`principal_of`]).
+//! Permissions are replicated state and are not part of the certificate. Peers check separately
+//! whether a node is still a member.
 //!
-//! - Nodes have Ed25519 keys: signatures and keys have one length, so that a handshake between the
-//!   same two nodes is the same number of bytes on every run, which a simulation with a modelled
-//!   network needs; and there is no random number per signature to get wrong. So has the authority.
-//! - People and machines have P-256 keys, which every TLS library can use. A node shows a second
-//!   certificate, with a P-256 key, to clients without Ed25519 ([`KeyKind`]). The authority's
-//!   signature in it is no obstacle: BoringSSL checks Ed25519 in certificates, but does not offer
-//!   it.
-//! - All connections are TLS 1.3 with certificates on both sides, without resumption: a resumed
-//!   session would outlive the check of the certificate. Two kinds of clients show none: joiners
-//!   ([`join_name`]), who can only ask for one, and log-ins by SSH, which show the secret of their session.
-//! - A node's certificate is renewed while it is valid ([`Renewal`](crate::joining::Renewal)); open
-//!   connections keep the old one.
-//! - This module reads no clock. The caller sets validities, and verification asks the node's
-//!   [`WallClock`](crate::seams::WallClock).
+//! - Nodes and the CA use Ed25519 keys. Signatures and keys have a fixed length, so a handshake
+//!   between two nodes has the same size on every run, as deterministic network simulation
+//!   requires, and signing needs no per-signature randomness.
+//! - Users and machines use P-256 keys, which every TLS library supports. A node presents a second,
+//!   P-256 certificate to clients without Ed25519 ([`KeyKind`]). The CA's signature on it is no
+//!   obstacle: BoringSSL verifies Ed25519 in certificates, although it does not offer it in
+//!   handshakes.
+//! - All connections use mutual TLS 1.3 without resumption, since a resumed session would bypass
+//!   certificate validation. Two kinds of client present no certificate: joining nodes
+//!   ([`join_name`]), which can only request one, and SSH logins, which present a session secret.
+//! - Node certificates are renewed before they expire ([`Renewal`](crate::joining::Renewal)). Open
+//!   connections keep the old certificate.
+//! - This module never reads the system clock. Callers supply validity periods, and verification
+//!   uses the node's [`WallClock`](crate::seams::WallClock).
 //!
-//! Cost of a handshake for each end: one signature and two verifications of Ed25519, two
-//! multiplications of X25519, and about 1 KiB sent.
+//! A handshake costs each side one Ed25519 signature, two verifications, two X25519 multiplications
+//! and about 1 KiB of traffic.
 
 mod ca;
 mod credentials;

@@ -1,20 +1,20 @@
-//! The names in certificates.
+//! Subject names in certificates.
 //!
-//! Every certificate names its principal by one URI, in the form of a SPIFFE ID (SPIFFE-ID.md,
-//! section 2):
+//! Every certificate identifies its principal by a single URI in the form of a SPIFFE ID
+//! (SPIFFE-ID.md, section 2):
 //!
 //! ```text
 //! spiffe://<cluster, 32 hex digits>.quorumcall.internal/principal/<slug>
 //! ```
 //!
-//! A DNS name is not enough: a slug may contain dots, which separate labels, and may end in a
-//! hyphen, which a label may not. A URI's path needs no escapes for a slug's characters, so no two
-//! principals share a name. SPIFFE has this form for the same reason, and proxies know it.
+//! A DNS name would not suffice: a slug may contain dots, which separate labels, and may end in a
+//! hyphen, which a label may not. A URI path holds any slug unescaped, so names are unambiguous.
+//! SPIFFE uses this form for the same reason, and proxies understand it.
 //!
-//! TLS compares a DNS name, so a node's certificate has one for those who dial it ([`node_name`]):
-//! `node-7.<cluster>.quorumcall.internal`. Clients that accept any node look for
-//! `nodes.<cluster>.quorumcall.internal`, which all nodes have. Only nodes have such names, and
-//! only their certificates are valid for servers.
+//! TLS server verification uses DNS names, so a node's certificate also has
+//! `node-7.<cluster>.quorumcall.internal` ([`node_name`]) and, for clients that accept any node,
+//! `nodes.<cluster>.quorumcall.internal`. Only node certificates have these names and are valid for
+//! servers.
 
 use std::fmt;
 use std::str::FromStr;
@@ -29,10 +29,10 @@ use super::{IdentityError, Validity};
 /// The domain of all names; `.internal` is reserved for private use (ICANN, 2024).
 const DOMAIN: &str = "quorumcall.internal";
 
-/// The prefix of the name for joining.
+/// Prefix of the server name used for joining.
 const JOIN: &str = "join.";
 
-/// The number of a cluster, drawn at random at its founding. Written as 32 hex digits.
+/// A cluster id, generated randomly at bootstrap and formatted as 32 hex digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterId(pub u128);
 
@@ -53,7 +53,8 @@ impl fmt::Debug for ClusterId {
 #[error("expected 32 hex digits in lower case")]
 pub struct NotHex;
 
-/// Parses 32 hex digits. Each number has only one spelling, so that texts can be compared.
+/// Parses exactly 32 lower-case hex digits. The form is canonical, so ids can be compared as
+/// strings.
 pub(crate) fn parse_hex(text: &str) -> Result<u128, NotHex> {
     let digit = |b: u8| b.is_ascii_digit() || (b'a'..=b'f').contains(&b);
     if text.len() != 32 || !text.bytes().all(digit) {
@@ -75,7 +76,7 @@ pub(crate) fn node_principal(node: NodeId) -> PrincipalId {
     PrincipalId::new(&format!("node-{}", node.0)).expect("a slug")
 }
 
-/// The node of a principal, if it has a node's name.
+/// Returns the node id if `principal` is a node's name.
 pub(crate) fn node_of(principal: &PrincipalId) -> Option<NodeId> {
     let digits = principal.as_str().strip_prefix("node-")?;
     let number: u64 = digits.parse().ok()?;
@@ -86,14 +87,16 @@ pub(super) fn dns_text(cluster: ClusterId, node: NodeId) -> String {
     format!("node-{}.{cluster}.{DOMAIN}", node.0)
 }
 
-/// The name that every node of the cluster has.
+/// Returns the DNS name shared by all nodes of the cluster.
 pub(super) fn any_node_text(cluster: ClusterId) -> String {
     format!("nodes.{cluster}.{DOMAIN}")
 }
 
-/// The name under which a joiner without an identity dials any node. The node then also shows its
-/// authority's certificate, and asks for none. A separate port would need a second address in each
-/// token and firewall; without the name, strangers could speak HTTP/2 to every node.
+/// Returns the server name that a joining node without an identity uses to dial any node.
+///
+/// For this name, the server also presents the CA certificate and requests no client certificate. A
+/// separate port would need a second address in every token and firewall, and without a dedicated
+/// name, unauthenticated clients could speak HTTP/2 to every node.
 pub fn join_name(cluster: ClusterId) -> ServerName<'static> {
     ServerName::DnsName(DnsName::try_from(join_text(cluster)).expect("a DNS name"))
 }
@@ -102,24 +105,28 @@ fn join_text(cluster: ClusterId) -> String {
     format!("{JOIN}{cluster}.{DOMAIN}")
 }
 
-/// Whether a name is the one for joining some cluster: this one, or another, if the joiner has a
-/// wrong address.
+/// Returns whether `name` is the join name of any cluster. A joiner with a wrong address may name
+/// another cluster.
 pub(crate) fn is_join_name(name: &str) -> bool {
     name.starts_with(JOIN) && name.ends_with(DOMAIN)
 }
 
-/// A certificate, by its number and by when it was signed: the next one of a name does not get those of the last one.
+/// A certificate's serial number and signing time. The time keeps a reused principal name from
+/// inheriting its predecessor's certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Signed {
     pub serial: u128,
-    /// By the clock of whoever signed it. Means nothing for certificates of nodes.
+    /// The signing time, by the issuer's clock. Meaningless for node certificates.
     pub at: LogTime,
 }
 
 impl Signed {
-    /// Reads a certificate that this cluster's authority signed.
+    /// Extracts the fields from a certificate issued by this cluster's CA.
     ///
-    /// Refused: [`IdentityError::BadCertificate`], also for a number of more than 16 bytes.
+    /// # Errors
+    ///
+    /// Returns [`IdentityError::BadCertificate`] if it cannot be parsed or its serial number
+    /// exceeds 16 bytes.
     pub(super) fn of(certificate: &CertificateDer<'_>) -> Result<Self, IdentityError> {
         let bad = IdentityError::BadCertificate;
         let Ok(parsed) = EndEntityCert::try_from(certificate) else { return Err(bad) };
@@ -132,10 +139,11 @@ impl Signed {
     }
 }
 
-/// The name for dialling a node: the handshake fails unless the other end has a certificate of this
-/// cluster's authority for exactly this node.
+/// Returns the server name for dialling a node. The handshake succeeds only if the peer has this
+/// cluster's certificate for exactly that node.
 pub fn node_name(cluster: ClusterId, node: NodeId) -> ServerName<'static> {
-    // Digits, letters and hyphens between them; the longest label has 32 characters.
+    // Always valid: labels hold only letters, digits and inner hyphens, and have at most 32
+    // characters.
     let name = DnsName::try_from(dns_text(cluster, node)).expect("a DNS name");
     ServerName::DnsName(name)
 }
@@ -144,7 +152,7 @@ pub(super) fn uri_text(cluster: ClusterId, principal: &PrincipalId) -> String {
     format!("spiffe://{cluster}.{DOMAIN}/principal/{principal}")
 }
 
-/// The principal that a URI names, and its cluster.
+/// Parses the cluster and principal from a SPIFFE URI.
 fn parse_uri(uri: &str) -> Option<(ClusterId, PrincipalId)> {
     let rest = uri.strip_prefix("spiffe://")?;
     let (domain, path) = rest.split_once('/')?;
@@ -153,24 +161,26 @@ fn parse_uri(uri: &str) -> Option<(ClusterId, PrincipalId)> {
     Some((cluster, principal))
 }
 
-/// The principal that a certificate names, and its cluster.
+/// Returns the cluster and principal that a certificate names.
 pub(super) fn named_in(
     certificate: &CertificateDer<'_>,
 ) -> Result<(ClusterId, PrincipalId), IdentityError> {
     let parsed = EndEntityCert::try_from(certificate).map_err(|_| IdentityError::BadCertificate)?;
     let mut uris = parsed.valid_uri_names();
-    // With two names, each reader could choose another one.
+    // Reject multiple URIs, since different verifiers could pick different ones.
     match (uris.next(), uris.next()) {
         (Some(uri), None) => parse_uri(uri).ok_or(IdentityError::NoPrincipal),
         _ => Err(IdentityError::NoPrincipal),
     }
 }
 
-/// The principal that a certificate names. The certificate must have been verified before, as this
-/// checks no signatures.
+/// Returns the principal that a certificate names. Does not check signatures, so the certificate
+/// must already be verified.
 ///
-/// Refused: [`IdentityError::BadCertificate`], [`IdentityError::NoPrincipal`] (none, two, or not of
-/// this form), [`IdentityError::OtherCluster`].
+/// # Errors
+///
+/// Returns [`IdentityError::BadCertificate`], [`IdentityError::NoPrincipal`] unless there is
+/// exactly one well-formed URI, or [`IdentityError::OtherCluster`].
 pub fn principal_of(
     certificate: &CertificateDer<'_>,
     cluster: ClusterId,
@@ -187,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_slug_can_be_named_and_read_back() {
+    fn every_slug_round_trips_through_uri() {
         let cluster = ClusterId(0xfeed);
         let long = format!("{}.", "9".repeat(62));
         for slug in ["a", "0", "a.", "a-", "a_", "a..b", "a.-.b", "node-3", "x.y_z-", &long] {
@@ -198,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_quite_a_name_names_nobody() {
+    fn malformed_uris_are_rejected() {
         let cluster = "0000000000000000000000000000feed";
         for uri in [
             "".to_owned(),
@@ -226,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn the_greatest_node_has_a_legal_name() {
+    fn maximum_node_id_has_valid_name() {
         node_name(ClusterId(u128::MAX), NodeId(u64::MAX));
         assert_eq!(node_of(&node_principal(NodeId(u64::MAX))), Some(NodeId(u64::MAX)));
     }

@@ -1,4 +1,4 @@
-//! TLS with servers outside the cluster: the OpenID provider.
+//! TLS to servers outside the cluster, such as the OpenID provider.
 
 use std::env;
 use std::path::PathBuf;
@@ -12,21 +12,22 @@ use rustls::{ClientConfig, RootCertStore};
 use super::tls::{SeamTime, provider};
 use crate::seams::WallClock;
 
-/// Files of the authorities that a system trusts, in PEM: Debian, Fedora, SUSE, Alpine.
+/// Locations of the system CA bundle on Debian, Fedora, SUSE and Alpine.
 const FILES: [&str; 4] = [
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
     "/etc/ssl/ca-bundle.pem",
     "/etc/ssl/cert.pem",
 ];
-/// The name of another such file, as for OpenSSL.
+/// Environment variable that overrides the CA bundle, as in OpenSSL.
 const VARIABLE: &str = "SSL_CERT_FILE";
 
-/// TLS for a client of HTTP/1 that trusts the authorities of this machine. Reads a file.
+/// Builds an HTTP/1.1 client configuration that trusts the system's CAs. Blocks to read the CA
+/// bundle.
 ///
 /// # Errors
 ///
-/// The reason, for people: there is no such file, or it names nobody.
+/// Returns a human-readable message if the bundle is missing or has no usable certificates.
 pub fn outside_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig>, String> {
     let named = env::var_os(VARIABLE).map(PathBuf::from);
     let file = named.or_else(|| FILES.iter().map(PathBuf::from).find(|file| file.is_file()));
@@ -34,7 +35,7 @@ pub fn outside_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig>, St
     let wrong = |why: &dyn std::fmt::Display| format!("{}: {why}", file.display());
     let all = CertificateDer::pem_file_iter(&file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let mut roots = RootCertStore::empty();
-    // Some systems have certificates that are no good for this.
+    // Some system bundles contain unparsable certificates; skip them.
     let (usable, _) = roots.add_parsable_certificates(all.map_err(|error| wrong(&error))?);
     if usable == 0 {
         return Err(wrong(&"it has no certificate of an authority"));
@@ -42,7 +43,7 @@ pub fn outside_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig>, St
     trusting(roots, clock).map_err(|error| error.to_string())
 }
 
-/// The same for a client that trusts these authorities.
+/// Builds an HTTP/1.1 client configuration that trusts `roots`.
 pub fn trusting(
     roots: RootCertStore,
     clock: Arc<dyn WallClock>,

@@ -1,4 +1,4 @@
-//! Trust in one authority, by the SHA-256 of its certificate.
+//! CA pinning by the SHA-256 hash of the CA certificate.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,13 +13,12 @@ use super::ca::authority_cluster;
 use super::names::{self, ClusterId};
 use super::request::sha256;
 
-/// The other end has another cluster's authority.
+/// The peer presented another cluster's CA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the authority is of cluster {0}")]
 pub(super) struct AuthorityOf(pub ClusterId);
 
-/// Accepts nodes of a cluster that show its authority's certificate, if this has the expected
-/// SHA-256.
+/// Accepts any node of a cluster that presents a CA certificate with the pinned SHA-256 hash.
 #[derive(Clone)]
 pub(super) struct PinnedAuthority {
     pub cluster: ClusterId,
@@ -69,7 +68,7 @@ impl ServerCertVerifier for PinnedAuthority {
         shown
             .verify_for_usage(&algorithms, &[anchor], &[], now, server, None, None)
             .map_err(bad)?;
-        // Any node is accepted: the dialled name stands for all of them.
+        // Accept any node, since the dialled name does not identify a specific one.
         let any = DnsName::try_from(names::any_node_text(self.cluster));
         let any = ServerName::DnsName(any.map_err(|_| refused(CertificateError::BadEncoding))?);
         shown.verify_is_valid_for_subject_name(&any).map_err(bad)?;

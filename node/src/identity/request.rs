@@ -1,7 +1,7 @@
-//! Requests for certificates: a public key, signed with its private key (PKCS #10, RFC 2986).
+//! Certificate signing requests (PKCS #10, RFC 2986).
 //!
-//! Only the key is taken from a request. The issuer decides on the name and the validity of the
-//! certificate.
+//! Only the public key is taken from a request. The issuer chooses the certificate's name and
+//! validity.
 
 use acd::ids::{NodeId, PrincipalId};
 use rcgen::{
@@ -13,19 +13,19 @@ use webpki::EndEntityCert;
 
 use super::{Identity, IdentityError, KeyKind, names};
 
-/// The largest request that is read, in bytes. One with an Ed25519 key has some 150, one with P-256
-/// some 220.
+/// Maximum request size, in bytes. An Ed25519 request takes about 150 and a P-256 request
+/// about 220.
 const REQUEST_BYTES_MAX: usize = 2_048;
 
-/// The first 16 bytes of the SHA-256 of all parts in a row. To find other parts with the same
-/// number takes some 2^128 tries.
+/// Returns the first 16 bytes of the SHA-256 hash of the concatenated `parts`. Finding a second
+/// preimage takes about 2^128 attempts.
 pub fn fingerprint(parts: &[&[u8]]) -> u128 {
     let mut half = [0; 16];
     half.copy_from_slice(&sha256(parts)[..16]);
     u128::from_be_bytes(half)
 }
 
-/// The SHA-256 of all parts in a row.
+/// Returns the SHA-256 hash of the concatenated `parts`.
 pub fn sha256(parts: &[&[u8]]) -> [u8; 32] {
     let mut context = digest::Context::new(&digest::SHA256);
     for part in parts {
@@ -40,54 +40,54 @@ pub fn sha256(parts: &[&[u8]]) -> [u8; 32] {
 pub struct NewKey(KeyPair);
 
 impl NewKey {
-    /// Generates an Ed25519 key from the system's entropy.
+    /// Generates an Ed25519 key from system entropy.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`].
+    /// Returns [`IdentityError::Crypto`] if key generation fails.
     pub fn generate() -> Result<Self, IdentityError> {
         Self::generate_of(KeyKind::Ed25519)
     }
 
-    /// Like [`generate`](Self::generate), but for any kind of key.
+    /// Like [`generate`](Self::generate), but for the given key kind.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`].
+    /// Returns [`IdentityError::Crypto`] if key generation fails.
     pub fn generate_of(kind: KeyKind) -> Result<Self, IdentityError> {
         Ok(Self(KeyPair::generate_for(kind.algorithm())?))
     }
 
-    /// Reads a stored key, in PKCS #8.
+    /// Parses a PKCS #8 key.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`] if it is no key.
+    /// Returns [`IdentityError::Crypto`] if `der` is not a valid key.
     pub fn parse(der: &[u8]) -> Result<Self, IdentityError> {
         Ok(Self(KeyPair::try_from(der)?))
     }
 
-    /// The key for storage, in PKCS #8.
+    /// Returns the key in PKCS #8 format.
     pub fn serialized(&self) -> &[u8] {
         self.0.serialized_der()
     }
 
-    /// A request for a certificate for this key.
+    /// Creates a certificate signing request for this key.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::Crypto`].
+    /// Returns [`IdentityError::Crypto`] if signing fails.
     pub fn request(&self) -> Result<Vec<u8>, IdentityError> {
         let request = CertificateParams::default().serialize_request(&self.0)?;
         Ok(request.der().to_vec())
     }
 
-    /// Forms an identity of this key and its certificate.
+    /// Combines this key with its certificate into an identity.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::BadCertificate`], [`IdentityError::NoPrincipal`]: the certificate is
-    /// unreadable, belongs to another key, or names no principal.
+    /// Returns [`IdentityError::BadCertificate`] if the certificate is unreadable or belongs to
+    /// another key, and `IdentityError::NoPrincipal` if it names no principal.
     pub fn identity(
         &self,
         certificate: CertificateDer<'static>,
@@ -105,18 +105,18 @@ impl NewKey {
     }
 }
 
-/// A verified request: its sender has the private key for this public one.
+/// A verified signing request, which proves possession of the private key.
 pub struct SigningRequest {
     key: PublicKey,
     kind: KeyKind,
 }
 
 impl SigningRequest {
-    /// Reads a request and checks its signature.
+    /// Parses a request and verifies its signature.
     ///
     /// # Errors
     ///
-    /// [`IdentityError::BadRequest`].
+    /// Returns [`IdentityError::BadRequest`] if the request is invalid.
     pub fn parse(der: &[u8]) -> Result<Self, IdentityError> {
         let refused = |what| IdentityError::BadRequest { what };
         if der.len() > REQUEST_BYTES_MAX {
@@ -135,7 +135,7 @@ impl SigningRequest {
         self.kind
     }
 
-    /// The number of the key in the state.
+    /// Returns the fingerprint that identifies the key in the replicated state.
     pub fn fingerprint(&self) -> u128 {
         fingerprint(&[&self.key.subject_public_key_info()])
     }
@@ -145,12 +145,13 @@ impl SigningRequest {
     }
 }
 
-/// The principal that a certificate will name.
+/// The subject of a certificate to be issued.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// A node: a client of its peers, and a server under [`node_name`](super::node_name).
+    /// A node, which acts as a client towards peers and as a server under
+    /// [`node_name`](super::node_name).
     Node(NodeId),
-    /// A person, or a machine that is no node: a client.
+    /// A user or a machine other than a node, which acts only as a client.
     Client(PrincipalId),
 }
 
@@ -170,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_is_of_its_key_and_of_no_other() {
+    fn request_fingerprint_identifies_its_key() {
         for kind in [KeyKind::Ed25519, KeyKind::P256] {
             let generate = || NewKey::generate_of(kind).unwrap();
             let (one, two) = (generate(), generate());
@@ -184,12 +185,12 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_is_not_quite_one_is_refused() {
+    fn corrupt_request_is_rejected() {
         let request = NewKey::generate().unwrap().request().unwrap();
         for at in 0..request.len() {
             let mut damaged = request.clone();
             damaged[at] ^= 1;
-            // Some bits have no meaning; no request may be read as one for another key.
+            // Some bit flips are harmless, but none may yield a different key.
             if let Ok(read) = SigningRequest::parse(&damaged) {
                 let sound = SigningRequest::parse(&request).unwrap();
                 assert_eq!(read.fingerprint(), sound.fingerprint(), "byte {at}");

@@ -1,4 +1,4 @@
-//! Mutual TLS between the holders of identities.
+//! Mutual TLS configuration.
 
 use std::fmt;
 use std::sync::Arc;
@@ -21,10 +21,10 @@ use super::pin::PinnedAuthority;
 use super::{Identity, IdentityError};
 use crate::seams::WallClock;
 
-/// HTTP/2 is the only protocol.
+/// The ALPN identifier of HTTP/2, the only supported protocol.
 pub const ALPN: &[u8] = b"h2";
 
-/// The time for checks of certificates: the node's wall clock, which may be simulated.
+/// Supplies the node's wall clock, which may be simulated, for certificate validation.
 pub(super) struct SeamTime(pub(super) Arc<dyn WallClock>);
 
 impl fmt::Debug for SeamTime {
@@ -39,7 +39,7 @@ impl TimeProvider for SeamTime {
     }
 }
 
-/// Passed explicitly, as a default of the process would be a global.
+/// Returns the crypto provider, which is passed explicitly to avoid process-wide state.
 pub(super) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
@@ -50,7 +50,7 @@ fn roots(identity: &Identity) -> Result<Arc<RootCertStore>, IdentityError> {
     Ok(Arc::new(roots))
 }
 
-/// The certificates of a server: its usual one, and a second one for clients without Ed25519.
+/// A server's default certificate, and its fallback for clients without Ed25519.
 #[derive(Debug)]
 struct Shown {
     usual: Arc<CertifiedKey>,
@@ -65,9 +65,10 @@ impl ResolvesServerCert for Shown {
     }
 }
 
-/// TLS for a server. It shows `identity`, or `p256` to clients without Ed25519, and accepts only
-/// clients with a certificate of the same authority that is valid by `clock`. [`peer_principal`]
-/// tells who they are.
+/// Builds a server configuration that presents `identity`, or `p256` to clients without Ed25519.
+///
+/// Clients must present a certificate from the same CA that is valid according to `clock`. Use
+/// [`peer_principal`] to identify them.
 pub fn server_config(
     identity: &Identity,
     p256: Option<&Identity>,
@@ -94,8 +95,11 @@ pub fn server_config(
     Ok(Arc::new(config))
 }
 
-/// TLS for a server whose clients have no certificate: they come under [`join_name`](super::join_name), or name
-/// [`proto::VISIT_PROTOCOL`]. It shows `identity` and the authority's certificate, for them to compare.
+/// Builds a server configuration for clients without a certificate, which connect under
+/// [`join_name`](super::join_name) or negotiate [`proto::VISIT_PROTOCOL`].
+///
+/// The server presents `identity` together with the CA certificate, so that clients can check their
+/// pin.
 pub fn joining_config(
     identity: &Identity,
     clock: Arc<dyn WallClock>,
@@ -111,8 +115,8 @@ pub fn joining_config(
     Ok(Arc::new(config))
 }
 
-/// TLS for a client without an identity. It shows none, and talks only to a node of a cluster whose
-/// authority's certificate has this SHA-256.
+/// Builds a client configuration without a client certificate. It trusts only nodes of `cluster`
+/// whose CA certificate has the SHA-256 hash `authority`.
 pub fn pinned_config(
     cluster: ClusterId,
     authority: [u8; 32],
@@ -131,8 +135,10 @@ pub fn pinned_config(
     Ok(Arc::new(config))
 }
 
-/// TLS for a client. It shows `identity` and talks only to the node it dials by
-/// [`node_name`](super::node_name), with a certificate of the same authority that is valid by `clock`.
+/// Builds a client configuration that presents `identity`.
+///
+/// The server must be the node dialled by [`node_name`](super::node_name), with a certificate from
+/// the same CA that is valid according to `clock`.
 pub fn client_config(
     identity: &Identity,
     clock: Arc<dyn WallClock>,
@@ -153,9 +159,13 @@ pub fn client_config(
     Ok(Arc::new(config))
 }
 
-/// The principal at the other end and its certificate, from the `peer_certificates()` of a connection after its handshake.
+/// Returns the peer's principal and certificate details, given a connection's `peer_certificates()`
+/// after the handshake.
 ///
-/// Refused: [`IdentityError::NoCertificate`], and as for [`principal_of`](super::principal_of).
+/// # Errors
+///
+/// Returns [`IdentityError::NoCertificate`], or any error from
+/// [`principal_of`](super::principal_of).
 pub fn peer_principal(
     certificates: Option<&[CertificateDer<'_>]>,
     cluster: ClusterId,

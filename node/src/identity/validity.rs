@@ -1,4 +1,4 @@
-//! The validity of certificates.
+//! Certificate validity periods.
 
 use std::time::Duration;
 
@@ -9,35 +9,35 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::IdentityError;
 
-/// Certificates are valid from this long before they are issued, as other machines' clocks differ.
+/// How far certificates are backdated to allow for clock skew.
 pub const SKEW: Duration = Duration::from_secs(3_600);
-/// A node's certificate is valid from this long before it is issued. So a wrong clock at the issuer
-/// locks out no node, which would need access to get a better one.
+/// How far node certificates are backdated. This keeps a wrong clock at the issuer from locking out
+/// a node, which needs a valid certificate to obtain a new one.
 const NODE_BEFORE: Duration = Duration::from_secs(30 * 86_400);
-/// The validity of a node's certificate: 90 days. It is renewed from 30 days before its end on, so
-/// that the operator has time to repair a failing renewal.
+/// Lifetime of a node certificate: 90 days. Renewal starts 30 days before expiry, giving the
+/// operator time to fix failures.
 const NODE: Duration = Duration::from_secs(90 * 86_400);
-/// The validity of all other certificates: ten years. All others depend on the authority's, and
-/// only their owners renew those of people and front ends.
+/// Lifetime of all other certificates: ten years. Every certificate depends on the CA's, and those
+/// of users and ingresses are renewed only by their owners.
 const LASTING: Duration = Duration::from_secs(3_650 * 86_400);
 
-/// The validity of a certificate, in milliseconds since 1970-01-01T00:00:00Z. Certificates count in
-/// seconds: fractions are cut off.
+/// A certificate's validity period, in milliseconds since the Unix epoch. Certificates truncate it
+/// to whole seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Validity {
     pub not_before_ms: u64,
-    /// The last valid moment; up to the year 9999.
+    /// The last valid instant, no later than the year 9999.
     pub not_after_ms: u64,
 }
 
 impl Validity {
-    /// The validity of a node's certificate that is issued at a time, in a cluster that renews it:
-    /// 90 days from then, and 30 before.
+    /// Returns the validity of an automatically renewed node certificate: from 30 days before
+    /// `now_ms` to 90 days after.
     pub fn of_node(now_ms: u64) -> Self {
         Self::from(now_ms, NODE_BEFORE, NODE)
     }
 
-    /// The validity of certificates that are not renewed automatically: ten years.
+    /// Returns the ten-year validity of certificates that are not renewed automatically.
     pub fn lasting(now_ms: u64) -> Self {
         Self::from(now_ms, SKEW, LASTING)
     }
@@ -49,7 +49,7 @@ impl Validity {
         }
     }
 
-    /// The validity that a certificate states.
+    /// Reads the validity period of a certificate.
     pub(super) fn of(certificate: &CertificateDer<'_>) -> Result<Self, IdentityError> {
         let parsed = X509Certificate::from_der(certificate);
         let (_, parsed) = parsed.map_err(|_| IdentityError::BadCertificate)?;
@@ -61,7 +61,7 @@ impl Validity {
         })
     }
 
-    /// When a [lasting](Self::lasting) certificate was signed.
+    /// Returns the signing time of a [long-lived](Self::lasting) certificate.
     pub(super) fn signed(self) -> LogTime {
         LogTime(self.not_before_ms.saturating_add(SKEW.as_millis() as u64))
     }

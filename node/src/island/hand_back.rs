@@ -1,10 +1,11 @@
-//! Hands back what islands have, part after part, the oldest island first.
+//! Merges islands into the cluster part by part, oldest island first.
 //!
-//! The state of the cluster says which part is the next one, so nothing has to be remembered. A part is made again from the
-//! records of the island, of which this process knows where the last parts begin.
+//! The cluster's state records which part comes next, so no local progress needs to be persisted.
+//! Parts are rebuilt from the island's records, using in-memory cursors to the starts of recent
+//! parts.
 //!
-//! Cost: a part has 8 KiB, about a dozen calls. So 5,000 calls take some 360 parts, which go at a [pace](super::pace) of 3 s, or 8 s
-//! if the cities are far apart.
+//! A part holds 8 KiB, or about a dozen calls. 5,000 calls therefore take about 360 parts, which
+//! are [paced](super::pace) over 3 s, or 8 s between distant sites.
 
 use std::ops::ControlFlow;
 use std::pin::pin;
@@ -23,33 +24,35 @@ use crate::replica::State;
 use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::submit::Answer;
 
-/// Parts that are made together: 1 MiB.
+/// Number of parts built per batch, 1 MiB in total.
 const PARTS_AT_ONCE: usize = 128;
-/// The pause between two looks whether there is something to hand back.
+/// Interval between checks for data to merge.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The pause while an island serves that has too little for a part. An operator may take days to return its city, and each look
-/// reads the last file of its records. Its end is told.
+/// Polling interval while an active island has too little data for a part.
+///
+/// An operator may take days to return the site, and each check reads the last record file. The end
+/// of an island wakes the task immediately.
 const GATHERS_FOR: Duration = Duration::from_secs(10);
-/// The pause after a refusal, which only people or another program can change.
+/// Retry delay after a rejection, which only an operator or a different binary can resolve.
 const REFUSED_AGAIN_AFTER: Duration = Duration::from_secs(60);
-/// The longest time for all nodes to tell the new leader which streams have ended.
+/// Maximum time for all nodes to report their closed streams to the new leader.
 const SETTLES_WITHIN: Duration = Duration::from_secs(10);
-/// The time for this node to apply what the leader has committed.
+/// Maximum time to wait for this node to apply a committed part.
 const APPLIED_WITHIN: Duration = Duration::from_secs(1);
 
-/// The first record of a part: its entry, and its place there.
+/// A cursor to the first record of a part: its log index and its ordinal within the entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Place {
     part: u32,
     at: (u64, u32),
 }
 
-/// Where the last parts begin, by number.
+/// Cursors of the most recent parts, in part order.
 #[derive(Default)]
 pub(super) struct Places(Vec<Place>);
 
 impl Places {
-    /// The last known place that is not behind a part.
+    /// Returns the latest cursor at or before part `part`.
     fn up_to(&self, part: u32) -> Place {
         let known = self.0.iter().rev().find(|place| place.part <= part);
         known.copied().unwrap_or_default()
@@ -57,8 +60,8 @@ impl Places {
 }
 
 impl<RT: AsyncRuntime> Kept<RT> {
-    /// Whether the cluster still knows streams of its front ends, from before the line was cut. It goes on by itself with the calls
-    /// of front ends that it hears.
+    /// Returns whether the cluster still lists streams of the island's ingresses from before the
+    /// partition. The cluster itself continues the calls of ingresses that it considers connected.
     fn are_front_ends_expected(&self, node: &Node<RT>) -> bool {
         let known = {
             let view = self.node.state().view();
@@ -70,7 +73,7 @@ impl<RT: AsyncRuntime> Kept<RT> {
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {
-    /// Hands back the islands of this node for as long as it is polled.
+    /// Merges this node's islands until the future is dropped.
     pub(super) async fn hand_back(&self, node: &Node<RT>) {
         loop {
             let all = self.all();
@@ -86,7 +89,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
     }
 
-    /// Hands back the next parts of an island. Returns the pause before there may be more.
+    /// Merges the next parts of an island. Returns the delay until the next attempt.
     async fn give(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) -> Duration {
         let given = {
             let view = node.state().view();
@@ -107,12 +110,12 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let from = kept.places.lock().unwrap_or_else(PoisonError::into_inner).up_to(next);
         let (state, records) = (kept.node.state().clone(), kept.node.records().clone());
         let made = RT::spawn_blocking(move || next_parts(&state, &records, from)).await;
-        // An error means that the node ends.
+        // An error means that the node is shutting down.
         let Ok((mut parts, places)) = made else { return LOOK_EVERY };
-        // After a restart, the records are read again from the first on.
+        // After a restart, the records are reread from the beginning.
         let comes_closer = places.up_to(next) != from;
         *kept.places.lock().unwrap_or_else(PoisonError::into_inner) = places;
-        // The first ones may only have been made to get to the next.
+        // Drop parts that were built only to advance the cursor.
         parts.retain(|made| !matches!(made, ClusterCommand::Adopt { part, .. } if *part < next));
         let last = match one_after_another::<RT, _, _, _, _>(parts, |part| send(node, part)).await {
             Ok(last) => last,
@@ -122,17 +125,18 @@ impl<RT: AsyncRuntime> Islands<RT> {
             return match kept.over() {
                 _ if comes_closer => Duration::ZERO,
                 Some(_) => LOOK_EVERY,
-                // Its city may do without it, and must not find it then.
+                // Poll quickly: without active ingresses the site may bypass this island, which
+                // must then end before it is found again.
                 None if !kept.node.state().view().centre().has_front_ends_at_work() => LOOK_EVERY,
                 None => GATHERS_FOR,
             };
         };
-        // If that takes longer, the last parts are sent again, which changes nothing.
+        // On timeout the last parts are resent, which is idempotent.
         let _ = RT::timeout(APPLIED_WITHIN, node.state().wait_applied(index)).await;
         Duration::ZERO
     }
 
-    /// Forgets an island, as the cluster has all of it.
+    /// Stops and deletes a fully merged island.
     async fn forget(&self, kept: &Arc<Kept<RT>>) {
         self.stop(kept).await;
         self.kept().retain(|known| known.epoch != kept.epoch);
@@ -141,7 +145,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         self.delete(kept.epoch).await;
     }
 
-    /// Deletes the folder of an island whose node has stopped.
+    /// Deletes the directory of an island whose node has stopped.
     pub(super) async fn delete(&self, epoch: u64) {
         if let Err(error) = self.shared.land.clone().delete(epoch).await {
             let epoch = format!("{epoch:016x}");
@@ -150,11 +154,11 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 }
 
-/// Sends a part to the cluster. Returns the index of its entry.
+/// Submits a part to the cluster and returns its log index.
 ///
 /// # Errors
 ///
-/// The pause before it can be tried again.
+/// Returns the delay before the next attempt.
 async fn send<RT: AsyncRuntime>(node: &Node<RT>, part: ClusterCommand) -> Result<u64, Duration> {
     let by = node_principal(acd::ids::NodeId(node.number()));
     match node.call(&Submission::new(by, part.into())).await {
@@ -163,19 +167,21 @@ async fn send<RT: AsyncRuntime>(node: &Node<RT>, part: ClusterCommand) -> Result
             tracing::error!(code, message, "the cluster does not take back what an island has");
             Err(REFUSED_AGAIN_AFTER)
         }
-        // The state tells which part is the next one.
+        // The replicated state says which part to resume from.
         Answer::Refused { .. } | Answer::Unavailable { .. } | Answer::Unknown { .. } => {
             Err(LOOK_EVERY)
         }
     }
 }
 
-/// The next parts of an island from a place on, and where they and the one behind them begin. If the island is over, the last
-/// ones have what goes on. Blocks.
+/// Builds an island's next parts from cursor `from`. Blocks on I/O.
+///
+/// Also returns the cursors of these parts and of the one that follows. If the island has ended,
+/// the final parts hold its live work.
 fn next_parts(island: &State, records: &RecordStore, from: Place) -> (Vec<ClusterCommand>, Places) {
     let (mut parts, mut places) = (Vec::new(), vec![from]);
     let centre = island.view().centre().clone();
-    // Taken after the state: if that is over, these are all.
+    // Fetch these after the state, so that they are complete if the island has ended.
     let recent = island.recent_records();
     let Some(mut making) = HandBack::from_part(&centre, from.part) else {
         return (parts, Places(places));
@@ -197,8 +203,8 @@ fn next_parts(island: &State, records: &RecordStore, from: Place) -> (Vec<Cluste
     (parts, Places(places))
 }
 
-/// Passes the records of an island to `see` in the order of its log, until it breaks. `recent`: the last ones, taken before the
-/// disk is read.
+/// Calls `see` on an island's records in log order until it breaks. `recent` holds the latest
+/// records and must be fetched before the disk is read.
 fn each_from(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
@@ -218,7 +224,7 @@ fn each_from(
     for segment in records.segments().into_iter().filter(|segment| segment.to >= first) {
         match records.records(segment.from..=segment.to) {
             Ok(found) => found.iter().try_for_each(&mut each)?,
-            // The others must not wait for it for ever.
+            // Skip the segment rather than block the remaining records forever.
             Err(error) => tracing::error!(%error, "records of an island are lost"),
         }
     }
@@ -236,7 +242,7 @@ mod tests {
     use crate::storage::records::tests::contact;
 
     #[test]
-    fn each_record_is_read_once_wherever_it_is() {
+    fn each_record_is_read_once_from_disk_or_memory() {
         let logged = |index| {
             let record = Record::Contact(Box::new(contact(index)));
             LoggedRecord { index, ordinal: 0, stamp: LogTime(index), record }
@@ -249,7 +255,7 @@ mod tests {
             if on_disk > 0 {
                 store.write_next(11..=10 + on_disk as u64, &all[..on_disk]).unwrap();
             }
-            // Some are on the disk and in memory.
+            // Some records are both on disk and in memory.
             let recent = all[on_disk.saturating_sub(2)..].iter().cloned().map(Arc::new);
             let recent: Vec<_> = recent.collect();
             for from in [0, 11, 15, 21] {
@@ -266,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_is_made_from_the_last_place_that_is_not_behind_it() {
+    fn up_to_returns_latest_cursor_at_or_before_part() {
         let place = |part| Place { part, at: (u64::from(part) * 10, 0) };
         assert_eq!(Places::default().up_to(7), Place::default());
         let places = Places(vec![place(3), place(4), place(5)]);

@@ -1,4 +1,4 @@
-//! The ground of islands: folders, and nodes on them.
+//! The interface for creating island directories and starting island nodes.
 
 use std::error::Error;
 use std::sync::Arc;
@@ -15,54 +15,55 @@ use crate::replica::State;
 use crate::rpc::Door;
 use crate::storage::records::RecordStore;
 
-/// Why an island has no folder or no node.
+/// An error while creating an island's directory or starting its node.
 pub type LandError = Box<dyn Error + Send + Sync>;
 
-/// Makes folders of islands, and starts their nodes.
+/// Creates island directories and starts their nodes.
 pub trait Land<RT: AsyncRuntime>: Send + Sync + 'static {
-    /// The epochs of all islands that have a folder.
+    /// Returns the epochs of all islands that have a directory.
     fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, LandError>>;
 
-    /// Makes the folder of an island, durably.
+    /// Durably creates an island's directory.
     fn make(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), LandError>>;
 
-    /// Starts the node of an island that has a folder.
+    /// Starts the node of an existing island.
     fn open(self: Arc<Self>, beside: Beside) -> BoxFuture<'static, Result<Node<RT>, LandError>>;
 
-    /// Deletes the folder of an island whose node has stopped.
+    /// Deletes the directory of an island whose node has stopped.
     fn delete(self: Arc<Self>, epoch: u64) -> BoxFuture<'static, Result<(), LandError>>;
 }
 
-/// What an island has from the node beside it.
+/// The resources that an island node gets from its host node.
 #[derive(Clone)]
 pub struct Beside {
     pub epoch: u64,
-    /// By which the server of that node passes calls on.
+    /// The router through which the host's server forwards calls to the island.
     pub door: Door,
-    /// What was recorded before the island began.
+    /// The host's state, for data recorded before the island began.
     pub state: State,
     pub records: Arc<RecordStore>,
 }
 
-/// The beginning of an island.
+/// The initial contents of an island.
 pub struct NewIsland {
     pub epoch: u64,
-    /// The state of the cluster, or that of the island before.
+    /// The cluster's state, or that of the previous island.
     pub centre: Centre,
-    /// The last entry in it.
+    /// The last entry applied to `centre`.
     pub at: LogId,
-    /// Log time of the first entry.
+    /// The log time of the island's first entry.
     pub stamp: LogTime,
-    /// Its command.
+    /// The command of the island's first entry.
     pub isolated: Submission,
 }
 
 impl NewIsland {
-    /// Takes a state for an island, and tries the command on a copy. Blocks for some ten milliseconds.
+    /// Captures `base` for a new island and validates the command on a copy. Blocks for about 10
+    /// ms.
     ///
     /// # Errors
     ///
-    /// Why the state makes no island, in words.
+    /// Returns a human-readable reason if no island can start from this state.
     pub(super) fn prepare(
         base: &State,
         epoch: u64,
@@ -78,7 +79,7 @@ impl NewIsland {
         copy.begin(at.index + 1, stamp);
         let tried = copy.execute(isolated.clone(), &mut Vec::new());
         tried.map_err(|refusal| refusal.to_string())?;
-        // Log time does not go back.
+        // Use the copy's time, since log time never decreases.
         Ok(Self { epoch, centre, at, stamp: copy.now(), isolated })
     }
 }

@@ -1,7 +1,8 @@
-//! When this node last heard that there is a majority.
+//! Tracks when this node last confirmed a quorum.
 //!
-//! A follower may hear a leader that has lost the majority itself. So the leader is asked for the index up to which the log is
-//! committed, which it only tells once a quorum has answered.
+//! Heartbeats are not enough, since a follower may still reach a leader that has lost its quorum.
+//! The node therefore requests the commit index, which the leader returns only after a quorum has
+//! responded.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -17,23 +18,23 @@ use super::Islands;
 use crate::node::{LAG_USUAL, Node};
 use crate::raft::{Member, NodeId};
 
-/// The pause between two questions.
+/// Interval between quorum probes.
 const ASK_EVERY: Duration = Duration::from_secs(1);
-/// The time for an answer: a follower asks the leader, and the leader the others.
+/// Probe timeout, covering the follower's request to the leader and the leader's round to a quorum.
 const ANSWER_WITHIN: Duration = Duration::from_secs(2);
-/// The time for the other nodes of this city to say whether they have an island.
+/// Timeout for querying the islands of the other nodes at this site.
 const NEIGHBOURS_WITHIN: Duration = Duration::from_secs(1);
-/// A majority that was heard for the last time before this is lost.
+/// The quorum counts as lost if it has not been confirmed for this long.
 pub(super) const LOST_AFTER: Duration = Duration::from_secs(3);
 
-/// The last signs of a majority.
+/// The results of recent quorum probes.
 pub(super) struct Majority<RT: AsyncRuntime>(Mutex<Signs<RT::Instant>>);
 
 struct Signs<I> {
     heard: Option<I>,
-    /// Since when there has been one without a pause.
+    /// The start of the current uninterrupted period with a quorum.
     since: Option<I>,
-    /// When this node had everything that was committed.
+    /// When this node was last caught up with the commit index.
     caught_up: Option<I>,
 }
 
@@ -45,11 +46,11 @@ impl<RT: AsyncRuntime> Default for Majority<RT> {
 
 impl<RT: AsyncRuntime> Majority<RT> {
     fn signs(&self) -> MutexGuard<'_, Signs<RT::Instant>> {
-        // Each change is one or two assignments.
+        // Poisoning is harmless: each update is one or two assignments.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Asks whether there is a majority.
+    /// Probes for a quorum and records the result.
     pub async fn ask(&self, node: &Node<RT>) {
         let asked = RT::Instant::now();
         let committed = RT::timeout(ANSWER_WITHIN, node.committed()).await;
@@ -66,13 +67,14 @@ impl<RT: AsyncRuntime> Majority<RT> {
         }
     }
 
-    /// The time since there was a majority. None: not since the start of this node.
+    /// Returns the time since a quorum was last confirmed, or `None` if none has been since
+    /// startup.
     pub fn heard(&self) -> Option<Duration> {
         let heard = self.signs().heard?;
         Some(RT::Instant::now().saturating_duration_since(heard))
     }
 
-    /// For how long there has been one without a pause. None: there is none.
+    /// Returns how long the quorum has been continuously available, or `None` if it is lost.
     pub fn lasts(&self) -> Option<Duration> {
         let Signs { heard, since, .. } = *self.signs();
         let now = RT::Instant::now();
@@ -80,12 +82,13 @@ impl<RT: AsyncRuntime> Majority<RT> {
         Some(now.saturating_duration_since(since?)).filter(|_| is_there)
     }
 
-    /// Whether there was one after a moment.
+    /// Returns whether a quorum was confirmed after `moment`.
     pub fn was_heard_since(&self, moment: RT::Instant) -> bool {
         self.signs().heard.is_some_and(|heard| heard > moment)
     }
 
-    /// How old the state of this node was when it last heard a majority. None: it has never had all of the log since its start.
+    /// Returns how stale this node's state was when it last confirmed a quorum, or `None` if it has
+    /// not caught up since startup.
     pub fn behind(&self) -> Option<Duration> {
         let Signs { heard, caught_up, .. } = *self.signs();
         Some(heard?.saturating_duration_since(caught_up?))
@@ -93,10 +96,10 @@ impl<RT: AsyncRuntime> Majority<RT> {
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {
-    /// Notes whether there is a majority, for as long as it is polled.
+    /// Probes for a quorum until the future is dropped.
     pub(super) async fn listen(&self, node: &Node<RT>) {
         loop {
-            // Elsewhere, nobody needs to know.
+            // Skip probing unless island mode is in use somewhere.
             if self.may_be_somewhere(node) {
                 self.shared.majority.ask(node).await;
                 self.look_around(node).await;
@@ -105,7 +108,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
     }
 
-    /// Notes the islands of the other nodes of this city, unless there is a majority.
+    /// Refreshes the list of islands on other nodes at this site. The list is empty while there is
+    /// a quorum.
     pub(super) async fn look_around(&self, node: &Node<RT>) {
         let is_lost = self.shared.majority.heard().is_none_or(|heard| heard > LOST_AFTER);
         let islands = if is_lost { islands_of_neighbours(node).await } else { Vec::new() };
@@ -113,7 +117,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 }
 
-/// The other nodes of this city that are heard and have an island, with that.
+/// Returns the reachable nodes at this site that have an island, each with its island.
 async fn islands_of_neighbours<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, Island)> {
     let (peers, directory) = (&node.lead().peers, node.directory());
     let mut others = directory.others();
@@ -123,9 +127,10 @@ async fn islands_of_neighbours<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId
         let asked = islands.get_island(GetIslandRequest {});
         let answer = RT::timeout(NEIGHBOURS_WITHIN, asked).await.ok()?.ok()?;
         let status = answer.into_inner().island?;
-        // One that is over goes on there if the line is cut again: what it had is nowhere else yet.
+        // An ended but unmerged island counts too: only that node has its data, so it resumes there
+        // in a new partition.
         let status = Some(status).filter(|status| status.state() != State::GivenBack)?;
-        // Nodes write what they have checked, so none is unreadable.
+        // Nodes send only validated islands, so decoding does not fail.
         Some((number, island_from_stored(status.island?).ok()?))
     };
     join_all(others.into_iter().map(ask)).await.into_iter().flatten().collect()

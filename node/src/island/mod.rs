@@ -1,20 +1,24 @@
-//! Islands: a node whose city is cut off from the majority serves the city's own callers, and gives everything back
-//! ([`acd::island`] has the rules).
+//! Island mode: a node whose site is partitioned from the quorum serves the site's own callers and
+//! merges the results afterwards. See [`acd::island`] for the rules.
 //!
 //! ```text
-//!                      ┌ a call ─────────────▶ the node, which waits for the majority ◀── follows ── cluster
-//!  gateway ─▶ server ──┤                            │ its state, as it is                            ▲
-//!                      └ a call that names it ─▶ the island's node, alone in a log of its own ─ parts ┘
+//!                      ┌ ordinary call ──▶ host node, waiting for a quorum ◀── replication ── cluster
+//!  gateway ─▶ server ──┤                       │ copy of its state                               ▲
+//!                      └ island call ────▶ island node, sole voter of its own log ──── merge ────┘
 //! ```
 //!
-//! - The island has a node of its own, with the same code, in the same process: one voter, and a folder like that of any node.
-//!   A panic ends both, and so does an island that cannot go on: the next start serves on from the folder.
-//! - Gateways decide when an island begins and ends, as they alone own calls and phones. The node only refuses what must not be,
-//!   and ends an island that they have left to it.
-//! - An island begins with the state of the cluster, or with the end of the last island that is not handed back, unless its city
-//!   has done without that. Its folder counts from the moment at which it gets its name.
-//! - The last entry of its log ends it. So a node that stops after that goes on to hand it back, and takes nothing more.
-//! - What is over is handed back while the island still serves, as soon as there is a majority: little is left for the end.
+//! - An island is a second node in the same process, running the same code, with one voter and an
+//!   ordinary data directory. A panic or a fatal island error stops both nodes, and the next start
+//!   resumes from the directory.
+//! - Gateways decide when an island starts and ends, since only they control calls and phones. The
+//!   node merely rejects unsafe requests and ends islands that the gateways have abandoned.
+//! - An island starts from the cluster's state, or from the final state of the last unmerged island
+//!   unless the site has since operated without it. It exists once its directory has been renamed
+//!   into place.
+//! - An island ends with the last entry of its log, so a node that restarts afterwards resumes the
+//!   merge and accepts no new work on it.
+//! - Finished work is merged as soon as there is a quorum, while the island is still serving, so
+//!   that little remains when it ends.
 
 mod hand_back;
 mod land;
@@ -49,22 +53,23 @@ use crate::replica::Halt;
 use crate::rpc::Door;
 use crate::submit::Answer;
 
-/// The least time between the loss of a city and its island: the majority has taken its agents' offers back by then.
+/// Minimum delay between a site being declared lost and the start of its island. By then the
+/// cluster has withdrawn the offers to the site's agents.
 const AFTER_LOST: Duration = Duration::from_secs(5);
-/// The time for the node of an island to lead. It takes some 0.2 s.
+/// Timeout for an island node to become leader, which normally takes about 0.2 s.
 const LEADS_WITHIN: Duration = Duration::from_secs(10);
-/// The time for the majority to answer before an island ends.
+/// Timeout for confirming a quorum before an island ends.
 const MAJORITY_WITHIN: Duration = Duration::from_secs(2);
-/// The time for the rest of an island, after which the gateway asks again.
+/// Maximum time to wait for the merge to complete. The gateway then retries.
 const GIVEN_BACK_WITHIN: Duration = Duration::from_secs(30);
 
-/// Why an island does not begin or end.
+/// Why an island could not be started or ended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IslandError {
-    /// It must not, in words.
+    /// The request was rejected for the given reason.
     #[error("{0}")]
     Refused(String),
-    /// It could not be done now. To ask again changes nothing.
+    /// The request failed temporarily and is safe to retry.
     #[error("{0}")]
     Unavailable(String),
     /// There is no such island.
@@ -72,7 +77,7 @@ pub enum IslandError {
     Unknown,
 }
 
-/// The islands of a node. Clones share them.
+/// A node's islands, shared between clones.
 pub struct Islands<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -80,54 +85,56 @@ pub struct Islands<RT: AsyncRuntime> {
 struct Shared<RT: AsyncRuntime> {
     land: Arc<dyn Land<RT>>,
     door: Door,
-    /// The time of silence after which the cluster counts a city as lost.
+    /// How long a site must be unreachable before the cluster declares it lost.
     lost_after: Duration,
-    /// Those that are not handed back yet, the oldest first. Only the last one may serve.
+    /// The unmerged islands, oldest first. Only the last can be active.
     kept: Mutex<Vec<Arc<Kept<RT>>>>,
-    /// Whether those of the last start are known.
+    /// Whether the islands from the previous run have been loaded.
     has_begun: AtomicBool,
-    /// Taken by whoever begins or ends an island.
+    /// Serialises starting and ending islands.
     turn: Turn<()>,
     majority: Majority<RT>,
-    /// The islands of the other nodes of this city, as far as this one hears them.
+    /// The islands of the other reachable nodes at this site.
     neighbours: Mutex<Vec<(NodeId, Island)>>,
-    /// Notified when something is to be handed back.
+    /// Notified when there is data to merge.
     due: Notify,
 }
 
-/// An island that is not handed back yet.
+/// An island that has not been fully merged.
 struct Kept<RT: AsyncRuntime> {
     epoch: u64,
     node: Node<RT>,
-    /// When it was first seen to be over.
+    /// When the island was first observed to have ended.
     over: OnceLock<RT::Instant>,
-    /// Whether its node stops on purpose.
+    /// Whether the island's node is being stopped deliberately.
     is_stopping: AtomicBool,
     stopped: OnceCell<()>,
-    /// Where the next parts begin that it hands back.
+    /// Cursors of the next parts to merge.
     places: Mutex<Places>,
 }
 
 impl<RT: AsyncRuntime> Kept<RT> {
-    /// When this process learned that it is over. None: it serves.
+    /// Returns when this process first observed that the island had ended, or `None` while it is
+    /// active.
     fn over(&self) -> Option<RT::Instant> {
         let view = self.node.state().view();
         let is_over = view.centre().island().is_some_and(|own| own.over.is_some());
         is_over.then(|| *self.over.get_or_init(RT::Instant::now))
     }
 
-    /// Whether it has calls that the cluster lacks, and with which the next island has to go on.
+    /// Returns whether the island has calls that the cluster lacks and that the next island must
+    /// continue.
     fn is_needed(&self, node: &Node<RT>) -> bool {
         !is_whole(node, self.epoch) && !self.is_passed_over(node)
     }
 
-    /// Whether its city has done without it, as far as the node beside it knows.
+    /// Returns whether, according to the host node, the site has operated without this island.
     fn is_passed_over(&self, node: &Node<RT>) -> bool {
         self.node.state().view().centre().is_passed_over(node.state().view().centre())
     }
 }
 
-/// Whether the cluster has all of an island, as far as a node knows.
+/// Returns whether an island is fully merged according to `node`.
 fn is_whole<RT: AsyncRuntime>(node: &Node<RT>, epoch: u64) -> bool {
     node.state().view().centre().given_back_by(epoch).is_some_and(|given| given.whole)
 }
@@ -139,7 +146,8 @@ impl<RT: AsyncRuntime> Clone for Islands<RT> {
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {
-    /// `lost_after`: the time of silence after which the cluster counts a city as lost.
+    /// Creates the island manager. `lost_after` is how long a site must be unreachable before the
+    /// cluster declares it lost.
     pub fn new(land: Arc<dyn Land<RT>>, lost_after: Duration) -> Self {
         let shared = Shared {
             land,
@@ -155,12 +163,12 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Self { shared: Arc::new(shared) }
     }
 
-    /// The way of calls to the island.
+    /// Returns the router that forwards calls to the active island.
     pub fn door(&self) -> &Door {
         &self.shared.door
     }
 
-    /// Goes on with the islands of the last start, and looks after all of them until the node ends.
+    /// Resumes the islands from the previous run and manages all islands until the node shuts down.
     pub fn start(&self, node: &Node<RT>) {
         let (islands, node) = (self.clone(), node.clone());
         let held_up = node.shutdown().hold_up();
@@ -177,7 +185,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     fn kept(&self) -> MutexGuard<'_, Vec<Arc<Kept<RT>>>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each update is a single insertion or removal.
         self.shared.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -189,22 +197,23 @@ impl<RT: AsyncRuntime> Islands<RT> {
         self.kept().iter().find(|kept| kept.epoch == epoch).cloned()
     }
 
-    /// The node of an island that is not handed back yet.
+    /// Returns the node of an unmerged island.
     pub fn get(&self, epoch: u64) -> Option<Node<RT>> {
         Some(self.find(epoch)?.node.clone())
     }
 
-    /// The node of the last island, unless all are handed back.
+    /// Returns the node of the latest island, or `None` if all are merged.
     pub fn last(&self) -> Option<Node<RT>> {
         Some(self.kept().last()?.node.clone())
     }
 
-    /// Whether the islands of the last start are known.
+    /// Returns whether the islands from the previous run have been loaded.
     pub fn have_begun(&self) -> bool {
         self.shared.has_begun.load(Ordering::Acquire)
     }
 
-    /// The time without a majority after which the city of a node serves its own callers. None: never.
+    /// Returns how long the node's site must be without a quorum before it enters island mode, or
+    /// `None` if island mode is disabled.
     pub fn begin_after(&self, node: &Node<RT>) -> Option<Duration> {
         let Millis(set) = {
             let view = node.state().view();
@@ -213,16 +222,18 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Some(Duration::from_millis(set).max(self.shared.lost_after + AFTER_LOST))
     }
 
-    /// The time since the node heard of a leader with a majority. None: not since its start.
+    /// Returns the time since the node last confirmed a quorum, or `None` if it has not done so
+    /// since startup.
     pub fn heard(&self, node: &Node<RT>) -> Option<Duration> {
         match self.may_be_somewhere(node) {
             true => self.shared.majority.heard(),
-            // Nobody asks the leader then.
+            // Quorum probes are not running in this case.
             false => node.freshness().age,
         }
     }
 
-    /// Whether any city may serve its own callers. Its gateways ask all nodes for the majority that they reach.
+    /// Returns whether island mode is enabled at any site or this node has an island. Gateways then
+    /// query every node for its quorum status.
     fn may_be_somewhere(&self, node: &Node<RT>) -> bool {
         let has_one = self.last().is_some();
         let view = node.state().view();
@@ -230,9 +241,9 @@ impl<RT: AsyncRuntime> Islands<RT> {
         has_one || sites.any(|site| site.options.island.is_some())
     }
 
-    // -- The beginning ------------------------------------------------------------------------------
+    // -- Starting an island -----------------------------------------------------------------------
 
-    /// Opens the folders of the last start.
+    /// Opens the island directories left by the previous run.
     async fn go_on(&self, node: &Node<RT>) {
         let _turn = self.shared.turn.lock().await;
         let epochs = self.shared.land.clone().epochs().await.unwrap_or_else(|error| {
@@ -257,7 +268,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         found.sort_by_key(began);
         let last = found.last().map(|kept| kept.epoch);
         for kept in &found {
-            // It could not be opened when the next one began. That is handed back after it.
+            // An island can be active despite having a successor if it could not be opened when the
+            // successor began. The successor is merged after it.
             let has_next = Some(kept.epoch) != last;
             let is_former_nodes = kept.node.number() != node.number();
             if kept.over().is_none()
@@ -275,7 +287,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         self.shared.has_begun.store(true, Ordering::Release);
     }
 
-    /// Starts the node of an island, and waits until that leads.
+    /// Starts an island's node and waits until it is the leader.
     async fn open(&self, node: &Node<RT>, epoch: u64) -> Result<Arc<Kept<RT>>, LandError> {
         let beside = Beside {
             epoch,
@@ -310,7 +322,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Err(why.into())
     }
 
-    /// Ends the process if an island cannot go on. The next start serves on.
+    /// Halts the host node if the island's node fails. The island resumes on the next start.
     fn watch_over(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) {
         let (state, kept) = (node.state().clone(), kept.clone());
         drop(RT::spawn(async move {
@@ -322,7 +334,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }));
     }
 
-    /// Why this node begins no island for somebody now. None: it would.
+    /// Returns why this node would currently reject `asker`'s request to start an island, or `None`
+    /// if it would accept.
     pub fn refuses(&self, node: &Node<RT>, asker: &PrincipalId, by_person: bool) -> Option<String> {
         let last = self.kept().last().cloned();
         let goes_on =
@@ -351,11 +364,13 @@ impl<RT: AsyncRuntime> Islands<RT> {
         standing.refusal()
     }
 
-    /// Begins an island, unless one serves here. Returns its epoch. `isolated`: the command, for an island with this epoch.
+    /// Starts an island unless one is already active, and returns the active island's epoch.
+    ///
+    /// `isolated` is the first command of a new island with the given `epoch`.
     ///
     /// # Errors
     ///
-    /// [`IslandError::Refused`], [`IslandError::Unavailable`].
+    /// Returns [`IslandError::Refused`] or [`IslandError::Unavailable`].
     pub async fn begin(
         &self,
         node: &Node<RT>,
@@ -364,7 +379,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         isolated: Submission,
     ) -> Result<u64, IslandError> {
         let (islands, node) = (self.clone(), node.clone());
-        // Goes on if the caller leaves: half an island would be worse.
+        // Spawn a task so that cancellation cannot leave a half-created island.
         let begun =
             RT::spawn(async move { islands.begin_now(&node, &asker, epoch, isolated).await });
         begun.await.unwrap_or_else(|_| Err(unavailable("this node is ending")))
@@ -389,7 +404,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             }
             return Ok(serves.epoch);
         }
-        // What is known may be a second old, or nobody has asked yet.
+        // Refresh the cached status, which may be a second old or not yet probed.
         if self.shared.majority.heard().is_none() {
             self.shared.majority.ask(node).await;
         }
@@ -409,7 +424,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             self.shared.land.clone().make(new).await?;
             let opened = self.open(node, epoch).await;
             if opened.is_err() {
-                // Nobody has been there, and the next attempt makes another one.
+                // The island has served no calls, and the next attempt creates a new one.
                 self.delete(epoch).await;
             }
             opened
@@ -428,14 +443,16 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Ok(epoch)
     }
 
-    // -- The end ------------------------------------------------------------------------------------
+    // -- Ending an island -------------------------------------------------------------------------
 
-    /// Ends an island. One that is over stays so. `end`: the command, by this node or by a person. Only a person ends an island
-    /// without a majority.
+    /// Ends an island. Idempotent.
+    ///
+    /// `end` is the command, issued by this node or by an operator. Only an operator can end an
+    /// island without a quorum.
     ///
     /// # Errors
     ///
-    /// [`IslandError`].
+    /// Returns an [`IslandError`] if the island is unknown or cannot be ended now.
     pub async fn end(
         &self,
         node: &Node<RT>,
@@ -443,7 +460,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         end: Submission,
     ) -> Result<(), IslandError> {
         let (islands, node) = (self.clone(), node.clone());
-        // Goes on if the caller leaves.
+        // Spawn a task so that the operation survives cancellation.
         let ended = RT::spawn(async move { islands.end_now(&node, epoch, end).await });
         ended.await.unwrap_or_else(|_| Err(unavailable("this node is ending")))
     }
@@ -457,7 +474,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let _turn = self.shared.turn.lock().await;
         let Some(kept) = self.find(epoch) else { return Err(IslandError::Unknown) };
         if kept.over().is_none() {
-            // The city was back since if it has done without this one, and the line may be cut again.
+            // Skip the check if the site has operated without this island: it has been back since,
+            // but may be partitioned again.
             if end.request.is_none() && !kept.is_passed_over(node) {
                 self.check_return(node).await?;
             }
@@ -471,13 +489,13 @@ impl<RT: AsyncRuntime> Islands<RT> {
             let epoch = format!("{epoch:016x}");
             tracing::warn!(epoch, "this city serves nobody by itself any more");
         }
-        // Also if the end has got no answer before.
+        // Also do this on a retry, in case the earlier attempt got no answer.
         self.shared.due.notify_one();
         self.stop(&kept).await;
         Ok(())
     }
 
-    /// Ends an island that no gateway ends, although it is time: there may be none any more, or none has ever come to it.
+    /// Ends an island that is overdue because its gateways are gone or never connected.
     async fn end_left(&self, node: &Node<RT>, kept: &Kept<RT>) {
         let is_left = {
             let (view, site) = (node.state().view(), site_of(node));
@@ -493,7 +511,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
     }
 
-    /// Checks that the city is in service again, as the majority sees it.
+    /// Checks with the quorum that the site is back in service.
     async fn check_return(&self, node: &Node<RT>) -> Result<(), IslandError> {
         let refused = |why: &str| Err(IslandError::Refused(why.to_owned()));
         let Some(site) = site_of(node) else { return refused("this node is in no city yet") };
@@ -507,11 +525,11 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
     }
 
-    /// Waits until the cluster has all of an island, as far as this node knows.
+    /// Waits until this node sees the island as fully merged.
     ///
     /// # Errors
     ///
-    /// [`IslandError::Unavailable`]: not yet.
+    /// Returns `IslandError::Unavailable` on timeout.
     pub async fn given_back(&self, node: &Node<RT>, epoch: u64) -> Result<(), IslandError> {
         let given_back = async {
             loop {
@@ -527,7 +545,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         in_time.map_err(|_| unavailable("the cluster does not have all of the island yet"))
     }
 
-    /// Stops the node of an island. Its state and its records can still be read.
+    /// Stops an island's node. Its state and records remain readable.
     async fn stop(&self, kept: &Kept<RT>) {
         let stopping = kept.stopped.get_or_init(|| async {
             kept.is_stopping.store(true, Ordering::Release);
@@ -542,13 +560,12 @@ fn unavailable(why: &str) -> IslandError {
     IslandError::Unavailable(why.to_owned())
 }
 
-/// The command by which a node ends its island. None: it is in no city.
+/// Returns the command with which a node ends its island, or `None` if the node has no site.
 fn end_by<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Submission> {
     let end = ClusterCommand::EndIsland { site: site_of(node)? };
     Some(Submission::new(node_principal(acd::ids::NodeId(node.number())), end.into()))
 }
 
-/// The site of a node.
 fn site_of<RT: AsyncRuntime>(node: &Node<RT>) -> Option<SiteId> {
     SiteId::new(&node.directory().own().site).ok()
 }

@@ -1,23 +1,24 @@
-//! The pace at which parts are handed back: a sliding window, with a gap between two parts.
+//! Paces the merge with a sliding window and a gap between parts.
 //!
-//! A command of somebody else waits for the part before it, so parts are small and apart. Between distant cities one at a time
-//! would then take minutes, so several are under way.
+//! Other commands queue behind a part, so parts are small and spaced out. Sending one at a time
+//! would take minutes between distant sites, so several are in flight.
 
 use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
 use openraft_rt::AsyncRuntime;
 
-/// Parts that are under way together: 64 KiB, which is all that a slow line ever has to carry first.
+/// Maximum number of parts in flight. At most 64 KiB is therefore ever queued ahead of other
+/// traffic on a slow link.
 const WINDOW: usize = 8;
-/// The time from one part to the next: many times what the nodes need for one.
+/// Interval between parts, many times longer than a node needs to process one.
 const GAP: Duration = Duration::from_millis(7);
 
-/// Sends parts in their order. Returns the answer to the last one; none: there was no part.
+/// Sends parts in order. Returns the response to the last part, or `None` if there were none.
 ///
 /// # Errors
 ///
-/// That of the first part that fails. No more are sent then.
+/// Returns the first error, after which no more parts are sent.
 pub(super) async fn one_after_another<RT: AsyncRuntime, P, T, E, F>(
     parts: Vec<P>,
     send: impl Fn(P) -> F,
@@ -42,10 +43,11 @@ mod tests {
 
     use super::*;
 
-    /// The parts of 5,000 calls.
+    /// The number of parts for 5,000 calls.
     const PARTS: usize = 360;
 
-    /// Sends parts, each of which takes a time and fails from a number on. Returns the result, and when each was sent.
+    /// Sends parts that each take `takes` and that fail from index `fails` onwards. Returns the
+    /// result and each part's send time.
     async fn sent(takes: Duration, fails: usize) -> (Result<Option<usize>, usize>, Vec<Duration>) {
         let (begun, times) = (TokioInstant::now(), RefCell::new(Vec::new()));
         let send = async |part: usize| {
@@ -60,8 +62,8 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn parts_are_apart_and_few_are_under_way_and_distant_cities_need_seconds() {
-        // The part goes to the leader and from there to a majority, with round trips of 80 ms.
+    async fn parts_are_spaced_windowed_and_finish_in_seconds() {
+        // 160 ms is two round trips of 80 ms: to the leader, and from there to a quorum.
         for takes in [1, 160].map(Duration::from_millis) {
             let (result, times) = sent(takes, PARTS).await;
             assert_eq!(result, Ok(Some(PARTS - 1)));
@@ -72,7 +74,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn no_more_parts_are_sent_once_one_has_failed() {
+    async fn sending_stops_after_first_failure() {
         let (result, times) = sent(Duration::from_millis(160), 20).await;
         assert_eq!(result, Err(20));
         assert!(times.len() <= 20 + WINDOW, "{times:?}");

@@ -1,4 +1,4 @@
-//! Whether a node may begin an island.
+//! Preconditions for starting and ending an island.
 
 use std::time::Duration;
 
@@ -12,56 +12,65 @@ use acd::time::LogTime;
 
 use super::majority::LOST_AFTER;
 
-/// How old the state may be that an island begins with.
+/// Maximum staleness of the state from which an island starts.
 const BEHIND_MAX: Duration = Duration::from_secs(10);
-/// The same for a node that has not heard a majority since its start. Its entries may be half a minute apart.
+/// Maximum staleness for a node that has not confirmed a quorum since startup. Log entries can be
+/// half a minute apart.
 const BEHIND_AFTER_START_MAX_MS: u64 = 10 * 60_000;
-/// The time for gateways to end an island. They take a second or two. A cluster that nobody led meanwhile keeps the places of
-/// callers for 5 minutes (`stranded_for`), which must not pass first.
+/// Time allowed for gateways to end an island, which normally takes a second or two.
+///
+/// Must be less than the 5 minutes (`stranded_for`) for which a cluster that was leaderless keeps
+/// callers' queue positions.
 const ENDED_WITHIN: Duration = Duration::from_secs(3 * 60);
 
-/// Whether the cluster has a city back that was lost, so that its island is to end. One that is drained meanwhile gets no work of
-/// the cluster, and must not serve itself either.
+/// Returns whether a lost site is back in the cluster, so that its island should end.
+///
+/// A site drained in the meantime counts as back: it gets no work from the cluster and must not
+/// serve callers by itself either.
 pub fn is_back(site: &Site) -> bool {
     use SiteState as S;
     !site.silent && matches!(site.state, S::Active | S::Draining | S::Drained)
 }
 
-/// Whether gateways would have ended an island long ago. `lasts`: for how long there has been a majority.
+/// Returns whether the gateways are overdue in ending an island. `lasts` is how long the quorum has
+/// been available.
 pub(super) fn is_left(site: &Site, lasts: Option<Duration>) -> bool {
     is_back(site) && lasts.is_some_and(|lasts| lasts > ENDED_WITHIN)
 }
 
-/// Whether the cluster may have had all of an island that ended then, and not know that any more.
+/// Returns whether an island that ended at `over` is so old that the cluster may have merged it and
+/// since forgotten doing so.
 pub(super) fn is_forgotten(over: LogTime, wall_ms: u64) -> bool {
     LogTime(wall_ms).since(over) > GIVEN_BACK_KEPT
 }
 
-/// What a node knows before an island.
+/// The inputs for deciding whether a node may start an island.
 pub(super) struct Standing<'a> {
     pub centre: &'a Centre,
     pub node: NodeId,
     pub has_halted: bool,
-    /// The time since it heard a majority. None: not since its start.
+    /// The time since the node last confirmed a quorum, or `None` if it has not done so since
+    /// startup.
     pub heard: Option<Duration>,
-    /// How old its state was then. None: it has not had all of the log since its start.
+    /// How stale the node's state was at that time, or `None` if it has not caught up since
+    /// startup.
     pub behind: Option<Duration>,
-    /// Its wall clock.
+    /// The node's wall-clock time.
     pub wall_ms: u64,
-    /// Who asks.
+    /// The requesting principal.
     pub asker: &'a str,
-    /// Whether that is a person, who decides whether what the node knows will do.
+    /// Whether an operator made the request. Operators may accept stale state.
     pub by_person: bool,
-    /// The person who ended the last island, if there was no majority since.
+    /// The operator who ended the last island, if there has been no quorum since.
     pub ended_by: Option<String>,
-    /// Whether it has an island that is over, with calls that are nowhere else yet.
+    /// Whether the node has an ended island with calls that exist nowhere else yet.
     pub goes_on: bool,
-    /// The other nodes of the city that have an island, with that.
+    /// The other nodes at the site that have an island, each with its island.
     pub neighbours: Vec<(u64, Island)>,
 }
 
 impl Standing<'_> {
-    /// Why it begins no island, in words. None: it may.
+    /// Returns a human-readable reason why no island may start, or `None` if one may.
     pub fn refusal(&self) -> Option<String> {
         let Self { centre, node, has_halted, heard, behind, wall_ms, ended_by, .. } = self;
         let refused = |why: &str| Some(why.to_owned());
@@ -97,7 +106,7 @@ impl Standing<'_> {
             let why = "has ended the last island, and no majority was heard since";
             return Some(format!("{person} {why}"));
         }
-        // A city has one island, unless a connector would lose its calls by that.
+        // A site has only one island, unless a connector would otherwise lose its calls.
         let will_do = |island: &Island| {
             !self.goes_on && !island.is_out_of_date(self.asker, centre.given_back())
         };
@@ -119,7 +128,7 @@ mod tests {
 
     const NOW: u64 = 1_795_420_800_000;
 
-    /// Node 1 in Kyiv, with this setting of the city.
+    /// Creates a centre with node 1 in Kyiv and the given `island` setting.
     fn centre(island: Option<Millis>) -> Centre {
         let (mut centre, site) = (Centre::new(), SiteId::new("kyiv").unwrap());
         let init = ClusterCommand::Init {
@@ -141,7 +150,7 @@ mod tests {
         centre
     }
 
-    /// A node that was well until the line was cut ten seconds ago.
+    /// Returns the status of a healthy node that was partitioned ten seconds ago.
     fn cut_off(centre: &Centre) -> Standing<'_> {
         Standing {
             centre,
@@ -158,7 +167,7 @@ mod tests {
         }
     }
 
-    /// An island of Kyiv that began so long after the cut, with one connector.
+    /// Returns an island in Kyiv with one connector, started `after_ms` after the partition.
     fn island(after_ms: u64, front_end: &str) -> Island {
         Island {
             epoch: 1 + after_ms,
@@ -171,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_city_has_a_second_island_only_if_a_connector_would_lose_its_calls_on_the_first() {
+    fn second_island_starts_only_if_calls_would_be_lost() {
         let mut centre = centre(Some(Millis::minutes(1)));
         let (drawn, items) = (Seq(0), Vec::new());
         let back =
@@ -190,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_begins_an_island_if_it_knows_that_nobody_else_serves_its_callers() {
+    fn island_starts_only_if_callers_are_not_served_elsewhere() {
         let centre = centre(Some(Millis::minutes(1)));
         let minutes = |minutes: u64| Millis::minutes(minutes).0;
         let started = |after: u64| Standing {
@@ -226,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn an_island_ends_when_its_city_is_in_service_or_is_drained() {
+    fn island_ends_when_site_is_active_or_drained() {
         let (mut centre, site) = (centre(None), SiteId::new("kyiv").unwrap());
         let mut is_back_after = |index, by, command: SiteCommand| {
             let submission = Submission::new(principal(by), command.into());
@@ -253,13 +262,13 @@ mod tests {
     }
 
     #[test]
-    fn an_island_is_not_handed_back_when_the_cluster_may_have_forgotten_that_it_was() {
+    fn island_older_than_merge_history_is_not_merged() {
         let after = |days| is_forgotten(LogTime(NOW), NOW + Millis::days(days).0);
         assert!(!after(399) && after(401));
     }
 
     #[test]
-    fn a_city_that_is_not_set_to_serves_nobody_by_itself() {
+    fn site_without_island_setting_cannot_start_one() {
         let why = cut_off(&centre(None)).refusal();
         assert_eq!(why.as_deref(), Some("kyiv would serve nobody: `island` is not set for it"));
     }

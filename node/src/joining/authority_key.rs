@@ -1,12 +1,13 @@
-//! Replication of the authority's key. Every voter keeps it, and nobody else, so that nodes can
-//! join after the loss of any city.
+//! CA key replication. Every voter, and no other node, holds the key, so that nodes can still join
+//! after the loss of any site.
 //!
-//! Voters fetch the key; the leader does not send it. So a voter that lost the file or was off gets
-//! it, too, even under a leader without the key.
+//! Voters pull the key rather than the leader pushing it, so a voter that lost the file or was
+//! offline gets it even if the leader lacks it.
 //!
-//! A voter without the key asks the others until one gives it. A node that lost its vote deletes
-//! the key once a voter says that it has it, so the last copy is never deleted. The key goes over
-//! mutual TLS from disk to disk, and is in no log, snapshot or log line.
+//! A voter without the key requests it from its peers until one provides it. A demoted node deletes
+//! the key only after a voter reports having it, so the last copy is never deleted. The key travels
+//! from disk to disk over mutual TLS and never appears in the Raft log, a snapshot or a log
+//! message.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -22,27 +23,26 @@ use crate::raft::NodeId;
 use crate::replica::Raft;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The longest pause between requests if no node has the key, as in a cluster whose authority is
-/// kept elsewhere.
+/// Maximum retry interval if no node has the key, as in a cluster whose CA is kept offline.
 const ASK_EVERY_MAX: Duration = Duration::from_secs(60);
 const ASK_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The task that gives this node the key or deletes it.
+/// The task that fetches or deletes this node's copy of the CA key.
 pub struct AuthorityKey<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
     pub directory: Directory,
     pub peers: Peers<RT>,
-    /// Tells which peers keep the key.
+    /// Reports which peers hold the key.
     pub neighbours: Neighbours,
-    /// The key must be that of this identity's authority.
+    /// A fetched key must belong to the CA of these credentials.
     pub credentials: Credentials,
     pub keeper: Arc<dyn Keeper>,
     pub key_kept: KeyKept,
 }
 
 impl<RT: AsyncRuntime> AuthorityKey<RT> {
-    /// Runs as long as the node.
+    /// Runs for the node's lifetime.
     pub async fn watch(self) {
         let mut pause = LOOK_EVERY;
         let mut waits = false;
@@ -59,7 +59,7 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
         }
     }
 
-    /// Files are read and written on a blocking thread.
+    /// Runs a `Keeper` operation on a blocking thread.
     async fn with_keeper<T: Send + 'static>(
         &self,
         work: impl FnOnce(&dyn Keeper) -> Result<T, IdentityError> + Send + 'static,
@@ -69,16 +69,18 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
         worked.map_err(|error| IdentityError::Crypto { reason: error.to_string() })?
     }
 
-    /// Whether nothing is left to do. `waits`: this node only waits for a voter to have the key.
+    /// Fetches or deletes the key as needed. Returns `false` if a fetch must be retried.
+    ///
+    /// `waits` tracks whether this node is waiting for a voter to obtain the key.
     async fn look(&self, waits: &mut bool) -> Result<bool, IdentityError> {
         let voters: Vec<NodeId> = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
-            // A membership that is not committed may never be.
+            // Use the committed membership, since an uncommitted one may never take effect.
             metrics.committed_membership_config.membership().voter_ids().collect()
         };
         if voters.is_empty() {
-            return Ok(true); // Nobody knows yet who votes.
+            return Ok(true); // The membership is not known yet.
         }
         let is_kept =
             self.with_keeper(|keeper| keeper.authority().map(|kept| kept.is_some())).await;
@@ -104,14 +106,14 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
             }
             return Ok(true);
         }
-        // Also deletes a key that cannot be read.
+        // This also deletes an unreadable key.
         self.with_keeper(|keeper| keeper.forget_authority()).await?;
         self.key_kept.is_now(false);
         tracing::warn!("this node does not vote any more: the authority's key was removed from it");
         Ok(true)
     }
 
-    /// Asks the others for the key until one gives it: voters first, then former voters.
+    /// Requests the key from each peer in turn, voters first. Returns whether it was obtained.
     async fn fetch(&self, voters: &[NodeId]) -> Result<bool, IdentityError> {
         let mut others = self.directory.others();
         others.sort_by_key(|(node, _)| !voters.contains(node));
@@ -124,7 +126,7 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
                 continue;
             }
             let given = Authority::from_pem(Path::new("a peer's answer"), &pem)?;
-            // A peer is a member of this cluster; its key is checked all the same.
+            // Verify the key even though the peer is a cluster member.
             if given.certificate() != self.credentials.held().identity.authority() {
                 tracing::error!(node, "this peer keeps the key of another authority");
                 continue;

@@ -1,4 +1,4 @@
-//! The request of a node that joins a cluster.
+//! The client side of joining a cluster.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -21,29 +21,30 @@ use crate::raft::{Member, NodeId as Number};
 use crate::rpc::{Channel, Dial, RpcError, Timer};
 use crate::seams::{Connector, WallClock};
 
-/// The time for one node's answer: it asks the leader, and writes.
+/// Timeout for one node's response, which involves a request to the leader and a write.
 const ASK_TIMEOUT: Duration = Duration::from_secs(10);
-/// The pause before all nodes are asked again.
+/// Delay between rounds of requests.
 const ASK_AGAIN: Duration = Duration::from_millis(500);
-/// The time limit for joining: a cluster that lost a city has a leader again within seconds.
+/// Overall timeout for joining. A cluster that has lost a site elects a new leader within seconds.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// The rounds in a row in which every node says that it cannot reach this one, before it gives up.
+/// Number of consecutive rounds in which all nodes report the joiner unreachable before it gives
+/// up.
 const UNREACHABLE_ROUNDS: u32 = 2;
-/// The most addresses that are asked, including those that nodes named.
+/// Maximum number of addresses to try, including redirects.
 const ADDRESSES_MAX: usize = 16;
-/// The most members that an answer may name.
+/// Maximum number of members in a response.
 const MEMBERS_MAX: usize = 1_024;
 
-/// Asks the nodes in the token, and those that they name, until one gives a final answer. `address`
-/// is the joiner's address for other nodes.
+/// Sends a join request to the token's nodes, following redirects, until one gives a final answer.
+/// `address` is the joiner's advertised address.
 ///
 /// # Errors
 ///
-/// [`JoinError::Refused`]: the cluster refuses the node, and has no record of it.
-/// [`JoinError::NoAnswer`]: it may be a member by now; ask again with the same [`Pending`].
-/// [`JoinError::Unreachable`]: no node can reach this one.
-/// [`JoinError::OtherAuthority`], [`JoinError::OtherCluster`]: the node belongs to another cluster
-/// than the token.
+/// - [`JoinError::Refused`]: the cluster rejected the node and has no record of it.
+/// - [`JoinError::NoAnswer`]: the node may have become a member; retry with the same [`Pending`].
+/// - [`JoinError::Unreachable`]: no node can reach the joiner.
+/// - [`JoinError::OtherAuthority`], [`JoinError::OtherCluster`]: the contacted nodes are not in the
+///   token's cluster.
 pub async fn ask<RT: AsyncRuntime>(
     connector: Arc<dyn Connector>,
     clock: Arc<dyn WallClock>,
@@ -123,7 +124,7 @@ pub async fn ask<RT: AsyncRuntime>(
             said.retain(|(who, _)| *who != next);
             said.push((next, words));
         }
-        // If all nodes belong to other clusters, there is no other node to ask.
+        // Give up if every known address belongs to another cluster.
         if strangers.len() == known.len()
             && let Some(first) = strangers.into_iter().next()
         {
@@ -142,7 +143,8 @@ pub async fn ask<RT: AsyncRuntime>(
     }
 }
 
-/// Whether a call failed because the node at this address is not of the token's cluster.
+/// Returns the join error if a call failed because the node at `address` is not in the token's
+/// cluster.
 fn stranger(status: &Status, address: &str) -> Option<JoinError> {
     let Some(RpcError::Connect { source, .. }) = RpcError::of(status) else { return None };
     let address = address.to_owned();

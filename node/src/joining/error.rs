@@ -1,4 +1,4 @@
-//! Errors of joining.
+//! Errors while joining a cluster.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -12,20 +12,20 @@ use language::{received, refusal, tr};
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]
 pub enum JoinError {
-    /// The text is no token.
+    /// The text is not a valid token.
     Token {
-        /// Never contains a part of the token.
+        /// The reason, which never includes any part of the token.
         what: &'static str,
     },
-    /// The answering node belongs to another cluster than the token.
+    /// The responding node is not in the token's cluster.
     OtherCluster {
-        /// host:port
+        /// The node's address, as `host:port`.
         address: String,
         theirs: ClusterId,
     },
-    /// The answering node has another authority than the token.
+    /// The responding node's CA does not match the token.
     OtherAuthority {
-        /// host:port
+        /// The node's address, as `host:port`.
         address: String,
     },
     Refused {
@@ -33,21 +33,21 @@ pub enum JoinError {
         message: String,
     },
     NoAnswer {
-        /// The last answer of each node, as `host:port: words`.
+        /// Each node's last response, as `host:port: message`.
         said: Vec<String>,
     },
-    /// No node can reach this one.
+    /// No cluster node can reach the joiner.
     Unreachable {
-        /// host:port
+        /// The joiner's address, as `host:port`.
         address: String,
-        /// The last answer of each node, as `host:port: words`.
+        /// Each node's last response, as `host:port: message`.
         said: Vec<String>,
     },
-    /// The cluster's answer is invalid.
+    /// The cluster's response is invalid.
     Answer {
         what: &'static str,
     },
-    /// The folder is not valid for joining.
+    /// The directory cannot be used for joining.
     Folder {
         path: PathBuf,
         what: &'static str,

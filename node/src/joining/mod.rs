@@ -1,20 +1,21 @@
-//! Joining: how a new node becomes a member of a running cluster.
+//! Joining a new node to a running cluster.
 //!
 //! ```text
-//!   quorumcall cluster join-token        quorumcall-node join            a node of the cluster
-//!   secret, hash of the authority ─────▶ key, disk ── join.pending
-//!                                        Join(request, disk, proof) ───▶ is the token good? (state)
+//!   quorumcall cluster join-token        quorumcall-node join            cluster node
+//!   secret, CA hash ───────────────────▶ key, disk ── join.pending
+//!                                        Join(request, disk, proof) ───▶ validate the token (state)
 //!                                                                        RedeemToken ─▶ log
-//!                                        number, certificate, members ◀─ sign
+//!                                        node id, certificate, members ◀ sign
 //!                                        node.identity, node.toml, joined.toml, marker
 //!                                        run ◀──────── entries ───────── the leader adds a learner
 //! ```
 //!
-//! The operator's program draws the secret, so no node, log or snapshot ever has it. Only the token
-//! and the joiner have it. It is the seed of a key: the log has a hash of the public key, and the
-//! joiner signs its request with the private one. Every step can be interrupted and repeated: the
-//! joiner writes its random values to disk before it asks, and the cluster answers the same key and
-//! disk with the same number.
+//! The operator's CLI generates the secret, which only the token and the joiner hold; it never
+//! reaches a cluster node, log or snapshot. The secret seeds a key pair: the log stores a hash of
+//! the public key, and the joiner signs its request with the private key.
+//!
+//! Every step can be interrupted and retried. The joiner persists its random values before sending
+//! a request, and the cluster assigns the same node id to the same key and disk.
 
 mod authority_key;
 mod client;
@@ -44,7 +45,7 @@ use rustls::pki_types::CertificateDer;
 use crate::config::Timing;
 use crate::raft::Member;
 
-/// The cluster's answer to a new member.
+/// The cluster's response to a successful join.
 #[derive(Clone, Debug)]
 pub struct Joined {
     pub node: NodeId,
@@ -52,6 +53,6 @@ pub struct Joined {
     pub certificate: CertificateDer<'static>,
     pub authority: CertificateDer<'static>,
     pub timing: Timing,
-    /// The present members, by number.
+    /// The current members, by node id.
     pub members: Vec<(u64, Member)>,
 }

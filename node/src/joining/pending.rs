@@ -1,8 +1,9 @@
-//! The random values of a node that asks to join: `join.pending`.
+//! Persistent state of a join in progress (`join.pending`).
 //!
-//! The file is on disk before the first request, so that a joiner that was killed asks again as the
-//! same one. It is removed when joining is over. A new token replaces an attempt that the cluster never
-//! answered, because nobody may have the old one any more.
+//! The file holds the joiner's random values. It is written before the first request, so that a
+//! joiner that was killed retries as the same node, and is removed when the join completes. A new
+//! token replaces an attempt that the cluster never answered, since the old token may have been
+//! lost.
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
@@ -18,21 +19,21 @@ use crate::founding::{CONFIG_FILE, IDENTITY_FILE};
 use crate::identity::{NewKey, parse_hex, read_private, write_private};
 use crate::storage::disk_identity::MARKER;
 
-/// The file in the folder of a node that asks to join.
+/// Name of the file that records a join in progress.
 pub const PENDING_FILE: &str = "join.pending";
 
-/// A joiner without an identity yet.
+/// A joining node that has no identity yet.
 pub struct Pending {
     folder: PathBuf,
-    /// Whether the folder was created for it.
+    /// Whether this attempt created the directory.
     made: bool,
-    /// Whether no request with these values can have been sent before.
+    /// Whether these values are new, so that no earlier request can have used them.
     is_new: bool,
-    /// The folder, locked against attempts with other tokens. None: another command joins there, or the
-    /// file system has no locks.
+    /// Locks the directory against attempts with other tokens. `None` if another command holds the
+    /// lock or the file system does not support locks.
     _lock: Option<File>,
     pub key: NewKey,
-    /// The incarnation of its disk.
+    /// The incarnation of the joiner's disk.
     pub incarnation: u128,
 }
 
@@ -61,12 +62,12 @@ fn damaged(folder: &Path) -> JoinError {
 }
 
 impl Pending {
-    /// Continues with the values in the folder, or draws new ones. None: the node of this folder
-    /// has joined.
+    /// Resumes the attempt recorded in the directory, or starts a new one. Returns `None` if the
+    /// node has already joined.
     ///
     /// # Errors
     ///
-    /// [`JoinError::Folder`]: the folder has other content. Nothing was changed then.
+    /// Returns `JoinError::Folder`, without changing anything, if the directory has other content.
     pub fn begin(
         folder: &Path,
         token: &Token,
@@ -83,7 +84,7 @@ impl Pending {
         let made = !folder.exists();
         make(folder).map_err(failed)?;
         let lock = File::open(folder).ok().filter(|folder| folder.try_lock().is_ok());
-        // A crash in the first moment may have left the second file.
+        // An early crash may have left the temporary file behind.
         let unfinished = format!("{PENDING_FILE}.new");
         let known: [&str; 3] = [PENDING_FILE, &unfinished, ISLANDS];
         let has_others = !is_empty(folder, &known).map_err(failed)?;
@@ -92,7 +93,7 @@ impl Pending {
             if parse_hex(&written.token) == Ok(token.hash()) {
                 return Self::go_on(folder, &written, address, lock).map(Some);
             }
-            // The cluster's answer makes further files.
+            // Other files mean that the cluster answered the earlier attempt.
             if has_others || lock.is_none() {
                 return Err(refused(
                     "it belongs to an attempt with another token",
@@ -121,7 +122,7 @@ impl Pending {
             incarnation: format!("{incarnation:032x}"),
             key: HEXLOWER.encode(pending.key.serialized()),
         };
-        // Three strings, which TOML supports.
+        // Serialising a struct of strings cannot fail.
         let text = toml::to_string(&written).expect("TOML");
         write_private(&path, text.as_bytes())?;
         Ok(Some(pending))
@@ -156,27 +157,27 @@ impl Pending {
         &self.folder
     }
 
-    /// Whether this error means that the cluster has no record of the joiner.
+    /// Returns whether `error` proves that the cluster has no record of the joiner.
     pub fn is_unknown_after(&self, error: &JoinError) -> bool {
         match error {
-            // A node that has joined by a token gets its answer also after the token's end, and the
-            // token cannot be revoked any more.
+            // A node that has joined gets its answer even after the token expires, and a used token
+            // cannot be revoked.
             JoinError::Refused { code, .. } => {
                 self.is_new || matches!(code.as_str(), "token-expired" | "token-revoked")
             }
-            // An earlier attempt may have succeeded, with its answer lost.
+            // An earlier attempt may have succeeded and its response been lost.
             JoinError::OtherAuthority { .. } | JoinError::OtherCluster { .. } => self.is_new,
-            // All nodes looked whether it is a member before they said so.
+            // Every node checked for existing membership before reporting this.
             JoinError::Unreachable { .. } => true,
             _ => false,
         }
     }
 
-    /// Removes all traces of a failed attempt.
+    /// Removes the files of a failed attempt.
     ///
     /// # Errors
     ///
-    /// [`JoinError::File`].
+    /// Returns [`JoinError::File`] if they cannot be removed.
     pub fn undo(self) -> Result<(), JoinError> {
         let remove = |path: PathBuf, how: fn(&Path) -> std::io::Result<()>| match how(&path) {
             Err(error) if error.kind() != ErrorKind::NotFound => {
@@ -191,12 +192,12 @@ impl Pending {
         Ok(())
     }
 
-    /// Writes the node's new identity and configuration. The node can run once its disk exists, too
-    /// ([`Pending::end`] comes after that).
+    /// Writes the node's new identity and configuration. The caller must then create the data
+    /// directory and call [`Pending::end`].
     ///
     /// # Errors
     ///
-    /// A file that cannot be written, or an invalid answer.
+    /// Fails if a file cannot be written or the cluster's response is invalid.
     pub fn settle(
         &self,
         joined: &Joined,
@@ -223,11 +224,11 @@ impl Pending {
         Ok(config)
     }
 
-    /// Ends the joining, once nothing is left to do.
+    /// Completes the join by removing `join.pending`.
     ///
     /// # Errors
     ///
-    /// [`JoinError::File`]; the user may repeat the command.
+    /// Returns [`JoinError::File`] if the removal fails; the command can be repeated.
     pub fn end(self) -> Result<(), JoinError> {
         let path = self.folder.join(PENDING_FILE);
         fs::remove_file(&path).map_err(|error| JoinError::File { path, error })

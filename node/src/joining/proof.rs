@@ -1,10 +1,10 @@
-//! Proof of possession of a token: a signature by a key that is derived from the token's secret.
+//! Proof of possession of a join token: a signature by a key derived from the token's secret.
 //!
-//! The secret is the seed of an Ed25519 key (RFC 8032, section 5.1.5). The cluster knows a hash of
-//! the public key; the joiner sends the public key and signs its whole request with the private
-//! one. So a reader of the request, such as a node, can neither use the token nor change the
-//! request's key, address or disk. A replayed request only gets the same answer, with a certificate
-//! for the joiner's key. So the signature needs no tie to the connection, and is valid at each
+//! The secret seeds an Ed25519 key (RFC 8032, section 5.1.5). The cluster stores a hash of the
+//! public key; the joiner sends the public key and signs its whole request with the private key. A
+//! party that sees the request, such as a node, can therefore neither use the token nor change the
+//! request's key, address or disk. A replayed request yields only the same response, with a
+//! certificate for the joiner's key, so the signature needs no channel binding and is valid at any
 //! node.
 
 use proto::api::v1 as api;
@@ -12,7 +12,7 @@ use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 
 use crate::identity::fingerprint;
 
-/// Domain separation: all statements that are signed here begin with this, and no others do.
+/// Domain separator that prefixes every signed join request.
 const DOMAIN: &[u8] = b"quorumcall join 1\0";
 
 pub struct TokenKey(Ed25519KeyPair);
@@ -23,32 +23,32 @@ impl TokenKey {
         Self(Ed25519KeyPair::from_seed_unchecked(secret).expect("32 bytes"))
     }
 
-    /// The number of the token in the cluster's state.
+    /// Returns the hash that identifies the token in the replicated state.
     pub fn hash(&self) -> u128 {
         hash(self.0.public_key().as_ref())
     }
 
-    /// Puts the public key and the signature into a request.
+    /// Adds the public key and signature to a request.
     pub fn prove(&self, request: &mut api::JoinRequest) {
         request.token_key = self.0.public_key().as_ref().to_vec().into();
         request.signature = self.0.sign(&statement(request)).as_ref().to_vec().into();
     }
 }
 
-/// The first 16 bytes of the SHA-256 of a public key.
+/// Returns the first 16 bytes of a public key's SHA-256 hash.
 fn hash(public_key: &[u8]) -> u128 {
     fingerprint(&[public_key])
 }
 
-/// The number of the token whose key signed a request. None: the signature is not valid.
+/// Returns the hash of the token that signed a request, or `None` if the signature is invalid.
 pub fn proven(request: &api::JoinRequest) -> Option<u128> {
     let key = UnparsedPublicKey::new(&ED25519, &request.token_key);
     key.verify(&statement(request), &request.signature).ok()?;
     Some(hash(&request.token_key))
 }
 
-/// All of a request but its signature. Each part comes after its length, so that no two requests
-/// give the same text.
+/// Returns the bytes to sign: every field except the signature, each length-prefixed so that the
+/// encoding is unambiguous.
 fn statement(request: &api::JoinRequest) -> Vec<u8> {
     let api::JoinRequest {
         cluster,
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_says_which_token_it_was_signed_with() {
+    fn signed_request_identifies_its_token() {
         let (one, two) = (TokenKey::from_secret(&[7; 32]), TokenKey::from_secret(&[8; 32]));
         assert_ne!(one.hash(), two.hash());
         for key in [one, two] {
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_in_a_request_can_be_replaced() {
+    fn tampered_request_fails_verification() {
         let key = TokenKey::from_secret(&[7; 32]);
         let mut sound = request();
         key.prove(&mut sound);
@@ -109,7 +109,7 @@ mod tests {
             |request| request.address = "10.0.0.9:7400".to_owned(),
             |request| request.incarnation = vec![9; 16].into(),
             |request| request.rules = 9,
-            // The same bytes, split elsewhere.
+            // Shift a byte across a field boundary.
             |request| request.address.insert(0, 2 as char),
             |request| request.signature = vec![9; 64].into(),
             |request| request.signature = Vec::new().into(),

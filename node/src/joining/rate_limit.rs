@@ -16,7 +16,7 @@ impl<RT: AsyncRuntime> RateLimit<RT> {
         Self { every, done: Mutex::default() }
     }
 
-    /// Whether the action is allowed now. If so, it counts as done.
+    /// Returns whether the action is allowed now and, if so, records it.
     pub(super) fn may(&self) -> bool {
         let now = RT::Instant::now();
         let mut done = self.done.lock().unwrap_or_else(PoisonError::into_inner);
@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn once_in_a_while_and_not_more_often() {
+    async fn allows_one_action_per_interval() {
         let second = Duration::from_secs(1);
         let rate_limit = RateLimit::<TokioRuntime>::new(second);
         assert!(rate_limit.may());

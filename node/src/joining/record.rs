@@ -1,5 +1,5 @@
-//! The members that a node learned of when it joined: `joined.toml`. They count until the node's
-//! log has newer ones.
+//! The membership at the time a node joined (`joined.toml`), used until the node's log has a newer
+//! one.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -13,17 +13,17 @@ use crate::founding::{MemberToWrite, WrittenMember, number_to_write, read_number
 use crate::identity::ClusterId;
 use crate::raft::Member;
 
-/// The file in the folder of a node that has joined.
+/// Name of the file that records a completed join.
 pub const JOINED_FILE: &str = "joined.toml";
 
-/// The members that a node learned of when it joined.
+/// The membership at the time a node joined.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JoinedRecord {
     pub cluster: ClusterId,
     pub node: NodeId,
-    /// The incarnation of the disk with which it joined.
+    /// The incarnation of the disk with which the node joined.
     pub incarnation: u128,
-    /// The members at that time, by number.
+    /// The members, by node id.
     pub members: Vec<(u64, Member)>,
 }
 
@@ -49,7 +49,7 @@ impl JoinedRecord {
         self.members.iter().cloned().collect()
     }
 
-    /// The text of `joined.toml`.
+    /// Serialises the record as `joined.toml`.
     pub fn to_toml(&self) -> String {
         let members = self.members.iter().map(|(node, member)| {
             MemberToWrite::new(*node, &member.site, &member.address, member.incarnation)
@@ -60,7 +60,7 @@ impl JoinedRecord {
             incarnation: number_to_write(self.incarnation),
             members: members.collect(),
         };
-        // Strings and numbers, with the table last, which TOML supports.
+        // Serialisation cannot fail: the record has only strings, numbers and a trailing table.
         let text = toml::to_string(&record).expect("TOML");
         format!("# Whom this node was told of when it joined. Its log knows more by now.\n{text}")
     }
@@ -69,7 +69,7 @@ impl JoinedRecord {
         Self::parse(&read_file(path)?, path)
     }
 
-    /// Parses the text of `joined.toml`; `path` is for messages.
+    /// Parses `joined.toml`. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
         const REMEDY: &str = "restore the file as `quorumcall-node join` wrote it";
         let source = Source { text, path };
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_told_is_read_back() {
+    fn record_round_trips_through_toml() {
         let member = |n: u128| Member {
             address: format!("10.0.0.{n}:7101"),
             site: "kyiv".to_owned(),

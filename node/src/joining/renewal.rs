@@ -1,17 +1,16 @@
-//! Renewal of a node's certificates while the old ones are still valid: of the one for nodes, and
-//! of the one for clients without Ed25519. The second one is created if it does not exist.
+//! Renews a node's certificates before they expire: the node certificate, and the certificate for
+//! clients without Ed25519, which is created if missing.
 //!
 //! ```text
-//!   there is none, or a quarter of its life is left, or it is not valid by this node's clock
-//!     → a new key ─▶ signed here, if the authority's key is kept here
-//!                 └▶ or Renew, asked of one voter after the other
-//!     → on disk → shown from now on
+//!   missing, a quarter of its lifetime left, or invalid by this node's clock
+//!     → new key ─▶ signed locally, if this node has the CA key
+//!               └▶ otherwise Renew, sent to each voter in turn
+//!     → persisted → presented on new connections
 //! ```
 //!
-//! Open connections keep the old certificate, which was valid at their handshake. Each certificate
-//! gets a new key. A failed renewal is repeated after a second, then after twice as long each time,
-//! up to an hour. Up to half of the pause is random, as the nodes of a cluster are often of one
-//! age.
+//! Open connections keep the certificate that was valid at their handshake. Each certificate gets a
+//! new key. Failed renewals are retried with exponential backoff from one second to one hour, with
+//! up to 50 % jitter because a cluster's certificates often expire together.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,19 +31,18 @@ use crate::raft;
 use crate::replica::Raft;
 use crate::seams::WallClock;
 
-/// The interval between checks of the wall clock, which may have been set.
+/// Interval between expiry checks. Polling copes with changes to the wall clock.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// The first pause after a failed renewal. It doubles each time.
+/// Initial retry delay, which doubles after each failure.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// The longest pause after a failed renewal.
+/// Maximum retry delay.
 const AGAIN_AFTER_MAX: Duration = Duration::from_secs(3_600);
-/// The time for a voter's answer: it reads a small file and signs.
+/// Timeout for a voter's response, which involves reading a small file and signing.
 const ASK_TIMEOUT: Duration = Duration::from_secs(5);
-/// From this many seconds before its end on, a certificate that cannot be renewed is logged as an
-/// error.
+/// Remaining lifetime, in seconds, below which a failed renewal is logged as an error.
 const ALARM_S: u64 = 7 * 86_400;
 
-/// As long as the pause is shorter, a node that knows no voters counts as just started.
+/// While the retry delay is below this, a node that knows no voters is assumed to be starting up.
 const ALARM_AFTER: Duration = Duration::from_secs(60);
 
 #[derive(Debug, thiserror::Error)]
@@ -61,7 +59,7 @@ enum RenewalError {
     NobodyGives { said: String },
 }
 
-/// The validity of a certificate, by wall time.
+/// A certificate's validity period, in wall-clock seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Term {
     begins_s: u64,
@@ -73,8 +71,8 @@ impl Term {
         Ok(Self { begins_s: identity.begins_s()?, expires_s: identity.expires_s()? })
     }
 
-    /// A certificate whose validity has not begun was issued by a clock that was ahead, and is
-    /// replaced, too.
+    /// Returns whether renewal is due. This includes a certificate that is not yet valid, because
+    /// it was issued by a clock that was ahead.
     fn is_due(self, now_ms: u64) -> bool {
         let now_s = now_ms / 1_000;
         let life_s = self.expires_s.saturating_sub(self.begins_s);
@@ -95,19 +93,19 @@ pub struct Renewal<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Renewal<RT> {
-    /// Runs as long as the node.
+    /// Runs for the node's lifetime.
     pub async fn watch(self) {
         join_all(self.credentials.kinds().iter().map(|kind| self.watch_one(*kind))).await;
     }
 
-    /// Renews the certificate for one kind of key.
+    /// Keeps the certificate of one key kind renewed.
     async fn watch_one(&self, kind: KeyKind) {
         let mut pause = AGAIN_AFTER;
         loop {
             let term = match self.credentials.held().of(kind).map(Term::of).transpose() {
                 Ok(term) => term,
                 Err(error) => {
-                    // The node has read this certificate at its start.
+                    // Unexpected: the node parsed this certificate at startup.
                     tracing::error!(%error, "it cannot be told until when the certificate is valid");
                     RT::sleep(AGAIN_AFTER_MAX).await;
                     continue;
@@ -137,7 +135,8 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         }
     }
 
-    /// Warns only once, as the operator may keep the authority's key offline on purpose.
+    /// Logs a missing P-256 certificate only once, since the operator may keep the CA key offline
+    /// deliberately.
     fn complain_of_none(&self, error: &RenewalError, pause: Duration) {
         if (ALARM_AFTER..2 * ALARM_AFTER).contains(&pause) {
             tracing::warn!(
@@ -174,13 +173,13 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         }
     }
 
-    /// Gets a certificate for a new key, stores it, and shows it from then on.
+    /// Obtains a certificate for a new key, persists it and starts using it.
     async fn renew(&self, kind: KeyKind) -> Result<Term, RenewalError> {
         let skew_ms = SKEW.as_millis() as u64;
         if let Some(error_ms) = self.neighbours.clock_error_ms()
             && error_ms.unsigned_abs() > skew_ms
         {
-            // A certificate from a clock that is ahead is worthless once the clock is right.
+            // A certificate dated by a fast clock would be invalid once the clock is corrected.
             return Err(RenewalError::Clock { error_ms });
         }
         let held = self.credentials.held();
@@ -206,7 +205,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         Ok(term)
     }
 
-    /// Asks one voter after the other.
+    /// Requests a certificate from each voter in turn.
     async fn ask(&self, key: &NewKey, request: Vec<u8>) -> Result<Identity, RenewalError> {
         let voters: Vec<raft::NodeId> = {
             let metrics = self.raft.metrics();
@@ -239,7 +238,8 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         Err(RenewalError::NobodyGives { said: said.join("; ") })
     }
 
-    /// Reads a new certificate, and checks that it is better than the present one.
+    /// Builds the renewed identity, checking that it names this node and is not already due for
+    /// renewal.
     fn read(
         &self,
         key: &NewKey,
@@ -257,14 +257,14 @@ impl<RT: AsyncRuntime> Renewal<RT> {
     }
 }
 
-/// Refuses a certificate that others would not accept, or that would be due for renewal at once.
+/// Rejects a certificate that peers would not accept or that is already due for renewal.
 fn fresh(renewed: &Identity, now_ms: u64) -> Result<Term, RenewalError> {
     renewed.check(now_ms)?;
     let term = Term::of(renewed)?;
     if term.is_due(now_ms) { Err(RenewalError::NoBetter) } else { Ok(term) }
 }
 
-/// Files are read and written on a blocking thread.
+/// Runs file I/O on a blocking thread.
 async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
     work: impl FnOnce() -> Result<T, IdentityError> + Send + 'static,
 ) -> Result<T, IdentityError> {
@@ -272,8 +272,8 @@ async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
     worked.map_err(|error| IdentityError::Crypto { reason: error.to_string() })?
 }
 
-/// Stores an identity, then shows it. This order ensures that a restarted node still has the key
-/// that others saw.
+/// Persists an identity and then starts presenting it, so that a restarted node still has the key
+/// that its peers have seen.
 async fn adopt<RT: AsyncRuntime>(
     credentials: &Credentials,
     keeper: &Arc<dyn Keeper>,
@@ -284,19 +284,21 @@ async fn adopt<RT: AsyncRuntime>(
     credentials.replace(identity)
 }
 
-/// Renews a node's expired certificate, if the authority's key is kept beside it. So a voter that
-/// was off for long can return without help. None: the certificate is valid, or there is no key.
+/// Renews an expired node certificate with the local CA key, so that a long-offline voter can
+/// rejoin unaided.
+///
+/// Returns `None` if the certificate has not expired or the node lacks the key.
 ///
 /// # Errors
 ///
-/// A file that cannot be read or written, or a failed signature.
+/// Fails if a file cannot be read or written, or if signing fails.
 pub fn renew_at_start(
     keeper: &dyn Keeper,
     identity: &Identity,
     now_ms: u64,
 ) -> Result<Option<Identity>, IdentityError> {
     let Some(node) = identity.node() else { return Ok(None) };
-    // If a certificate's validity has not begun, the clock is wrong, not the certificate.
+    // A certificate that is not yet valid indicates a wrong clock, which renewal would not fix.
     if !matches!(identity.check(now_ms), Err(IdentityError::OutOfDate { over: true, .. })) {
         return Ok(None);
     }
@@ -348,8 +350,8 @@ mod tests {
         Validity { not_before_ms: from * DAY_MS, not_after_ms: until * DAY_MS }
     }
 
-    /// Keeps the identities that it gets, unless its disk is full, and records what the node shows
-    /// meanwhile.
+    /// A mock `Keeper` that can simulate a full disk and records which certificate the node
+    /// presents during each write.
     struct Kept {
         authority: Option<Authority>,
         credentials: Mutex<Option<Credentials>>,
@@ -394,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_is_due_when_a_quarter_of_its_life_is_left() {
+    fn renewal_is_due_with_quarter_of_lifetime_left() {
         let term = Term::of(&identity(&authority(), days(70, 190))).unwrap();
         assert_eq!(term, Term { begins_s: 70 * 86_400, expires_s: 190 * 86_400 });
         for (day, is_due) in [(70, false), (159, false), (160, true), (190, true), (300, true)] {
@@ -406,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_of_a_clock_that_is_wrong_is_not_taken() {
+    fn certificate_from_wrong_clock_is_rejected() {
         let authority = authority();
         let signed_at = |day: u64| identity(&authority, Validity::of_node(day * DAY_MS));
         assert!(fresh(&signed_at(20_000), NOW_MS).is_ok());
@@ -418,7 +420,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_renewed_identity_is_on_disk_before_anybody_sees_it() {
+    async fn renewed_identity_is_persisted_before_use() {
         let authority = authority();
         let (old, new) = (
             identity(&authority, days(0, 20_001)),
@@ -439,7 +441,7 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_was_off_until_its_certificate_had_ended_makes_itself_another() {
+    fn voter_renews_expired_certificate_at_startup() {
         let authority = authority();
         let ended = identity(&authority, days(0, 100));
         let other = Authority::create(

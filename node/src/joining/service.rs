@@ -1,4 +1,4 @@
-//! The service by which nodes with a valid token join.
+//! The `Joining` service, which admits nodes that hold a valid token.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,8 +29,8 @@ use crate::submit::{Answer, COMMAND_DEADLINE};
 
 pub(crate) const MESSAGE_BYTES_MAX: usize = 4 << 10;
 
-/// The leader is asked at most this often for tokens that are not valid here, so that made-up
-/// tokens cost the cluster next to nothing. A node that is behind has caught up by then.
+/// Minimum interval between leader lookups for locally invalid tokens, so that bogus tokens cost
+/// the cluster almost nothing. A lagging node catches up within this time.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub struct JoiningService<RT: AsyncRuntime> {
@@ -39,11 +39,11 @@ pub struct JoiningService<RT: AsyncRuntime> {
     keeper: Arc<dyn Keeper>,
     principal: PrincipalId,
     timing: Timing,
-    /// Limits how often the leader is asked for a token that is not valid here.
+    /// Rate-limits leader lookups for locally invalid tokens.
     looks: RateLimit<RT>,
 }
 
-/// A joiner's request after the check of its form.
+/// A well-formed join request.
 struct Joiner {
     hash: u128,
     request: SigningRequest,
@@ -56,7 +56,7 @@ fn refusal(code: &str, message: impl Into<String>) -> api::JoinRefused {
     api::JoinRefused { code: code.to_owned(), message: message.into() }
 }
 
-/// Tells the joiner to ask again in a moment, and nothing about the cluster.
+/// Builds a "retry shortly" response that reveals nothing about the cluster.
 fn nowhere(why: &str) -> Outcome {
     Outcome::Elsewhere(api::JoinElsewhere { why: why.to_owned(), ..Default::default() })
 }
@@ -66,7 +66,7 @@ fn refused(joiner: &Joiner, rejection: &Rejection) -> Outcome {
     Outcome::Refused(refusal(rejection.code(), rejection.to_string()))
 }
 
-/// Checks a token against the state as `RedeemToken` would, without a change.
+/// Validates a token as `RedeemToken` would, without changing the state.
 fn judge(centre: &Centre, joiner: &Joiner, now: LogTime) -> Result<(), Rejection> {
     let token = centre.tokens().find(|token| token.hash == joiner.hash);
     let token = token.ok_or(Rejection::TokenUnknown)?;
@@ -77,8 +77,8 @@ fn judge(centre: &Centre, joiner: &Joiner, now: LogTime) -> Result<(), Rejection
 }
 
 impl<RT: AsyncRuntime> JoiningService<RT> {
-    /// `keeper` may have the authority's key; the node writes as `principal`; all nodes have the
-    /// same times for Raft.
+    /// Creates the service. `keeper` provides the CA key if this node has it, `principal` submits
+    /// the commands, and `timing` is the cluster-wide Raft timing.
     pub fn new(
         node: Node<RT>,
         peers: Peers<RT>,
@@ -136,7 +136,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         let redeem = Submission::new(self.principal.clone(), command.into());
         match self.node.call(&redeem).await {
             Answer::Committed { reply: Reply::NodeAdded { node }, index } => {
-                // The answer is read from this replica.
+                // Wait for the entry, since the response is built from this replica.
                 let applied = self.node.state().wait_applied(index);
                 if !matches!(RT::timeout(COMMAND_DEADLINE, applied).await, Ok(Ok(()))) {
                     return self.elsewhere("this node ends");
@@ -151,15 +151,15 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         }
     }
 
-    /// Checks the joiner's token, first on this node. So a bad token writes no entry, and as a rule
+    /// Validates the joiner's token, locally first, so that a bad token writes no entry and usually
     /// costs other nodes nothing. A joiner without a valid token learns no addresses.
     async fn judge(&self, joiner: &Joiner) -> Result<(), Outcome> {
         let verdict = judge(self.node.state().view().centre(), joiner, self.node.now());
         let is_good = verdict.is_ok();
         match verdict {
             Ok(()) => {}
-            // The token may be new, or the joiner may have become a member with it while it was
-            // valid, and this node may be behind.
+            // This node may be lagging: the token may be new, or the joiner may have redeemed it
+            // before it expired.
             Err(Rejection::TokenUnknown | Rejection::TokenExpired { .. }) => {
                 if !self.looks.may() {
                     return Err(nowhere("this token is not known here yet; ask again in a moment"));
@@ -167,13 +167,14 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             }
             Err(rejection) => return Err(refused(joiner, &rejection)),
         }
-        // The token may have been used meanwhile.
+        // Recheck after catching up, since the token may have been used meanwhile.
         let members = self.node.directory().all();
         match self.node.catch_up().await {
             Ok(view) => {
                 let centre = view.centre();
                 judge(centre, joiner, self.node.now()).map_err(|no| refused(joiner, &no))?;
-                // No other node may get a founder's number.
+                // Wait for the bootstrap to finish, so that a joiner cannot take an initial
+                // member's id.
                 match members.iter().any(|(node, _)| *node > centre.last_node()) {
                     true => Err(nowhere("the cluster is being founded")),
                     false => Ok(()),
@@ -184,8 +185,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         }
     }
 
-    /// Makes sure that this node can reach the joiner, which listens while it asks. Otherwise it would become a member that
-    /// nobody reaches.
+    /// Checks that this node can reach the joiner, which listens during its request. This avoids
+    /// admitting an unreachable member.
     async fn reach(&self, joiner: &Joiner) -> Result<(), String> {
         let is_member = {
             let view = self.node.state().view();
@@ -229,7 +230,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         Ok(Joiner { hash, request, address, incarnation, rules })
     }
 
-    /// Only the membership has the addresses of founders, not the state.
+    /// Rejects the joiner if another member already has its address. Checks the Raft membership,
+    /// since the state lacks the initial members' addresses.
     fn holder_of(&self, joiner: &Joiner) -> Option<Outcome> {
         let view = self.node.state().view();
         let leaving = |node| view.centre().node(NodeId(node)).is_none_or(|known| known.leaving);
@@ -277,8 +279,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         })
     }
 
-    /// Refers a joiner with a valid token to other nodes: voters first, as they have the
-    /// authority's key.
+    /// Redirects a joiner with a valid token to other nodes. Voters come first, since they hold the
+    /// CA key.
     fn elsewhere(&self, why: &str) -> Outcome {
         Outcome::Elsewhere(self.others(why))
     }

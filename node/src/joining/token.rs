@@ -1,4 +1,4 @@
-//! The token that lets a node join.
+//! Join token parsing.
 
 use std::fmt;
 
@@ -12,26 +12,26 @@ use super::{JoinError, TokenKey};
 use crate::config::is_address;
 use crate::identity::{ClusterId, sha256};
 
-/// The prefix of a token, with the version of its format.
+/// Token prefix, including the format version.
 const PREFIX: &str = "qcj2.";
-/// The prefix of former tokens, whose secret went over the wire.
+/// Prefix of legacy tokens, whose secret was sent over the wire.
 const FORMER_PREFIX: &str = "qcj1.";
-/// The bytes of the checksum at its end.
+/// Length of the trailing checksum, in bytes.
 const CHECK_BYTES: usize = 4;
-/// The longest text that is parsed, in characters: five addresses of 259 bytes, and the rest.
+/// Maximum token length: enough for five 259-byte addresses and the other fields.
 const TEXT_BYTES_MAX: usize = 4_096;
 const ADDRESSES_MAX: usize = 5;
 
-/// A parsed token. Only the cluster can tell whether it is valid.
+/// A parsed join token. Only the cluster can determine whether it is valid.
 pub struct Token {
     pub cluster: ClusterId,
-    /// The SHA-256 of the authority's certificate.
+    /// The SHA-256 hash of the CA certificate.
     pub authority: [u8; 32],
-    /// Only this token has it, and it is never sent.
+    /// The token's secret, which is never transmitted.
     pub secret: [u8; 32],
-    /// Addresses of nodes of the cluster.
+    /// Addresses of cluster nodes.
     pub addresses: Vec<String>,
-    /// The site of the node that joins.
+    /// The site of the joining node.
     pub site: SiteId,
 }
 
@@ -45,11 +45,11 @@ impl fmt::Debug for Token {
 }
 
 impl Token {
-    /// Reads the output of `quorumcall cluster join-token`; surrounding spaces are ignored.
+    /// Parses the output of `quorumcall cluster join-token`, ignoring surrounding whitespace.
     ///
     /// # Errors
     ///
-    /// [`JoinError::Token`].
+    /// Returns [`JoinError::Token`] if the text is malformed.
     pub fn parse(text: &str) -> Result<Self, JoinError> {
         let refused = |what| JoinError::Token { what };
         // `--token "$(cat file)"` keeps a byte-order mark.
@@ -69,7 +69,7 @@ impl Token {
         if sha256(&[message])[..CHECK_BYTES] != *check {
             return Err(damaged());
         }
-        // The checksum is right, so the content is as its creator meant it.
+        // The checksum matches, so any further error is not due to corruption.
         let meant = api::JoinToken::decode(message).map_err(|_| damaged())?;
         let odd = || refused("it says what this program does not understand");
         let role = stored::NodeRole::try_from(meant.role).unwrap_or_default();
@@ -88,12 +88,12 @@ impl Token {
         })
     }
 
-    /// The key with which the joiner signs.
+    /// Returns the key with which the joiner signs its request.
     pub fn key(&self) -> TokenKey {
         TokenKey::from_secret(&self.secret)
     }
 
-    /// The number of the token in the cluster's state.
+    /// Returns the hash that identifies the token in the replicated state.
     pub fn hash(&self) -> u128 {
         self.key().hash()
     }
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_is_read_as_it_was_made() {
+    fn token_round_trips() {
         let token = Token::parse(&format!(" {}\n", text(|_| {}))).unwrap();
         assert_eq!(token.site.as_str(), "lviv");
         assert_eq!((token.secret, token.authority), ([9; 32], [8; 32]));
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_a_token_is_told_from_an_unknown_one() {
+    fn truncated_or_corrupt_token_is_malformed() {
         let whole = text(|_| {});
         for cut in 0..whole.len() {
             let error = Token::parse(&whole[..cut]).unwrap_err();
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_cluster_makes_is_refused() {
+    fn token_with_invalid_fields_is_rejected() {
         let odd: [fn(&mut api::JoinToken); 6] = [
             |token| token.secret = vec![9; 31].into(),
             |token| token.addresses.clear(),

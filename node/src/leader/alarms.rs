@@ -1,17 +1,17 @@
-//! Alarms: the leader raises one while a condition that operators must know of holds, and clears it
+//! Alarms: the leader raises an alarm while a condition needs operator attention and clears it
 //! afterwards.
 //!
 //! ```text
-//! state, neighbours ─▶ Facts ─▶ what is wrong ─┬─ the same as at the look before? ─▶ raise, clear
-//!                                              └─ and not what the state says already?
+//! state, peers ─▶ Facts ─▶ wanted alarms ─┬─ same as in the previous check? ─▶ raise or clear
+//!                                         └─ and different from the active alarms?
 //! ```
 //!
-//! The commands follow from the facts and the present alarms. So a new leader continues the old
-//! one's work, and nothing is written while nothing changes. The text of an alarm contains no
-//! changing numbers.
+//! Commands derive only from the facts and the active alarms, so a new leader continues where the
+//! old one stopped and nothing is written while nothing changes. Alarm texts contain no changing
+//! numbers.
 //!
-//! Cost, a second: a look at each site, node and queue, and scans of all contacts and agents on a
-//! separate thread.
+//! Each second, the task inspects every site, node and queue, and scans all contacts and agents on
+//! a blocking thread.
 
 mod addresses;
 mod continuity;
@@ -49,7 +49,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     /// Raises and clears alarms.
     pub(super) async fn tell_what_is_wrong(self: Arc<Self>) {
         let mut before = None;
-        // The time since which this leader has known each member, and each connector that is gone.
+        // When this leader first saw each member, and each disconnected connector.
         let (mut known, mut gone) = (BTreeMap::new(), BTreeMap::new());
         let (mut recent, mut misplaced) = (Recent::default(), BTreeMap::new());
         let mut answering = BTreeMap::new();
@@ -74,7 +74,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 for command in due(before, &now, &standing) {
                     let answer = self.write(command.clone()).await;
                     if !matches!(answer, Answer::Committed { .. }) {
-                        // The command is due again at the next look.
+                        // The next check retries the command.
                         tracing::warn!(?command, ?answer, "this could not be written down");
                         break;
                     }
@@ -85,8 +85,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Collects the facts and the present alarms. None: this cluster has no alarms, because its
-    /// clients control log time, and so nobody is on duty.
+    /// Collects the facts and the active alarms. Returns `None` if alarms are disabled, as in a
+    /// replay cluster, which has no on-call staff.
     async fn look_around(
         &self,
         known: &mut BTreeMap<NodeId, RT::Instant>,
@@ -107,7 +107,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 off_as_planned: site.is_off_as_planned(),
                 may_be_island: site.state == SiteState::Lost && site.may_be_island(centre.now()),
             };
-            // Waiting times grow between two entries, too.
+            // Use the current clock, since waits keep growing between entries.
             let now = self.clock.reading().max(centre.now());
             let standing = centre.alarms().into_iter().map(|alarm| Alarm {
                 shelved_until: alarm.shelved_until.filter(|_| alarm.is_shelved(now)),
@@ -143,7 +143,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let calendars = board.calendars_that_end(CALENDAR_ENDS_WITHIN);
             (queues, calendars.into_iter().cloned().collect())
         });
-        // An error means that the node ends.
+        // An error means that the node is shutting down.
         let (mut queues, calendars) = looked.await.ok()?;
         recent.tell(now, &mut queues);
         for queue in &mut queues {
@@ -200,7 +200,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Notes when this leader saw first that a connector is gone.
+    /// Returns the facts about disconnected connectors, recording in `gone` when this leader first
+    /// noticed each.
     fn connectors(
         now_gone: Vec<(PrincipalId, SiteId)>,
         gone: &mut BTreeMap<PrincipalId, RT::Instant>,
@@ -215,7 +216,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         facts.collect()
     }
 
-    /// Where the disks run that run twice. This node does not hear its own copy; others do.
+    /// Returns both addresses of each cloned data directory. This node learns of its own clone only
+    /// from its peers.
     fn copies(&self) -> BTreeMap<NodeId, [String; 2]> {
         let copies = self.directory.copies();
         let others = self.neighbours.readings().into_keys();
@@ -232,13 +234,14 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let own_error_ms = self.neighbours.clock_error_ms().unwrap_or(0);
         let facts = members.into_iter().filter_map(|(node, member)| {
             let is_own = node == self.node;
-            // The silence of a node that has never answered starts when this leader learned of it.
+            // A node that has never responded counts as unreachable from when this leader learned
+            // of it.
             let since = *known.entry(node).or_insert(now);
             let age = heard.get(&node).map(|(_, age)| *age);
             let silent = age.unwrap_or_else(|| now.saturating_duration_since(since));
             Some(NodeFacts {
                 node,
-                // Names of sites have been valid since the founding.
+                // Site names are validated from bootstrap onwards.
                 site: SiteId::new(&member.site).ok()?,
                 votes: voters.contains(&node),
                 silent: if is_own { Duration::ZERO } else { silent },

@@ -1,5 +1,5 @@
-//! Clock check: compares this node's wall clock with its peers'. A node with a wrong clock does not
-//! lead.
+//! Compares this node's wall clock with those of its peers, to keep a node with a wrong clock from
+//! leading.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,16 +14,15 @@ use crate::raft::NodeId;
 use crate::replica::Halt;
 
 const PROBE_EVERY: Duration = Duration::from_secs(1);
-/// The interval while the log is empty, as the first stamp waits for the peers' clocks.
+/// Probe interval while the log is empty, since the first timestamp waits for the peers' clocks.
 const PROBE_EVERY_AT_FIRST: Duration = Duration::from_millis(50);
 
-/// The pause after an offer of the leadership that no node took. Nothing is written during an
-/// offer.
+/// Delay after a failed leadership transfer. Writes are blocked during each attempt.
 const HAND_OVER_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Polls the peers' clocks. A node with a wrong clock gives the leadership away; a leader whose
-    /// log time is far behind sets it.
+    /// Polls the peers' clocks. A leader with a wrong clock transfers leadership, and a leader
+    /// whose log time is far behind corrects it.
     pub(super) async fn compare_clocks(self: Arc<Self>) {
         let mut fit = true;
         let mut stands = None;
@@ -33,18 +32,19 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let applied = self.state.last_applied();
             self.neighbours.ask(&self.peers, &self.directory, &self.wall, applied).await;
             if self.neighbours.say_removed() {
-                // The halt also ends the process.
+                // Halting also ends the process.
                 self.leave_authority();
                 self.state.halt(Halt::Removed);
                 return;
             }
-            // The answers refer to this node's clock at the time of the poll.
+            // The measured offsets are relative to this node's clock during the poll, so detect
+            // jumps.
             let wall_ms = self.wall.now_ms();
             let passed = RT::Instant::now().saturating_duration_since(before.1).as_millis() as u64;
             let jumped = wall_ms.abs_diff(before.0 + passed) > CLOCK_ERROR_MAX_MS.unsigned_abs();
             self.watch_round_trips(&mut slow);
             let error_ms = self.neighbours.clock_error_ms();
-            // Without enough answers, the last result stays valid.
+            // Without enough responses, keep the previous verdict.
             let fits = error_ms.map_or(fit, |error| error.abs() <= CLOCK_ERROR_MAX_MS);
             if fits != fit {
                 fit = fits;
@@ -56,13 +56,13 @@ impl<RT: AsyncRuntime> Duties<RT> {
                     ),
                 }
             }
-            // The cluster needs a leader. After some time without one, a node with a wrong clock
-            // may be the only one that has the whole log. It gives the leadership away as soon as
-            // another node is fit.
+            // After a long time without a leader, let a node with a wrong clock stand, since it may
+            // be the only one with the complete log. It transfers leadership as soon as another
+            // node is eligible.
             let nobody_leads =
                 || self.clock.since_attended().is_none_or(|since| since > 4 * self.silence);
-            // Whoever may lack a part of the log does not stand until it has that. Nobody stands before the
-            // others have been asked.
+            // No node stands for election before the disk rollback check, and a node that may lack
+            // entries waits until it has them.
             if self.past.is_asked() {
                 let may_stand = self.past.may_stand() && (fit || nobody_leads());
                 if stands != Some(may_stand) {
@@ -90,7 +90,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Deletes the authority's key on a removed node, unless it is the last copy.
+    /// Deletes the CA key from a removed node, unless it may be the last copy.
     fn leave_authority(&self) {
         if matches!(self.keeper.authority(), Ok(None)) {
             return;
@@ -107,8 +107,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Warns once about a peer with a longer round trip than this node's timing allows. If
-    /// followers answer later than the heartbeat allows, the cluster considers the leader lost.
+    /// Warns once about each peer whose round-trip time exceeds this node's timing. Late heartbeat
+    /// responses make the cluster consider the leader lost.
     fn watch_round_trips(&self, slow: &mut BTreeSet<NodeId>) {
         for (node, reading) in self.neighbours.readings() {
             if reading.round_trip <= self.round_trip_max {

@@ -1,19 +1,18 @@
-//! Supervision of a drill: measures it and ends it in time, or earlier if it would become an
-//! outage.
+//! Drill supervision: measures a drill and ends it on schedule, or early if it threatens to become
+//! an outage.
 //!
 //! ```text
-//! failing      the leader    writes a tick ten times a second, so that the log shows when nothing could
-//!                            be committed; aborts when the drill must not go on
-//!              any node      that sees nobody lead, or an abort, calls the city back: a drill is no outage
-//! recovering   the leader    tells the nodes of the city each second that it is over, asks what they had
-//!                            applied until then, compares, and closes the account
-//!              any node      that sees nobody lead calls the city back
-//! over         the leader    tells those of the nodes that have not answered it yet, also if they were off
-//!                            for long
+//! failing      leader     writes a tick ten times a second, so that the log shows any period without
+//!                         commits; aborts the drill if it must not continue
+//!              any node   recalls the site if it sees no leader or an abort
+//! recovering   leader     notifies the site's nodes every second that the drill is over, compares their
+//!                         last applied entries with its log, and closes the report
+//!              any node   recalls the site if it sees no leader
+//! over         leader     notifies the nodes that have not yet confirmed, even after a long downtime
 //! ```
 //!
-//! A drill belongs to the cluster: each step follows from the state and log time, so a new leader
-//! continues the old one's work. The nodes of the city also come back by themselves.
+//! Each step derives from the replicated state and log time, so a new leader continues where the
+//! old one stopped. The site's nodes also rejoin on their own.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -40,57 +39,56 @@ use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LeaderId, LogId, NodeId};
 use crate::submit::Answer;
 
-/// The interval of checks during a drill, and of the ticks that show that the log grows.
+/// Interval between checks and between ticks during a drill.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// The interval at which the leader judges a drill, or calls the city back.
+/// Interval at which the leader evaluates a drill or recalls the site.
 const STEP_EVERY: Duration = Duration::from_secs(1);
-/// The timeout of a call to a node of the city.
+/// Timeout for a call to a node of the drilled site.
 const CALL_TIMEOUT: Duration = Duration::from_millis(800);
-/// The timeout of a command about the drill, before the next check.
+/// Timeout for writing a drill command, after which the next check retries.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
-/// After at least this long without a leader, a node calls the city back.
+/// Minimum time without a leader before a node recalls the site.
 const LEADERLESS_MIN: Duration = Duration::from_secs(5);
-/// The same in leader leases, if that is longer. Elections after the loss of the leader's city take
-/// three.
+/// The same threshold in leader leases; the longer of the two applies. An election after losing the
+/// leader's site takes three leases.
 const LEADERLESS_LEASES: u32 = 8;
-/// A city that returns this much before its time was called back. Clocks differ by less.
+/// A site that returns at least this early must have been recalled, since clock skew is smaller.
 const EARLY_MS: u64 = 2_000;
-/// The longest time after the failure in which work is counted, if the planned failure is not
-/// shorter.
+/// Maximum time for which work is counted after the failure, further capped by the planned
+/// duration.
 const AFTERMATH_MAX_MS: u64 = 60_000;
-/// The time for the city to be in service again before the report is closed without it.
+/// Maximum time to wait for the site to return to service before closing the report.
 const BACK_WITHIN_MS: u64 = 600_000;
-/// The time for a node of a returned city to report its last applied entry.
+/// Maximum time to wait for the returned nodes to report their last applied entries.
 const SAID_WITHIN_MS: u64 = 30_000;
-/// The time for a city that served its own callers to hand them back.
+/// Maximum time to wait for the site to merge its island.
 const GIVES_BACK_WITHIN_MS: u64 = 30_000;
 
-/// The interval at which nodes are told of the drill's end that had not answered before the report
-/// was closed.
+/// Interval between reminders to nodes that had not confirmed the drill's end when the report was
+/// closed.
 const REMIND_EVERY: Duration = Duration::from_secs(5);
 
-/// This node's memory of a drill between two checks.
+/// Local drill state kept between checks.
 #[derive(Default)]
 struct Memory {
     drill: u64,
-    /// Whether the city was called back right after the abort was seen.
+    /// Whether the site has been recalled in response to the abort.
     abort_is_told: bool,
-    /// The reports of the city's nodes.
+    /// The reports from the site's nodes.
     said: BTreeMap<NodeId, Said>,
 }
 
-/// A node's last applied entry before it took part again.
+/// A node's report of its last applied entry before it rejoined.
 #[derive(Clone, Copy, Default)]
 struct Said {
-    /// The last entry. None: the node does not know it.
+    /// The entry, or `None` if the node does not know it.
     applied: Option<LogId>,
-    /// Whether the cluster has this entry. None: not compared yet, or it can no longer be
-    /// determined.
+    /// Whether the cluster has this entry, or `None` if that is not yet or no longer known.
     same: Option<bool>,
 }
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Returns when a drill runs.
+    /// Waits until a drill is running.
     async fn drill_begins(&self) {
         loop {
             let mut applied = pin!(self.state.next_applied());
@@ -99,13 +97,13 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 return;
             }
             applied.await;
-            // Limits the checks when thousands of entries are applied.
+            // Throttle the check, since entries can arrive by the thousand.
             RT::sleep(LOOK_EVERY).await;
         }
     }
 
-    /// Writes ticks during a drill. So the longest gap in the log is the time in which nothing
-    /// could be committed, and does not depend on the users' activity.
+    /// Writes ticks during a drill, so that the longest gap in the log measures write
+    /// unavailability regardless of user activity.
     pub(super) async fn keep_drills_measured(self: Arc<Self>) {
         let mut before = 0;
         loop {
@@ -115,13 +113,13 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let was_still = std::mem::replace(&mut before, applied) == applied;
             let is_running = || self.state.view().centre().running_drill().is_some();
             if was_still && self.takes_part() && self.leads() && is_running() {
-                // A failure to write is what this measures.
+                // Ignore failures; they are what the ticks measure.
                 let _ = self.write(ClusterCommand::Tick).await;
             }
         }
     }
 
-    /// Makes sure that drills end.
+    /// Supervises running drills and ensures that they end.
     pub(super) async fn look_after_drills(self: Arc<Self>) {
         let started = RT::Instant::now();
         let since = |at: RT::Instant| at.saturating_duration_since(started);
@@ -152,7 +150,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             if memory.drill != drill.id.0 {
                 memory = Memory { drill: drill.id.0, ..Memory::default() };
             }
-            // All nodes do this, as the leader may be lost by then.
+            // Every node does this, since the leader may be lost by now.
             let calls_at_once = drill.aborted.is_some() && !memory.abort_is_told;
             if calls_at_once {
                 memory.abort_is_told = true;
@@ -175,8 +173,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Tells nodes of the last drill's city that it has ended, until they confirm it to this
-    /// leader. A node that was off, or had a wrong clock, comes back cut off.
+    /// Notifies the last drill's nodes that it has ended, until each confirms to this leader. A
+    /// node that was down or had a wrong clock may come back still fenced.
     pub(super) async fn remind_of_the_end(self: Arc<Self>) {
         let mut answered: (Option<LeaderId>, u64, BTreeSet<NodeId>) = Default::default();
         loop {
@@ -205,8 +203,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         self.fence.standing().is_none()
     }
 
-    /// Whether this node leads, a quorum answers it, and it has applied the entries of earlier
-    /// leaders.
+    /// Returns whether this node is the leader, has a quorum and has applied all entries of earlier
+    /// terms.
     pub(super) fn leads_and_knows(&self) -> bool {
         let Some((leader, answered)) = super::last_answer(&self.raft) else { return false };
         let is_heard = RT::Instant::now().saturating_duration_since(answered) < self.leaderless();
@@ -218,15 +216,15 @@ impl<RT: AsyncRuntime> Duties<RT> {
         (LEADERLESS_LEASES * self.silence).max(LEADERLESS_MIN)
     }
 
-    /// Whether there has been no leader, or for a leader no quorum, for much longer than an
-    /// election takes. `running` is the time since this node started to watch.
+    /// Returns whether there has been no leader, or no quorum for this leader, for much longer than
+    /// an election takes. `running` is how long this node has been watching.
     async fn sees_nobody_lead(&self, running: Duration) -> bool {
         let since = |at: RT::Instant| RT::Instant::now().saturating_duration_since(at);
         let silent = match super::last_answer(&self.raft) {
             Some((_, answered)) => Some(since(answered)),
             None => {
-                // Log time knows a leader by its entries, and this node may still miss them. Raft hears
-                // it all the same.
+                // The log clock learns of a leader from its entries, which this node may not have
+                // yet, so also consult Raft.
                 let heard = self.raft.with_raft_state(|state| state.vote_last_modified()).await;
                 let heard = heard.ok().flatten().map(since);
                 heard.into_iter().chain(self.clock.since_attended()).min()
@@ -235,12 +233,12 @@ impl<RT: AsyncRuntime> Duties<RT> {
         silent.unwrap_or(running) > self.leaderless()
     }
 
-    /// Aborts a drill that must not continue.
+    /// Aborts the drill if it must not continue.
     async fn judge(&self, drill: &Drill, detector: &FailureDetector) {
         let Some(why) = self.must_stop(drill, detector).await else { return };
         tracing::warn!(drill = %drill.id, why, "the drill is aborted");
-        // The text consists of ids and numbers, so it is short and valid. If not, the drill is
-        // aborted all the same.
+        // The reason consists of ids and numbers, so it should be a valid label. If not, abort
+        // anyway.
         let why = Label::new(&why).or_else(|_| Label::new("it must not go on"));
         let Ok(why) = why else { return };
         let abort = DrillCommand::Abort { drill: drill.id, why };
@@ -250,8 +248,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// The reason to abort a drill: other voters or cities fail, or a limit set by the operator is
-    /// reached.
+    /// Returns the reason to abort a drill, if any: another voter or site is failing, or a stop
+    /// rule has triggered.
     async fn must_stop(&self, drill: &Drill, detector: &FailureDetector) -> Option<String> {
         let silent = |node: &NodeId| {
             let is_there = drill.nodes.contains(&acd::ids::NodeId(*node));
@@ -265,7 +263,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         if let Some(node) = silent_voter {
             return Some(format!("the quorum is at risk: voter {node} does not answer"));
         }
-        // A node that saw no leader has called the city back.
+        // An early return means that a node saw no leader and recalled the site.
         let is_early = drill.until.since(self.clock.reading()).0 > EARLY_MS;
         let is_back = |node: &acd::ids::NodeId| detector.answers(node.0);
         if is_early && drill.facts.lost.is_some() && drill.nodes.iter().any(is_back) {
@@ -306,11 +304,11 @@ impl<RT: AsyncRuntime> Duties<RT> {
         join_all(calls).await.into_iter().flatten().map(tonic::Response::into_inner).collect()
     }
 
-    /// Calls the city back, and closes the report once it is in service.
+    /// Recalls the site and closes the report once the site is back in service.
     async fn close(&self, drill: &Drill, now: LogTime, memory: &mut Memory) {
         self.call_back(drill, memory).await;
         for said in memory.said.values_mut() {
-            // Compared at once, as the log may no longer have the entry when the report is closed.
+            // Compare now, since the entry may have been purged by the time the report is closed.
             if let (None, Some(id)) = (said.same, said.applied) {
                 said.same = self.has_entry(id).await;
             }
@@ -328,7 +326,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             });
             (is_settled, view.centre().islands_of(drill))
         };
-        // Once the city is in service, it hands back what it did alone.
+        // The site merges its island once it is back in service.
         let has_all = !islands.is_empty() && islands.iter().all(|island| island.whole);
         let is_new = drill.facts.active.is_some_and(|at| now.since(at).0 < GIVES_BACK_WITHIN_MS);
         let gives_back = drill.island && is_new && !has_all;
@@ -354,20 +352,21 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Tells the nodes of the city that the drill has ended, and notes their last applied entries.
+    /// Notifies the site's nodes that the drill has ended and records their last applied entries.
     async fn call_back(&self, drill: &Drill, memory: &mut Memory) {
         let mut said = self.tell(drill.id.0, drill.nodes.iter().map(|node| node.0)).await;
         if drill.nodes.contains(&acd::ids::NodeId(self.node)) {
             said.push((self.node, self.fence.cut_off_at(drill.id)));
         }
         for (node, applied) in said {
-            // A node that was restarted may no longer know its first answer.
+            // Keep the first answer, which a restarted node may have forgotten.
             let known = memory.said.entry(node).or_default();
             known.applied = known.applied.or(applied);
         }
     }
 
-    /// Tells nodes that a drill has ended. Returns the last applied entries of those that answer.
+    /// Notifies nodes that a drill has ended. Returns the last applied entry of each node that
+    /// responds.
     async fn tell(
         &self,
         drill: u64,
@@ -386,8 +385,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         join_all(calls).await.into_iter().flatten().collect()
     }
 
-    /// Whether this leader, and so the cluster, has this entry. None: the log no longer reaches
-    /// back to it, or Raft has stopped.
+    /// Returns whether the leader's log contains this entry, or `None` if it has been purged or
+    /// Raft has stopped.
     async fn has_entry(&self, id: LogId) -> Option<bool> {
         let found = self.raft.with_raft_state(move |state| {
             let of_snapshot =
@@ -404,7 +403,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 }
 
-/// Another city that is not in service, for people.
+/// Returns a human-readable message if another site is out of service.
 fn unwell_city(centre: &Centre, drill: &Drill) -> Option<String> {
     let mut sites: Vec<_> = centre.tables().sites().filter(|s| s.id() != drill.site()).collect();
     sites.sort_by_key(|site| site.id());

@@ -1,5 +1,6 @@
-//! The leader's regular duties. Ticks, checkpoints and snapshots are here; all others have files of
-//! their own. Every node runs these duties, but only a leader acts.
+//! The leader's periodic tasks. They run on every node but act only on the leader.
+//!
+//! Ticks, checkpoints and snapshots are implemented here; the other tasks have their own modules.
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -26,7 +27,7 @@ use crate::seams::WallClock;
 use crate::shutdown::Shutdown;
 use crate::submit::{Answer, CommandRouter};
 
-/// The shortest interval between two ticks.
+/// Minimum interval between ticks.
 const TICK_EVERY: Duration = Duration::from_millis(10);
 
 pub struct Duties<RT: AsyncRuntime> {
@@ -46,24 +47,24 @@ pub struct Duties<RT: AsyncRuntime> {
     pub checkpoint_every: Duration,
     pub timing: Timing,
     pub pulse: Pulse,
-    /// The lease of a leader. If a quorum is silent for longer, that is a gap.
+    /// The leader's lease. Any longer period without a quorum counts as a gap.
     pub silence: Duration,
-    /// The times of silence after which a site is suspect or lost.
+    /// How long a site must be unreachable to become suspect or lost.
     pub site_delays: SiteDelays,
-    /// The longest round trip that Raft's timing allows with some margin.
+    /// The maximum round-trip time that the Raft timing tolerates with some margin.
     pub round_trip_max: Duration,
-    /// Whether this node is cut off for a drill.
+    /// Whether a drill has isolated this node.
     pub fence: Fence,
     pub keeper: Arc<dyn Keeper>,
     pub key_kept: KeyKept,
     pub shutdown: Shutdown,
-    /// A bug put in on purpose: the wrong way to choose voters.
+    /// Injected bug for mutation tests: an incorrect voter selection.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub wrong_voters: Option<crate::replica::WrongVoters>,
 }
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Starts all duties. They end at the shutdown.
+    /// Starts all tasks, which run until shutdown.
     pub fn start(
         self,
         leadership: Arc<Notify>,
@@ -95,7 +96,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         drop(RT::spawn(self.shutdown.ends::<RT>(duty)));
     }
 
-    /// The voters of the current membership.
+    /// Returns the voters of the current membership.
     pub(super) fn voters(&self) -> Vec<NodeId> {
         self.raft.voter_ids().collect()
     }
@@ -104,13 +105,13 @@ impl<RT: AsyncRuntime> Duties<RT> {
         self.raft.as_leader().is_ok()
     }
 
-    /// Writes a command as the leader. It is never forwarded, as another leader must judge for
-    /// itself.
+    /// Submits a command as the leader. It is never forwarded, because a new leader must make its
+    /// own decisions.
     pub(super) async fn write(&self, command: impl Into<Command>) -> Answer {
         self.router.call_here(&Submission::new(self.principal.clone(), command.into())).await
     }
 
-    /// Keeps the directory in line with Raft's membership, and wakes the batcher when the
+    /// Keeps the member directory in sync with the Raft membership, and wakes the batcher when
     /// leadership may have changed.
     async fn follow_membership(self: Arc<Self>, leadership: Arc<Notify>) {
         let mut metrics = self.raft.server_metrics();
@@ -121,7 +122,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 .nodes()
                 .map(|(node, member)| (*node, member.clone()))
                 .collect();
-            // Before Raft is initialised, or hears from a leader, the founding members count.
+            // Keep the initial members until Raft is initialised or a leader has made contact.
             if !members.is_empty() {
                 self.directory.replace(members);
                 self.peers.forget_strangers();
@@ -133,7 +134,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Notices when no quorum answers this leader for a while.
+    /// Detects periods in which this leader has no quorum.
     async fn watch_quorum(self: Arc<Self>) {
         loop {
             self.pulse.beat().await;
@@ -143,7 +144,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Writes ticks, so that deadlines expire without other commands.
+    /// Writes ticks so that deadlines fire even without other commands.
     async fn tick(self: Arc<Self>) {
         loop {
             if !self.leads() {
@@ -161,7 +162,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 applied.await;
                 continue;
             };
-            // Log time has advanced since the last entry, by this node's clock.
+            // Use the local clock, since log time has advanced since the last entry.
             let due = self.clock.until(next.max(now));
             if let Select2::First(()) = RT::select2(applied, RT::sleep(due)).await
                 && !due.is_zero()
@@ -169,13 +170,13 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 continue;
             }
             let started = RT::Instant::now();
-            // The state decides the next step, whether or not the tick was written.
+            // Ignore the result; the next iteration rereads the state.
             let _ = self.write(ClusterCommand::Tick).await;
             RT::sleep_until(started + TICK_EVERY).await;
         }
     }
 
-    /// Writes checkpoints, by which replicas compare their states.
+    /// Writes checkpoints with which replicas compare their state hashes.
     async fn compare_states(self: Arc<Self>) {
         loop {
             RT::sleep(self.checkpoint_every).await;

@@ -1,21 +1,21 @@
-//! Failure detector: finds sites and nodes that do not answer the leader, as suspect or lost.
+//! Failure detector: marks sites and nodes that do not respond to the leader as suspect or lost.
 //!
 //! ```text
-//! site    silent: suspect → lost        answers: heard        lost, answers, caught up: caught up
-//! node    silent as long as a lost site, with sessions or streams: lost
+//! site    unreachable: Suspect → Lost    responds again: Heard    lost, responds, caught up: CaughtUp
+//! node    unreachable for as long as a lost site, and has sessions or streams: NodeLost
 //! ```
 //!
-//! Silence is measured in *heard time*: time in which a quorum answered this leader. It starts with
-//! the term, so earlier silence does not count. The only exception is a site that does not answer a
-//! new leader at all, which is [suspect at once](unheard). Heard time stands still while this
-//! leader is cut off, stopped or giving the leadership away, as no node could be heard then. So
-//! only a minority of nodes is ever silent, and findings about them can be committed.
+//! Unreachability is measured in *quorum time*, the time during which a quorum was responding to
+//! this leader. It starts at zero in each term, except that a site that never responds to a new
+//! leader is [suspected immediately](unheard). Quorum time stops while the leader is partitioned,
+//! stalled or transferring leadership, since no response could arrive then. Only a minority of
+//! nodes can therefore be unreachable, and findings about them can be committed.
 //!
-//! Findings follow from the answers and the state. So a new leader continues the old one's work,
-//! and no finding is written twice.
+//! Findings derive from the responses and the replicated state, so a new leader continues where the
+//! old one stopped and no finding is written twice.
 //!
-//! Cost, a heartbeat: a look at each node and site. For a lost node, a scan of all agents every few
-//! seconds.
+//! Each heartbeat inspects every node and site. A lost node also costs a scan of all agents every
+//! few seconds.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -28,38 +28,38 @@ use acd::ids::SiteId;
 use crate::config::SiteDelays;
 use crate::raft::{LeaderId, NodeId};
 
-/// The fraction of the suspicion time that counts when a quorum answers again after a silence of
-/// its own. After the same time, the quorum's last answer is outdated. The remaining nodes have the
-/// rest of the time to answer.
+/// Divisor of the suspect delay that caps how much of a quorum outage counts as quorum time,
+/// leaving the remaining nodes the rest of the delay to respond. A quorum response older than the
+/// same fraction is stale.
 const SUSPECT_PARTS: u32 = 2;
 
-/// A node that lacks at most this many entries has caught up. Under load, as many are in transit to
-/// all nodes (`batches_in_flight`).
+/// Maximum lag, in entries, at which a node counts as caught up. Under load, this many are in
+/// flight to every node (`batches_in_flight`).
 pub(super) const CAUGHT_UP_WITHIN: u64 = 32;
 
-/// The first pause before a finding is repeated that was refused or not written. It doubles each
-/// time.
+/// Initial delay before retrying a finding that was rejected or not written. Doubles with each
+/// retry.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// The longest pause before a finding is repeated.
+/// Maximum delay before retrying a finding.
 const AGAIN_AFTER_MAX: Duration = Duration::from_secs(60);
 
-/// A leader's findings, the most urgent first.
+/// A verdict of the failure detector. Variants are ordered by urgency.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Finding {
-    /// No node of the site has answered for long.
+    /// All nodes of the site have been unreachable for the lost delay.
     Lost(SiteId),
-    /// A node with sessions or streams has not answered for as long.
+    /// A node with sessions or streams has been unreachable for the lost delay.
     NodeLost(NodeId),
-    /// No node of the site has answered for a moment.
+    /// All nodes of the site have been unreachable for the suspect delay.
     Suspect(SiteId),
-    /// A silent site answers again before it is lost.
+    /// A suspect site responds again before being declared lost.
     Heard(SiteId),
-    /// A lost site answers, and has caught up.
+    /// A lost site responds and has caught up.
     CaughtUp(SiteId),
 }
 
 impl Finding {
-    /// The command that records the finding.
+    /// Returns the command that records the finding.
     pub fn command(&self) -> SiteCommand {
         match self.clone() {
             Self::Lost(site) => SiteCommand::Lost { site },
@@ -74,11 +74,11 @@ impl Finding {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Due {
     pub finding: Finding,
-    /// The heard time without an answer.
+    /// The quorum time elapsed without a response.
     pub silent: Duration,
 }
 
-/// Records the answers of nodes. Times are durations since a fixed moment before the term.
+/// Tracks the nodes' responses. Times are durations since a fixed instant before the term.
 pub struct FailureDetector {
     own: NodeId,
     delays: SiteDelays,
@@ -87,9 +87,9 @@ pub struct FailureDetector {
 
 struct Term {
     leader: LeaderId,
-    /// The last answer of a quorum.
+    /// When a quorum last responded.
     quorum: Duration,
-    /// The total heard time.
+    /// The total quorum time.
     heard: Duration,
     nodes: BTreeMap<NodeId, Answers>,
     written: BTreeMap<Finding, Written>,
@@ -97,18 +97,18 @@ struct Term {
 
 #[derive(Clone, Copy)]
 struct Answers {
-    /// The time of the last answered message. None: no answer in this term.
+    /// The time of the last acknowledged message, or `None` if there was none in this term.
     last: Option<Duration>,
-    /// The heard time at that moment, or when counting began.
+    /// The quorum time at that moment, or when tracking began.
     heard: Duration,
-    /// The heard time at the last check for sessions or streams.
+    /// The quorum time at the last check for sessions or streams.
     looked: Option<Duration>,
 }
 
-/// A finding that was written, but is still due.
+/// Retry state of a finding that was submitted but is still due.
 #[derive(Clone, Copy)]
 struct Written {
-    /// The heard time at which it is written again.
+    /// The quorum time at which to retry.
     again: Duration,
     pause: Duration,
 }
@@ -118,12 +118,12 @@ impl FailureDetector {
         Self { own, delays, term: None }
     }
 
-    /// Ends the term, as this node does not lead.
+    /// Discards the term's state because this node is not the leader.
     pub fn end(&mut self) {
         self.term = None;
     }
 
-    /// Records the times of the last answers: the quorum's, and each member's, including learners.
+    /// Records the latest response times of the quorum and of each member, including learners.
     pub fn note(
         &mut self,
         leader: LeaderId,
@@ -148,21 +148,21 @@ impl FailureDetector {
         term.nodes = now.collect();
     }
 
-    /// The heard time without an answer from a node.
+    /// Returns the quorum time since a node last responded.
     pub fn silence(&self, node: NodeId) -> Duration {
         self.term.as_ref().map_or(Duration::ZERO, |term| term.silence(node, self.own))
     }
 
-    /// Whether a node answers this leader.
+    /// Returns whether a node is responding to this leader.
     pub fn answers(&self, node: NodeId) -> bool {
         let term = self.term.as_ref();
         term.is_some_and(|term| term.answers(node, self.own, self.delays.suspect))
     }
 
-    /// The finding to write now. It is not returned again before it was written, or for a while.
+    /// Returns the next finding to write. The same finding is returned again only after a backoff.
     ///
-    /// `centre` must include everything that was committed before this term. `behind` is the number
-    /// of entries that a node has not applied, if known.
+    /// `centre` must include everything committed before this term. `behind` returns a node's lag
+    /// in entries, if known.
     pub fn due(
         &mut self,
         now: Duration,
@@ -171,7 +171,7 @@ impl FailureDetector {
     ) -> Option<Due> {
         let (own, delays) = (self.own, self.delays);
         let term = self.term.as_mut()?;
-        // Without a recent quorum, a finding might be committed only when it is outdated.
+        // Without a recent quorum, a finding might be stale by the time it commits.
         if now.saturating_sub(term.quorum) > delays.suspect / SUSPECT_PARTS {
             return None;
         }
@@ -180,7 +180,7 @@ impl FailureDetector {
             |node| node == own || behind(node).is_some_and(|n| n <= CAUGHT_UP_WITHIN);
         let mut due = BTreeMap::new();
         for (id, nodes) in sites {
-            // All nodes belong to existing sites.
+            // Every node belongs to an existing site.
             let Some(site) = centre.site(id) else { continue };
             let silence = |node| term.silence(node, own);
             let silent = nodes.iter().map(|node| silence(*node)).min().unwrap_or_default();
@@ -197,7 +197,7 @@ impl FailureDetector {
             } else {
                 None
             };
-            // Nodes of a lost site are lost together with it.
+            // Losing a site implies losing its nodes.
             let alone = finding.as_ref().is_none_or(|f| !matches!(f, Finding::Lost(_)));
             due.extend(finding.map(|finding| (finding, silent)));
             let lost = nodes.iter().filter(|node| alone && silence(**node) >= delays.lost);
@@ -214,13 +214,13 @@ impl FailureDetector {
     }
 }
 
-/// The sites without an answer to a new leader, except those that are known to be silent.
-/// `answered` tells whether each member of Raft has answered.
+/// Returns the sites that have not responded to a new leader and are not yet marked unreachable.
+/// `answered` says whether each Raft member has responded.
 ///
-/// A new leader suspects these sites after one heartbeat, before it writes other commands. A site
-/// that was lost together with the last leader may have the longest-idle agents, whose phones would
-/// ring unheard until the usual suspicion time is over. One heartbeat is at least two round trips.
-/// A site that only answers late returns to service at once.
+/// A new leader suspects these sites after one heartbeat, which is at least two round trips, and
+/// before writing other commands. A site that failed together with the previous leader may have the
+/// longest-idle agents, who would otherwise get offers until the normal suspect delay expires. A
+/// site that was merely slow returns to service immediately.
 pub(super) fn unheard(
     centre: &Centre,
     own: NodeId,
@@ -235,7 +235,8 @@ pub(super) fn unheard(
     sites.into_iter().filter(is_unheard).map(|(id, _)| id.clone()).collect()
 }
 
-/// The nodes of each site that should answer. None: this node may not write findings.
+/// Returns the nodes expected to respond at each site, or `None` if this node may not write
+/// findings.
 fn expected(
     centre: &Centre,
     own: NodeId,
@@ -243,12 +244,12 @@ fn expected(
 ) -> Option<BTreeMap<&SiteId, Vec<NodeId>>> {
     let mut sites: BTreeMap<&SiteId, Vec<NodeId>> = BTreeMap::new();
     for (node, site) in centre.nodes() {
-        // A node that is not yet a member of Raft is not expected to answer.
+        // A node that is not yet a Raft member is not expected to respond.
         if node.0 == own || is_member(node.0) {
             sites.entry(site).or_default().push(node.0);
         }
     }
-    // During the founding, a node that is not listed yet may not write.
+    // During bootstrap, a node may not write until it is listed in the state.
     let is_listed = sites.values().flatten().any(|node| *node == own);
     is_listed.then_some(sites)
 }
@@ -266,13 +267,13 @@ impl Term {
         }
     }
 
-    /// Whether a node answers. False without an answer in this term.
+    /// Returns whether a node is responding. `false` if it has not responded in this term.
     fn answers(&self, node: NodeId, own: NodeId, suspect: Duration) -> bool {
         let has_answered = self.nodes.get(&node).is_some_and(|answers| answers.last.is_some());
         node == own || (has_answered && self.silence(node, own) < suspect)
     }
 
-    /// Whether to write a finding now. If so, it counts as written.
+    /// Returns whether a finding may be written now and, if so, starts its backoff.
     fn may_write(&mut self, finding: &Finding) -> bool {
         let pause = match self.written.get(finding) {
             None => AGAIN_AFTER,
@@ -284,8 +285,10 @@ impl Term {
         true
     }
 
-    /// Whether a lost node has sessions or streams, checked every now and then. Some appear after
-    /// its loss: from its last forwarded commands, or from a client that names it by mistake.
+    /// Returns whether a lost node has sessions or streams, checking at most once per `every`.
+    ///
+    /// They can appear after the loss, through the node's last forwarded commands or a client that
+    /// names it by mistake.
     fn has_connections(&mut self, node: NodeId, centre: &Centre, every: Duration) -> bool {
         let heard = self.heard;
         let Some(answers) = self.nodes.get_mut(&node) else { return false };

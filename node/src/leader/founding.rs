@@ -1,4 +1,4 @@
-//! The first commands of a cluster: its first leader writes the founding members into the state.
+//! Cluster bootstrap: the first leader writes the initial members into the state.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,19 +15,19 @@ use super::duties::Duties;
 use crate::founding::Founding;
 use crate::submit::Answer;
 
-/// The interval of founding steps.
+/// Interval between bootstrap steps.
 const FOUND_EVERY: Duration = Duration::from_millis(100);
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Writes the founding members. Each step follows from the state, so a new leader continues the
-    /// old one's work.
+    /// Writes the initial members. Each step derives from the state, so a new leader continues
+    /// where the old one stopped.
     pub(super) async fn found(self: Arc<Self>, founding: Founding) {
-        // A refusal is logged once, not ten times a second.
+        // Log each rejection once, not ten times a second.
         let mut refused: Option<String> = None;
         loop {
             RT::sleep(FOUND_EVERY).await;
             if !self.leads() {
-                // Another leader founds the cluster, or has done so.
+                // Another leader is bootstrapping the cluster or has finished.
                 if self.founding_step(&founding).is_none() {
                     return;
                 }
@@ -43,16 +43,17 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// The next step. None: the founding is complete.
+    /// Returns the next bootstrap step, or `None` once the bootstrap is complete.
     fn founding_step(&self, founding: &Founding) -> Option<Submission> {
         next_step(founding, self.lead.rules, self.state.view().centre())
     }
 }
 
-/// The next step: the cluster, then its sites, then the nodes. None: the founding is complete.
+/// Returns the next bootstrap step (the cluster, then its sites, then its nodes), or `None` once
+/// the bootstrap is complete.
 ///
-/// The last assigned number shows the progress, not the number of nodes: a node that was removed
-/// since must not be added again, nor its site.
+/// Progress is measured by the last assigned node id rather than the node count, so that a node
+/// removed in the meantime, or its site, is not added again.
 fn next_step(founding: &Founding, rules: u32, centre: &Centre) -> Option<Submission> {
     let given = centre.last_node();
     let next = founding.members.get(usize::try_from(given).ok()?)?;
@@ -68,7 +69,7 @@ fn next_step(founding: &Founding, rules: u32, centre: &Centre) -> Option<Submiss
     };
     let mut step = Submission::new(founding.admin.clone(), command);
     step.reason = Label::new("founding").ok();
-    // A step has a request id, so that a repeat after a lost answer changes nothing.
+    // A deterministic request id makes retries idempotent.
     let id = xxhash_rust::xxh3::xxh3_128(&encode_submission(&step));
     let request = RequestId(id.wrapping_add(u128::from(given)));
     step.request = Some(Request { id: request, issued_at: centre.now(), elevation: None });
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn each_founder_is_added_once_also_when_one_is_removed_since() {
+    fn initial_member_is_not_re_added_after_removal() {
         let founding = founding(&["kyiv", "lviv", "lviv"]);
         let mut centre = Centre::new();
         let mut steps = 0;
@@ -115,7 +116,7 @@ mod tests {
             steps += 1;
             apply(&mut centre, steps, step);
         }
-        // These are the cluster with its first node, a site, and two nodes.
+        // The steps create the cluster with its first node, then one site and two nodes.
         assert_eq!((steps, centre.last_node(), centre.nodes().count()), (4, 3, 3));
         let node = NodeId(3);
         let retire = SiteCommand::RetireNode { node, fewer: true, expected: None };

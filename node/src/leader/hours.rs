@@ -1,5 +1,7 @@
-//! Extends opening hours and reporting days. They are computed for 400 days when `centre.toml` is
-//! applied. The leader extends them long before they end, by the rules that the cluster keeps.
+//! Extends opening hours and reporting days.
+//!
+//! Both are computed for 400 days when `centre.toml` is applied. The leader extends them well
+//! before they run out, using the timetables stored in the cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,22 +19,23 @@ use openraft_rt::AsyncRuntime;
 use super::duties::Duties;
 
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// Half of the computed period. The extension needs no operator, and the alarm comes much later.
+/// Remaining coverage below which a timetable is extended: half of the computed period, long before
+/// an alarm would be raised.
 const LEFT_MIN: Millis = Millis::days(200);
 
-/// A timetable that ends soon, with the rules for its extension.
+/// A timetable that is due for extension, with its rules.
 struct Due {
-    /// The calendar. None: the reporting days.
+    /// The calendar, or `None` for the reporting days.
     of: Option<CalendarId>,
     revision: Revision,
     rules: Rules,
 }
 
-/// Rules that could not be applied, with the error.
+/// Rules that could not be evaluated, with the error.
 type Failures = BTreeMap<Option<CalendarId>, (Rules, String)>;
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Extends timetables that end soon.
+    /// Extends timetables that expire soon.
     pub(super) async fn extend_timetables(self: Arc<Self>) {
         let mut told = Failures::new();
         loop {
@@ -47,7 +50,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let mut failures = Failures::new();
             for due in due {
                 match work_out(&due, now) {
-                    // The state decides the next step, whether or not the command was written.
+                    // Ignore the result; the next iteration rereads the state.
                     Ok(command) => drop(self.write(command).await),
                     Err(error) => {
                         failures.insert(due.of, (due.rules, error.to_string()));
@@ -63,7 +66,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 }
 
-/// The failures that were not logged yet.
+/// Returns the failures that have not been logged yet.
 fn news<'a>(
     told: &Failures,
     failures: &'a Failures,
@@ -91,7 +94,7 @@ fn due(centre: &Centre) -> Vec<Due> {
     due.collect()
 }
 
-/// The time zone of the reporting days. None: the cluster has no rules for them.
+/// Returns the time zone of the reporting days, or `None` if none is configured.
 pub(crate) fn time_zone(centre: &Centre) -> Result<Option<Zone>, InvalidZone> {
     let days = centre.timetables().find(|timetable| timetable.of.is_none());
     days.map(|days| days.rules.as_str().parse()).transpose()
@@ -137,7 +140,7 @@ mod tests {
     const NOW: u64 = 1_796_083_200_000;
 
     #[test]
-    fn hours_and_days_go_on_by_their_rules_before_they_run_out() {
+    fn hours_and_days_are_extended_before_they_expire() {
         let label = |text| Label::new(text).unwrap();
         let admin = PrincipalId::new("olena").unwrap();
         let id = CalendarId::new("office").unwrap();
@@ -185,7 +188,7 @@ mod tests {
         assert_eq!((calendar.open.len(), revision), (57, Revision(1)), "a Monday each week");
         assert_eq!(centre.settings().day_starts.len(), 402);
 
-        // An older release sets the same hours for longer, and then different ones.
+        // An older release writes the same hours, and then different ones.
         let mut config = calendar.clone();
         config.open.truncate(20);
         config.covers_until = config.open[19].end;
@@ -198,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_that_cannot_be_read_are_told_once() {
+    fn invalid_rules_are_logged_once() {
         let failure = |rules, error: &str| {
             let rules = Rules::new(rules).unwrap();
             Failures::from([(None, (rules, error.to_owned()))])

@@ -1,4 +1,4 @@
-//! Reconciles Raft's membership with the members that the state wants.
+//! Reconciles the Raft membership with the desired membership in the state.
 
 mod plan;
 
@@ -27,42 +27,44 @@ use crate::raft::{LeaderId, LogId, Member, NodeId};
 use crate::submit::Answer;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// A member that lacks at most this many entries at two looks in a row has caught up.
+/// Maximum lag, in entries, over two consecutive checks for a member to count as caught up.
 const CAUGHT_UP_WITHIN: u64 = 64;
-/// A voter without an answer for this long, in heard time, is gone for good: a learner replaces it.
+/// Quorum time without a response after which a voter is considered permanently gone and is
+/// replaced by a learner.
 const GONE_AFTER: Duration = Duration::from_secs(15 * 60);
 const STEP_TIMEOUT: Duration = Duration::from_secs(10);
-/// The time for a node to say whether it has an island.
+/// Timeout for querying whether a node has an island.
 const TELLS_WITHIN: Duration = Duration::from_millis(500);
-/// The time for another node to take over the leadership.
+/// Timeout for a leadership transfer.
 const HAND_OVER: Duration = Duration::from_secs(1);
-/// The first pause after a step that failed. It doubles each time.
+/// Initial retry delay after a failed step. Doubles with each failure.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// The longest pause after a step that failed.
+/// Maximum retry delay after a failed step.
 const AGAIN_AFTER_MAX: Duration = Duration::from_secs(60);
-/// The same for a node that moves. Its machine may be on the way, and nobody reaches the node once it is started there.
+/// Maximum retry delay for an address change. The machine may be in transit, and once it starts it
+/// is unreachable until the change succeeds.
 const MOVED_AGAIN_AFTER_MAX: Duration = Duration::from_secs(5);
 
-/// A leader's memory between two looks.
+/// Leader-local state kept between checks.
 struct Memory {
     leader: LeaderId,
-    /// Members that had nearly caught up at the last look.
+    /// Members that were nearly caught up at the last check.
     close: BTreeSet<NodeId>,
-    /// The last failed step, the time to repeat it, and the next pause.
+    /// The last failed step, its retry time and the current backoff.
     failed: Option<(Step, Duration, Duration)>,
 }
 
-/// The membership, from Raft's metrics.
+/// The membership according to Raft's metrics.
 struct Membership {
     log_id: Option<LogId>,
     configs: Vec<BTreeSet<NodeId>>,
     members: BTreeMap<NodeId, Member>,
-    /// The number of entries that each member lacks.
+    /// Each member's lag, in entries.
     lags: BTreeMap<NodeId, u64>,
 }
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Moves Raft's membership towards the wanted one, one step at a time.
+    /// Moves the Raft membership towards the desired one, one step at a time.
     pub(super) async fn move_members(self: Arc<Self>) {
         let started = RT::Instant::now();
         let since = |at: RT::Instant| at.saturating_duration_since(started);
@@ -120,8 +122,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Collects the input of the plan. None: this leader has only just begun, or has not applied an
-    /// entry of its own term.
+    /// Collects the planner's input. Returns `None` if this leader was just elected or has not
+    /// applied an entry of its own term.
     fn look(
         &self,
         leader: LeaderId,
@@ -144,8 +146,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
         if *applied.committed_leader_id() != leader {
             return None;
         }
-        // Nodes that are cut off for a drill come back. Other losses must not change the membership
-        // during a drill.
+        // Freeze the membership during a drill: the isolated nodes will return, and other losses
+        // must not change it either.
         if view.centre().failing_drill().is_some() {
             return None;
         }
@@ -188,7 +190,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         Some((sight, membership))
     }
 
-    /// The nodes with the authority's key, by their last answer. A silent node still has it.
+    /// Returns the nodes that last reported holding the CA key, including unreachable ones.
     fn with_key(&self) -> BTreeSet<NodeId> {
         let heard = self.neighbours.heard();
         let others = heard.into_iter().filter(|(_, (reading, _))| reading.keeps_authority);
@@ -196,15 +198,17 @@ impl<RT: AsyncRuntime> Duties<RT> {
         others.map(|(node, _)| node).chain(own).collect()
     }
 
-    /// The log ranges whose records cannot be had from each node, by its last answer.
+    /// Returns the log ranges for which each node last reported missing records.
     fn lacking(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
         let mut lacking = self.neighbours.lacking_records();
         lacking.insert(self.node, self.vitals.records.lacking());
         lacking
     }
 
-    /// The nodes that are to leave, and have or may have an island that is not handed back. One that does not answer may have one
-    /// for as long as the cluster keeps the calls of its city, unless its machine was replaced.
+    /// Returns the retiring nodes that have, or may have, an unmerged island.
+    ///
+    /// An unreachable node may have one for as long as the cluster retains its site's calls, unless
+    /// its machine was replaced.
     async fn with_island(
         &self,
         detector: &FailureDetector,
@@ -242,7 +246,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
                     let island = told.into_inner().island;
                     island.is_some_and(|island| island.state() != State::GivenBack)
                 }
-                // It may be starting. Programs that know no islands say so.
+                // The node may be starting. Releases without island support return a different
+                // status.
                 Ok(Err(status)) => status.code() == Code::Unavailable,
                 Err(_) => true,
             };
@@ -252,7 +257,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         with_island
     }
 
-    /// The view of a leader with a bug.
+    /// Applies the injected bug, if any, to the planner's input.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutated(&self, sight: PlanInput) -> PlanInput {
         use crate::replica::WrongVoters;
@@ -264,12 +269,14 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    /// Makes sure that a node answers at the address to which it moves, before it cannot be reached at the other one any more.
-    /// Its certificate and its disk are checked, so no other node is taken for it: openraft warns of that (`SetNodes`).
+    /// Checks that a node responds at its new address before the old one is dropped.
+    ///
+    /// The node's certificate and disk are verified, so that no other node is mistaken for it, a
+    /// risk that openraft documents for `SetNodes`.
     async fn check_address(&self, node: NodeId, member: &Member) -> Result<(), String> {
         let is_alone = self.voters() == [self.node];
         if node == self.node && is_alone {
-            // Nobody dials it, and its own address may not work from inside of a NAT.
+            // No peer dials a sole voter, and its own address may not work from behind NAT.
             return Ok(());
         }
         let mut there = self.peers.probe_at(node, member);
@@ -327,12 +334,12 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 };
             }
         };
-        // Fails if another leader or another change was faster. The next look starts from there.
+        // Fail if the leader or membership has changed in the meantime; the next check replans.
         let unless_changed = [
             Precondition::CommittedLeaderId { committed_leader_id: leader },
             Precondition::LastMembershipLogId { last_membership_log_id: seen.log_id },
         ];
-        // Demoted voters stay learners. Their removal is a separate step.
+        // Demoted voters remain as learners. Removing them is a separate step.
         let changed = self.raft.change_membership_if(change, true, unless_changed);
         match RT::timeout(STEP_TIMEOUT, changed).await {
             Ok(Ok(_)) => Ok(()),

@@ -1,4 +1,5 @@
-//! The leader's own work: time, terms, failures, membership, leadership, alarms, drills, upgrades.
+//! Leader tasks: time, terms, failure detection, membership, leader placement, alarms, drills and
+//! upgrades.
 
 mod alarms;
 mod clock_check;

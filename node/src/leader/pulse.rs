@@ -1,16 +1,16 @@
-//! The pulse of a node: one timer for Raft and for all duties that check the answers.
+//! A single timer that drives Raft and all tasks that monitor peer responses.
 //!
-//! openraft checks its timers by ticks, five per heartbeat, each of which wakes the node. Nearly
-//! all find nothing to do, so the ticks pause while that is certain:
+//! openraft checks its timers on five ticks per heartbeat, each of which wakes the node. Nearly all
+//! have nothing to do, so ticks are suspended whenever that is certain:
 //!
 //! ```text
-//! this node leads          no ticks    a heartbeat at each beat; the duties look at the answers to the one before
-//! it follows a leader      no ticks    until the leader has been silent for almost the shortest election timeout
-//! nobody is known to lead  ticks
+//! leader           no ticks    one heartbeat per beat; tasks inspect the responses to the previous one
+//! follower         no ticks    until the leader has been quiet for almost the minimum election timeout
+//! no known leader  ticks
 //! ```
 //!
-//! Elections begin no later than with constant ticks: the earliest one is due a shortest election
-//! timeout after the last message of a leader or candidate, and the ticks have resumed by then.
+//! Elections start no later than with continuous ticks: the earliest is due one minimum election
+//! timeout after the last message from a leader or candidate, and ticks have resumed by then.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -26,27 +26,28 @@ use crate::config::Timing;
 use crate::raft::NodeId;
 use crate::replica::Raft;
 
-/// Wakes the duties. Clones share it.
+/// Wakes the leader tasks. Shared between clones.
 #[derive(Clone, Default)]
 pub struct Pulse {
     beats: Arc<Notify>,
 }
 
 impl Pulse {
-    /// Returns at the next beat. On a leader, or without a known one, that is after one heartbeat
-    /// at the latest. It also beats when a leadership begins or ends, and now and then on a
-    /// follower.
+    /// Waits for the next beat.
+    ///
+    /// On a leader, or while no leader is known, that takes at most one heartbeat interval. Beats
+    /// also occur when leadership starts or ends, and occasionally on a follower.
     pub async fn beat(&self) {
         self.beats.notified().await;
     }
 }
 
-/// The role of a node, as far as it matters for Raft's timers.
+/// A node's role, as far as it affects Raft's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum RaftRole {
     Leads,
     Follows,
-    /// No leader is known, or this node elects itself at the next tick.
+    /// No leader is known, or this node will elect itself on the next tick.
     Searches,
 }
 
@@ -60,21 +61,21 @@ impl RaftRole {
     }
 }
 
-/// The time for which a follower's ticks may pause: until one tick before an election can be due.
-/// None: they are needed now.
+/// Returns how long a follower can suspend ticks, until one tick before an election can be due.
+/// Returns `None` if ticks are needed now.
 ///
-/// `silent` is the time since the last message of a leader or candidate.
+/// `silent` is the time since the last message from a leader or candidate.
 fn rest(timing: Timing, silent: Duration) -> Option<Duration> {
     let Timing { heartbeat_ms, election_ms: (shortest, _), .. } = timing;
-    // openraft's ticks are 13/64 of a heartbeat apart. After a pause, the first one comes within
-    // that time.
+    // openraft ticks every 13/64 of a heartbeat, so the first tick after a pause comes within that
+    // time.
     let tick = Duration::from_millis(heartbeat_ms) * 13 / 64;
     let left = Duration::from_millis(shortest).checked_sub(tick + silent)?;
     // A pause shorter than a tick is not worthwhile.
     (left > tick).then_some(left)
 }
 
-/// The role of this node. Only metrics that change with it are read.
+/// Returns this node's role, reading only metrics that change with it.
 fn standing<RT: AsyncRuntime>(raft: &Raft<RT>, own: NodeId) -> RaftRole {
     let metrics = raft.server_metrics();
     let metrics = metrics.borrow_watched();
@@ -83,7 +84,7 @@ fn standing<RT: AsyncRuntime>(raft: &Raft<RT>, own: NodeId) -> RaftRole {
 }
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Beats until Raft has stopped.
+    /// Drives the pulse until Raft stops.
     pub(super) async fn keep_time(self: Arc<Self>) {
         let heartbeat = Duration::from_millis(self.timing.heartbeat_ms);
         let mut roles = self.raft.server_metrics();
@@ -125,7 +126,7 @@ mod tests {
     use crate::config::Profile;
 
     #[test]
-    fn ticks_go_on_before_an_election_can_be_due() {
+    fn ticks_resume_before_election_can_be_due() {
         for profile in Profile::ALL {
             let timing = profile.timing();
             let ms = Duration::from_millis;
@@ -135,13 +136,13 @@ mod tests {
                 let rest = rest(timing, silent);
                 assert!(silent + rest.unwrap_or_default() + tick <= shortest.max(silent + tick));
             }
-            // The ticks pause while the leader is heard: two heartbeats may be missing.
+            // Ticks stay suspended even if two heartbeats are missed.
             assert!(rest(timing, ms(2 * timing.heartbeat_ms)).is_some());
         }
     }
 
     #[test]
-    fn ticks_rest_only_where_somebody_else_leads_or_this_node_does() {
+    fn ticks_pause_only_while_leader_is_known() {
         let of = |state, leader, voters: &[NodeId]| RaftRole::of(1, state, leader, voters);
         assert_eq!(of(ServerState::Leader, Some(1), &[1, 2, 3]), RaftRole::Leads);
         assert_eq!(of(ServerState::Leader, Some(1), &[1]), RaftRole::Leads);

@@ -1,7 +1,7 @@
-//! The times of the last answers to this leader: a quorum's, and each member's.
+//! When a quorum, and each member, last responded to this leader.
 //!
-//! A gap is time without *answers* of a quorum, not without commits. With disks slower than the
-//! lease, the leader would otherwise write nothing but gaps.
+//! A gap is time without quorum *responses*, not time without commits. Otherwise a leader whose
+//! disks are slower than its lease would write nothing but gaps.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -12,8 +12,8 @@ use openraft_rt::{AsyncRuntime, Instant};
 use crate::raft::{LeaderId, NodeId};
 use crate::replica::Raft;
 
-/// This node's leadership, and the time of a quorum's last answer. None: it does not lead, or has
-/// only just begun to.
+/// Returns this node's leader id and when a quorum last responded, or `None` if it is not the
+/// leader or was only just elected.
 pub fn last_answer<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<(LeaderId, RT::Instant)> {
     let leader = raft.as_leader().ok()?;
     let answered = match raft.voter_ids().count() {
@@ -24,26 +24,26 @@ pub fn last_answer<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<(LeaderId, RT::I
     Some((leader.to_committed_leader_id(), answered))
 }
 
-/// The last answers to this leader.
+/// The latest responses to this leader.
 pub(super) struct LastAnswers<I> {
-    /// This node's leadership.
+    /// This node's leader id.
     pub leader: LeaderId,
-    /// The last answer of the quorum.
+    /// When a quorum last responded.
     pub quorum: I,
-    /// For each voter and learner, the time of the last heartbeat or entry that it answered. None:
-    /// no answer in this term.
+    /// When each voter and learner last acknowledged a heartbeat or entry, or `None` if it has not
+    /// in this term.
     pub each: BTreeMap<NodeId, Option<I>>,
 }
 
 impl<I: Instant> LastAnswers<I> {
-    /// Whether a node has answered within this time.
+    /// Returns whether a node has responded within the given time.
     pub fn has_answered(&self, node: NodeId, within: Duration) -> bool {
         let last = self.each.get(&node).copied().flatten();
         last.is_some_and(|at| I::now().saturating_duration_since(at) < within)
     }
 }
 
-/// The last answers. None: this node does not lead, or has only just begun to.
+/// Returns the latest responses, or `None` if this node is not the leader or was only just elected.
 pub(super) fn answers<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<LastAnswers<RT::Instant>> {
     let metrics = raft.metrics();
     let (of, each) = {

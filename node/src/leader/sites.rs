@@ -1,4 +1,4 @@
-//! Runs the failure detector, and writes its findings.
+//! Runs the failure detector and writes its findings to the log.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,8 +14,10 @@ use crate::raft::NodeId;
 use crate::replica::Raft;
 use crate::submit::Answer;
 
-/// The sites without an answer to this leader, except those that are known to be silent. Empty if
-/// this node no longer leads. `centre` must include everything that was committed before this term.
+/// Returns the sites that have not responded to this leader and are not yet marked unreachable.
+/// Empty if this node is no longer the leader.
+///
+/// `centre` must include everything committed before this term.
 pub(super) fn unheard<RT: AsyncRuntime>(
     raft: &Raft<RT>,
     own: NodeId,
@@ -28,8 +30,7 @@ pub(super) fn unheard<RT: AsyncRuntime>(
 }
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Writes which sites and nodes stop answering this leader, or answer again, one finding at a
-    /// time.
+    /// Records, one finding at a time, which sites and nodes stop or resume responding.
     pub(super) async fn watch_sites(self: Arc<Self>) {
         let started = RT::Instant::now();
         let mut detector = FailureDetector::new(self.node, self.site_delays);
@@ -50,7 +51,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let each = answers.each.into_iter().map(|(node, at)| (node, at.map(since)));
         detector.note(answers.leader, since(answers.quorum), each);
         let view = self.state.view();
-        // An earlier leader's entries are applied once an entry of this term is.
+        // Entries of earlier terms are known to be applied once an entry of this term is.
         let applied = view.applied()?;
         if *applied.committed_leader_id() != answers.leader {
             return None;

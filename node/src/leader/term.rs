@@ -1,10 +1,10 @@
-//! The beginning of a term: the leader's own entries before it accepts commands.
+//! The start of a term: the entries that a leader writes before it accepts commands.
 //!
 //! ```text
-//! elected ─▶ TermStarted: how long nobody could be heard ─▶ Suspect: sites that do not answer ─▶ commands
+//! elected ─▶ TermStarted (length of the gap) ─▶ Suspect (unresponsive sites) ─▶ commands
 //! ```
 //!
-//! The same happens after a silence of the quorum within a term.
+//! The same sequence runs after a quorum outage within a term.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -26,10 +26,10 @@ use crate::replica::{Raft, State};
 use crate::shutdown::Shutdown;
 use crate::submit::{BeginTerm, Term};
 
-/// The pause between attempts to begin a term, and between checks of the answers.
+/// Interval between attempts to start a term, and between checks for responses.
 const BEGIN_AGAIN_AFTER: Duration = Duration::from_millis(5);
 
-/// Begins the terms that this node leads, for the batcher.
+/// Starts this node's terms on behalf of the batcher.
 pub struct Terms<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
@@ -37,26 +37,26 @@ pub struct Terms<RT: AsyncRuntime> {
     pub state: State,
     pub clock: LogClock<RT>,
     pub neighbours: Neighbours,
-    /// What this node may have forgotten.
+    /// The node's disk rollback status.
     pub past: Past,
-    /// The lease of a leader. If a quorum is silent for longer, that is a gap.
+    /// The leader's lease. Any longer period without a quorum counts as a gap.
     pub silence: Duration,
-    /// The heartbeat interval, in which every reachable node answers.
+    /// The heartbeat interval, within which every reachable node responds.
     pub heartbeat: Duration,
     pub progress: Progress<RT::Instant>,
     pub shutdown: Shutdown,
-    /// A bug put in on purpose: gaps are not announced.
+    /// Injected bug for mutation tests: reports every gap as zero.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub hides_gaps: bool,
 }
 
-/// The progress of the present term.
+/// Progress in starting the current term.
 pub struct Progress<I> {
     /// The term whose first entry is in the log.
     begun: Option<LeaderId>,
-    /// The time since which the term cannot begin.
+    /// Since when attempts to start the term have been failing.
     refused: Option<I>,
-    /// The last term that this node led, and when it noticed.
+    /// The last term that this node led, and when it observed its election.
     elected: Option<(LeaderId, I)>,
 }
 
@@ -67,7 +67,7 @@ impl<I> Default for Progress<I> {
 }
 
 enum Written {
-    /// With this stamp.
+    /// The entry was written with this timestamp.
     Yes(LogTime),
     NotNow,
     Stopped,
@@ -97,9 +97,9 @@ impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
                 let since = *self.progress.refused.get_or_insert(now);
                 let may_stand = self.past.is_asked() && self.past.may_stand();
                 if may_stand && now.saturating_duration_since(since) > 2 * self.silence {
-                    // After a restart, a former leader is not a leader, although its vote says so.
-                    // If no other node may stand, there would never be a leader. A real leader that
-                    // just cannot write ignores this.
+                    // After a restart, a former leader's vote says that it leads although it does
+                    // not. Trigger an election, since no other node may be eligible to stand. A
+                    // real leader that merely cannot write ignores this.
                     self.progress.refused = None;
                     if self.raft.trigger().elect(true).await.is_err() {
                         return Term::Stopped;
@@ -119,15 +119,15 @@ impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
 }
 
 impl<RT: AsyncRuntime> Terms<RT> {
-    /// Writes the first entry of a term, or after a silence, with the length of the gap. No other
-    /// entry is written before it is committed.
+    /// Writes `TermStarted` with the length of the gap, at the start of a term or after a quorum
+    /// outage. No other entry is written until it commits.
     async fn write_first(&self, leader: LeaderId) -> Written {
         let agrees = || {
             let voters: Vec<_> = self.raft.voter_ids().collect();
             self.neighbours.majority_agrees(self.node, &voters)
         };
         if self.clock.is_new() && !agrees() {
-            // The first stamp is wall time, and can never be corrected.
+            // The cluster's first timestamp comes from the wall clock and can never be corrected.
             return Written::NotNow;
         }
         let (stamp, gap) = self.clock.begin_term(leader);
@@ -152,15 +152,17 @@ impl<RT: AsyncRuntime> Terms<RT> {
                 self.clock.term_begun(leader);
                 Written::Yes(stamp)
             }
-            // A new leader may not write until a quorum has answered it.
+            // A new leader cannot write until a quorum has responded.
             Select2::Second(Ok(Err(_))) => Written::NotNow,
             Select2::Second(Err(_)) | Select2::First(()) => Written::Stopped,
         }
     }
 
-    /// Finds the sites that this leader does not reach, before it accepts commands. Until such a
-    /// site is lost, its agents would get offers that ring unheard. A site without an answer within
-    /// a heartbeat of the election is suspect from the start.
+    /// Returns commands that mark as suspect every site that has not responded within a heartbeat
+    /// of the election.
+    ///
+    /// This runs before commands are accepted, so that agents at those sites get no offers that
+    /// they cannot receive.
     async fn suspect_unheard(&self, elected: RT::Instant) -> Vec<Bytes> {
         let unheard = loop {
             let unheard = unheard(&self.raft, self.node, self.state.view().centre());

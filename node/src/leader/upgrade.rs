@@ -1,17 +1,17 @@
-//! The end of a rolling upgrade: raises the version of the rules.
+//! Finalises a rolling upgrade by raising the feature level.
 //!
 //! ```text
-//! operator ─▶ any node ─▶ the leader: does every member's program know the next version?
-//!                           │ no:  a refusal that names those that do not
-//!                           └ yes: RaiseVersion into the log
+//! operator ─▶ any node ─▶ leader: does every member support the next level?
+//!                           │ no:  reject, naming the members that do not
+//!                           └ yes: write RaiseVersion to the log
 //! ```
 //!
-//! Every member reports once a second which version its software supports. This is not part of the
-//! state, so the leader checks it when it writes. A refusal is not in the audit trail, as older
-//! software would take any entry for the upgrade itself.
+//! Every member reports its supported level once a second. This is not replicated state, so the
+//! leader checks it before writing. Rejections are not audited, because older releases would
+//! mistake any such entry for the upgrade itself.
 //!
-//! A node that restarts with older software at that moment is not harmed. It does not apply entries
-//! that it does not support, but stops and reports the release that it needs.
+//! A node that restarts with an older release at that moment is safe: rather than apply unsupported
+//! entries, it stops and reports the release that it needs.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -30,13 +30,14 @@ use crate::raft::NodeId;
 use crate::rpc::RpcError;
 use crate::submit::{Answer, COMMAND_DEADLINE, answer_from_wire};
 
-/// A member that was silent for this long may run any release: three polls went unanswered.
+/// Maximum age of a member's report. After three missed polls, the member could be running any
+/// release.
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MemberProgram {
     pub site: String,
-    /// Its last answer, and the age of that answer. None: it never answered.
+    /// The member's last report and its age, or `None` if it has never responded.
     pub said: Option<(Program, Duration)>,
 }
 
@@ -65,8 +66,8 @@ impl MemberProgram {
     }
 }
 
-/// The reason why the version of the rules cannot be raised from `now` to `to`. None: it can, or
-/// the state gives the reason.
+/// Returns why the feature level cannot be raised from `now` to `to`, or `None` if it can or the
+/// state machine will reject the command itself.
 fn obstacle(now: u32, to: u32, members: &BTreeMap<NodeId, MemberProgram>) -> Option<Rejection> {
     let known: Vec<_> = members
         .iter()
@@ -74,12 +75,12 @@ fn obstacle(now: u32, to: u32, members: &BTreeMap<NodeId, MemberProgram>) -> Opt
         .collect();
     let next = now.saturating_add(1);
     if to > next {
-        // Checked here: by the time the state sees the command, this version may be the next one,
-        // although no member supports it.
+        // Reject this here: by the time the command is applied, `to` might be the next level even
+        // though no member supports it.
         return Some(Rejection::WrongVersion { now, next, to });
     }
     if to < next {
-        // An outdated plan, or a repeat.
+        // A stale plan or a retry.
         return None;
     }
     let why = match upgrade(now, &known) {
@@ -98,7 +99,7 @@ fn obstacle(now: u32, to: u32, members: &BTreeMap<NodeId, MemberProgram>) -> Opt
 }
 
 impl<RT: AsyncRuntime> Leadership<RT> {
-    /// The software of all members, of Raft and of the state.
+    /// Returns the software version of every member known to Raft or the state.
     pub fn programs(&self) -> BTreeMap<NodeId, MemberProgram> {
         let mut members: BTreeMap<NodeId, String> = {
             let view = self.state.view();
@@ -112,8 +113,10 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         members.into_iter().map(program).collect()
     }
 
-    /// Raises the version of the rules, here or at the leader, within at most [`COMMAND_DEADLINE`].
-    /// Refused as [`Rejection::UpgradeWaits`] unless every member's software supports it.
+    /// Raises the feature level, forwarding to the leader if necessary. Takes at most
+    /// [`COMMAND_DEADLINE`].
+    ///
+    /// Rejected with [`Rejection::UpgradeWaits`] unless every member supports the new level.
     pub async fn raise_version(&self, wish: Submission) -> Answer {
         let raised = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
@@ -135,7 +138,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             Ok(response) => answer_from_wire(Some(response.into_inner())),
             Err(status) => {
                 let words = format!("the way to the leader broke: {}", status.message());
-                // Without a connection, nothing was sent.
+                // If the connection failed, nothing was sent.
                 match RpcError::of(&status) {
                     Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
                     _ => Answer::unknown(&words),
@@ -148,7 +151,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         let Command::Cluster(ClusterCommand::RaiseVersion { to }) = wish.command else {
             return Answer::refused_here("malformed", "this raises no version");
         };
-        // An earlier leader's entries are applied once an entry of this term is.
+        // Entries of earlier terms are known to be applied once an entry of this term is.
         let Some(now) = self.look(|sight| sight.centre.version()) else {
             let leader = self.leader().filter(|leader| *leader != self.node);
             let words = "this node does not lead, or has just begun to; try again in a moment";
@@ -176,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn the_upgrade_waits_for_each_member_that_may_run_an_older_program() {
+    fn upgrade_waits_for_members_that_may_be_outdated() {
         let mut members = BTreeMap::from([
             (1, member("kyiv", 2, "0.2.0", 0)),
             (2, member("lviv", 1, "", 1)),

@@ -1,15 +1,15 @@
-//! Log time: the clock that stamps entries.
+//! Log time: the clock that timestamps entries.
 //!
-//! A leader's stamp is the last stamp in the log plus its own monotonic time since it had that
-//! entry, slewed by at most 1 % towards its wall clock. So time advances evenly from leader to
-//! leader, whatever their wall clocks say, and a clock that jumps moves it by no more. If log time
-//! is far behind, as after a pause of the whole cluster, a leader sets it by a separate entry. It
-//! does so only if its wall clock agrees with those of a majority.
+//! A leader's timestamp is the log's last timestamp plus the monotonic time since it received that
+//! entry, slewed towards its wall clock by at most 1 %. Time therefore advances smoothly across
+//! leaders regardless of their wall clocks, and a clock jump affects it by no more than the slew.
+//! If log time falls far behind, as after a whole-cluster outage, the leader sets it with a
+//! separate entry, but only if its wall clock agrees with a quorum.
 //!
-//! The first stamp after a pause is the last one in the log, not the leader's wall clock. No clock
-//! measured the pause, and a single one proves nothing: a wall clock that is 42 minutes ahead would
-//! expire all data that the cluster remembers for minutes, and a repeated enqueue would count as a
-//! new contact.
+//! After an outage, time resumes from the log's last timestamp rather than the leader's wall clock.
+//! Nothing measured the outage, and a single clock cannot be trusted: one that is 42 minutes ahead
+//! would expire everything that the cluster retains for minutes, and a retried enqueue would create
+//! a duplicate contact.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -20,14 +20,14 @@ use openraft_rt::{AsyncRuntime, Instant};
 use crate::raft::LeaderId;
 use crate::seams::WallClock;
 
-/// Slewing may change a stamp by at most this fraction of the elapsed time.
+/// Slewing adjusts a timestamp by at most the elapsed time divided by this.
 const SLEW_DIVISOR: i128 = 100;
-/// If the wall clock is further ahead than this, log time is not slewed but set, with an audit
-/// record.
+/// If the wall clock is further ahead than this, log time is stepped with an audited entry rather
+/// than slewed.
 const SET_BEYOND: Duration = Duration::from_secs(2);
 const NANOS_PER_MS: i128 = 1_000_000;
 
-/// Converts this node's monotonic time to log time. Clones share it.
+/// Converts this node's monotonic time to log time. Shared between clones.
 pub struct LogClock<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -38,36 +38,38 @@ struct Shared<RT: AsyncRuntime> {
 }
 
 struct Base<I> {
-    /// The last stamp in the log that this node knows, in ns, as slewing creates fractions of a ms.
+    /// The latest known timestamp, in nanoseconds because slewing produces fractions of a
+    /// millisecond.
     stamp: i128,
-    /// The last stamp that is certainly in the log, as a leader's own entries may fail.
+    /// The latest timestamp known to be in the log. A leader's own entries may fail to be written.
     logged: i128,
-    /// The time of that stamp. None: the entry is from before this program's start.
+    /// The local instant of `stamp`, or `None` if that entry predates this process.
     at: Option<I>,
-    /// The last leader whose first entry this node has. Another leader's first entry may never be
-    /// written. Until it is, the gap before its term is not in the log, and the leader does not
-    /// count as present.
+    /// The latest leader whose first entry this node has.
+    ///
+    /// A newer leader's first entry may never be written. Until it is, the gap before its term is
+    /// unrecorded and that leader does not count as present.
     begun: Option<LeaderId>,
-    /// The first entry of a term, or after a silence, on its way into the log.
+    /// The in-flight first entry of a term, or the first entry after a quorum outage.
     beginning: Option<Beginning<I>>,
-    /// The last time when a leader could hear clients: this follower took entries from it, or a
-    /// quorum answered this leader.
+    /// When a leader was last available to clients: this follower received its entries, or a quorum
+    /// responded to this leader.
     attended: Option<I>,
-    /// The last time when the leader was known to have a quorum.
+    /// When the leader was last known to have a quorum.
     confirmed: Option<I>,
     /// The last argument and result of [`LogClock::time_at`].
     converted: Option<(I, LogTime)>,
-    /// Silence of the quorum towards this leader that is not in the log yet.
+    /// Time without a quorum that this leader has not yet recorded in the log.
     gap: Duration,
 }
 
-/// The quorum's answers since an entry with a gap was written. They count once the entry is in the
-/// log; the gap continues until then.
+/// Quorum responses since an entry that records a gap was submitted. They take effect once the
+/// entry is in the log; until then the gap continues.
 struct Beginning<I> {
     leader: LeaderId,
-    /// The last answer of the quorum; at first the time of the entry's write.
+    /// The last quorum response, initially the time of submission.
     attended: I,
-    /// Later silence of the quorum.
+    /// Time without a quorum since the submission.
     gap: Duration,
 }
 
@@ -78,7 +80,7 @@ impl<RT: AsyncRuntime> Clone for LogClock<RT> {
 }
 
 impl<RT: AsyncRuntime> LogClock<RT> {
-    /// `last`: the last stamp in the log.
+    /// Creates a clock that resumes from `last`, the log's last timestamp.
     pub fn new(wall: Arc<dyn WallClock>, last: LogTime) -> Self {
         let stamp = i128::from(last.0) * NANOS_PER_MS;
         let base = Base {
@@ -97,16 +99,16 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     }
 
     fn base(&self) -> MutexGuard<'_, Base<RT::Instant>> {
-        // No code under this lock panics half-way.
+        // Poisoning is harmless: no code panics midway under this lock.
         self.shared.base.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The wall clock, in ms since 1970.
+    /// Returns the wall-clock time in milliseconds since the Unix epoch.
     pub fn wall_ms(&self) -> u64 {
         self.shared.wall.now_ms()
     }
 
-    /// Notes that the log has an entry with this stamp since then.
+    /// Records that the log has held an entry with this timestamp since `since`.
     pub fn observe(&self, stamp: LogTime, since: RT::Instant) {
         let stamp = i128::from(stamp.0) * NANOS_PER_MS;
         let mut base = self.base();
@@ -117,37 +119,42 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         }
     }
 
-    /// Notes the time of this node's initial state, if it is later than the last entry.
+    /// Advances the clock to the time of the node's initial state, if that is later than the last
+    /// entry.
     pub fn begin_at(&self, time: LogTime) {
         let mut base = self.base();
         base.stamp = base.stamp.max(i128::from(time.0) * NANOS_PER_MS);
         base.logged = base.stamp;
     }
 
-    /// Notes that an entry set log time to this.
+    /// Records that an entry has set log time to `to`.
     pub fn set(&self, to: LogTime) {
         self.observe(to, RT::Instant::now());
     }
 
-    /// Whether no entry has ever had a stamp.
+    /// Returns whether no entry has been timestamped yet.
     pub fn is_new(&self) -> bool {
         self.base().stamp == 0
     }
 
-    /// Notes that a follower took entries from a leader. `since`: their arrival, as the time for
-    /// the follower's own disk tells nothing about the leader.
+    /// Records that this follower received entries from `leader`.
+    ///
+    /// `since` is their arrival time, because the follower's own disk latency says nothing about
+    /// the leader.
     pub fn followed(&self, leader: LeaderId, since: RT::Instant) {
         let mut base = self.base();
         if base.begun != Some(leader) {
             return;
         }
         base.attended = base.attended.max(Some(since));
-        // If this node missed a gap as a leader, the next leader wrote it to the log.
+        // Any gap that this node left unrecorded as leader has been recorded by its successor.
         base.gap = Duration::ZERO;
     }
 
-    /// Notes the last time when a quorum answered this leader. A silence is a gap: the leader keeps
-    /// its term, but could not write for clients.
+    /// Records when a quorum last responded to this leader.
+    ///
+    /// An interval longer than `silence` counts as a gap: the leader kept its term but could not
+    /// serve writes.
     pub fn answered_by_quorum(&self, leader: LeaderId, at: RT::Instant, silence: Duration) {
         let mut base = self.base();
         base.confirmed = base.confirmed.max(Some(at));
@@ -173,13 +180,14 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         base.confirmed = base.confirmed.max(Some(at));
     }
 
-    /// Whether a quorum was confirmed within `lease`.
+    /// Returns whether a quorum was confirmed within `lease`.
     pub fn has_quorum_within(&self, lease: Duration) -> bool {
         let confirmed = self.base().confirmed;
         confirmed.is_some_and(|at| RT::Instant::now().saturating_duration_since(at) <= lease)
     }
 
-    /// When this node last followed, or was, a leader with a quorum. None: not since it started.
+    /// Returns when this node last followed, or was, a leader with a quorum, or `None` if it has
+    /// not since startup.
     pub fn last_quorum(&self) -> Option<RT::Instant> {
         let base = self.base();
         base.attended.min(base.confirmed)
@@ -201,17 +209,19 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         time
     }
 
-    /// Whether a silence must be written to the log, or lasts now.
+    /// Returns whether a gap is ongoing or has yet to be recorded in the log.
     pub fn has_gap(&self, silence: Duration) -> bool {
         !self.base().gap.is_zero() || self.since_attended().is_some_and(|since| since > silence)
     }
 
-    /// The time since a leader was last known to be present. None: not since this program's start.
+    /// Returns the time since a leader was last known to be present, or `None` if none has been
+    /// since startup.
     pub fn since_attended(&self) -> Option<Duration> {
         self.base().attended.map(|at| RT::Instant::now().saturating_duration_since(at))
     }
 
-    /// The stamp of the next entry. This advances log time, so only the entry's writer may call it.
+    /// Returns the timestamp for the next entry. This advances log time, so only the entry's writer
+    /// may call it.
     pub fn stamp(&self) -> LogTime {
         let now = RT::Instant::now();
         let wall = i128::from(self.wall_ms()) * NANOS_PER_MS;
@@ -223,8 +233,9 @@ impl<RT: AsyncRuntime> LogClock<RT> {
                 let even = base.stamp + passed;
                 even + (wall - even).clamp(-slew, slew)
             }
-            // A new log begins at wall time. No clock measured the pause of an old one, so it
-            // continues from its last stamp, and is set after a comparison of the wall clocks.
+            // A new log starts at wall-clock time. An existing log resumes from its last timestamp,
+            // since nothing measured the downtime, and is corrected once wall clocks have been
+            // compared.
             None if base.stamp == 0 => wall,
             None => base.stamp,
         };
@@ -232,14 +243,14 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         millis(base.stamp)
     }
 
-    /// The present log time, as far as this node knows it. Changes nothing.
+    /// Returns this node's estimate of the current log time, without advancing it.
     pub fn reading(&self) -> LogTime {
         let base = self.base();
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
         millis(base.stamp + passed.map_or(0, nanos))
     }
 
-    /// The remaining time until this log time.
+    /// Returns the time remaining until the given log time.
     pub fn until(&self, time: LogTime) -> Duration {
         let base = self.base();
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
@@ -247,8 +258,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         Duration::from_nanos(u64::try_from(left.max(0)).unwrap_or(u64::MAX))
     }
 
-    /// The stamp of this leader's first entry of a term, or after a silence, and the length of the
-    /// gap without a leader. The caller writes the entry now.
+    /// Returns the timestamp and gap length for this leader's first entry of a term or after a
+    /// quorum outage. The caller must write the entry immediately.
     pub fn begin_term(&self, leader: LeaderId) -> (LogTime, Millis) {
         let before = millis(self.base().logged);
         let since_attended = self.since_attended();
@@ -263,23 +274,25 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         (stamp, gap)
     }
 
-    /// Notes that this entry is in the log. The time for its write is no gap, as the leader hears
-    /// clients even if a disk is slow. Silences since the write are counted separately.
+    /// Records that the entry from `begin_term` is in the log.
+    ///
+    /// The write itself is not a gap, since the leader remains available even with a slow disk.
+    /// Quorum outages during the write are counted separately.
     pub fn term_begun(&self, leader: LeaderId) {
         let mut base = self.base();
         let Some(begun) = base.beginning.take_if(|beginning| beginning.leader == leader) else {
             return;
         };
         if base.begun.is_some_and(|known| known > leader) {
-            return; // Somebody else leads by now.
+            return; // A newer leader has taken over.
         }
         base.begun = Some(leader);
         base.gap = begun.gap;
         base.attended = Some(begun.attended);
     }
 
-    /// Notes that a leader's first entry, or a later one, is in the log. From now on the leader
-    /// counts as present whenever this node hears it.
+    /// Records that the log has an entry from `leader`. From then on, that leader counts as present
+    /// whenever this node receives messages from it.
     pub fn term_known(&self, leader: LeaderId) {
         let mut base = self.base();
         if base.begun.is_none_or(|known| known < leader) {
@@ -288,7 +301,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         }
     }
 
-    /// The log time to set, if it is too far behind this wall time for slewing.
+    /// Returns the time to step to if log time is too far behind `wall_ms` for slewing.
     pub fn correction(&self, wall_ms: u64) -> Option<LogTime> {
         let base = self.base();
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
@@ -299,7 +312,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
 }
 
 fn nanos(duration: Duration) -> i128 {
-    // 10^38 ns are 5 × 10^21 years.
+    // The cast cannot overflow: 10^38 ns are 5 × 10^21 years.
     duration.as_nanos() as i128
 }
 

@@ -1,4 +1,4 @@
-//! Log time with clocks that jump, drift and pause.
+//! Tests of log time with clocks that jump, drift and pause.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -38,13 +38,13 @@ async fn pass(ms: u64) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_log_begins_at_wall_time() {
+async fn new_log_starts_at_wall_time() {
     let (_, clock) = clock(5_000, 0);
     assert_eq!(clock.begin_term(leader(1)), (LogTime(5_000), Millis(5_000)));
 }
 
 #[tokio::test(start_paused = true)]
-async fn stamps_go_on_from_the_last_one_whatever_the_wall_clock_says() {
+async fn timestamps_continue_from_last_regardless_of_wall_clock() {
     for wall_ms in [0, 1_000_000_000] {
         let (_, clock) = clock(wall_ms, 0);
         clock.observe(LogTime(50_000), now());
@@ -55,7 +55,7 @@ async fn stamps_go_on_from_the_last_one_whatever_the_wall_clock_says() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn time_is_slewed_to_the_wall_clock_also_by_many_small_steps() {
+async fn slewing_accumulates_over_small_steps() {
     let (wall, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     for step in 0..1_000 {
@@ -68,14 +68,14 @@ async fn time_is_slewed_to_the_wall_clock_also_by_many_small_steps() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_a_rest_time_goes_on_from_the_last_stamp_and_wants_to_be_set() {
+async fn time_resumes_from_last_timestamp_after_downtime() {
     let (_, clock) = clock(100_000, 40_000);
     assert_eq!(clock.begin_term(leader(2)), (LogTime(40_000), Millis(0)));
     assert_eq!(clock.correction(100_000), Some(LogTime(100_000)));
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_gap_begins_when_the_last_leader_was_heard_last() {
+async fn gap_starts_at_last_contact_with_leader() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     pass(5_000).await;
@@ -83,14 +83,14 @@ async fn a_gap_begins_when_the_last_leader_was_heard_last() {
     pass(300).await;
     clock.followed(leader(3), now());
     pass(300).await;
-    clock.followed(leader(4), now()); // which never wrote the first entry of its term
+    clock.followed(leader(4), now()); // This leader never wrote the first entry of its term.
     pass(400).await;
     let (_, gap) = clock.begin_term(leader(5));
     assert_eq!(gap, Millis(700));
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_attempt_to_begin_a_term_that_came_to_nothing_takes_no_gap_away() {
+async fn failed_term_start_does_not_shorten_gap() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     pass(3_000).await;
@@ -101,7 +101,7 @@ async fn an_attempt_to_begin_a_term_that_came_to_nothing_takes_no_gap_away() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_silence_of_the_quorum_is_a_gap_although_the_term_goes_on() {
+async fn quorum_outage_within_term_is_a_gap() {
     const SILENCE: Duration = Duration::from_millis(450);
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
@@ -123,7 +123,7 @@ async fn a_silence_of_the_quorum_is_a_gap_although_the_term_goes_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_silence_while_the_first_entry_is_committed_is_a_gap() {
+async fn quorum_outage_during_first_commit_is_a_gap() {
     const SILENCE: Duration = Duration::from_millis(450);
     for answer_comes_first in [true, false] {
         let (_, clock) = clock(0, 0);
@@ -141,7 +141,7 @@ async fn a_silence_while_the_first_entry_is_committed_is_a_gap() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_disk_is_no_silence() {
+async fn slow_disk_is_not_a_gap() {
     const SILENCE: Duration = Duration::from_millis(450);
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
@@ -155,7 +155,7 @@ async fn a_slow_disk_is_no_silence() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_an_older_leader_began_takes_nothing_from_a_newer_one() {
+async fn older_term_does_not_override_newer_one() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     clock.begin_term(leader(7));
@@ -170,7 +170,7 @@ async fn what_an_older_leader_began_takes_nothing_from_a_newer_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn time_that_was_set_is_not_set_again() {
+async fn corrected_time_is_not_corrected_again() {
     let (_, clock) = clock(100_000, 40_000);
     clock.begin_term(leader(2));
     clock.set(clock.correction(100_000).unwrap());
@@ -180,7 +180,7 @@ async fn time_that_was_set_is_not_set_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_a_large_difference_forward_is_corrected() {
+async fn only_large_forward_offsets_are_corrected() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     for (wall_ms, correction) in [(40_000, None), (51_500, None), (52_500, Some(LogTime(52_500)))] {

@@ -1,4 +1,4 @@
-//! Metrics of the contact centre, from this replica.
+//! Contact centre metrics, read from this replica.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,12 +11,12 @@ use acd::time::LogTime;
 use super::page::{Page, seconds};
 use crate::{Node, TokioRuntime};
 
-/// The names of a site's states.
+/// Label values for site states.
 const SITE_STATES: [&str; 6] = ["active", "suspect", "lost", "returning", "draining", "drained"];
 
-/// A count of the day: its name, its help text, its value.
+/// A daily counter: name, help text and accessor.
 type OfToday = (&'static str, &'static str, fn(&QueueCounters) -> u32);
-/// A time of the day, in ms.
+/// A daily duration: name, help text and accessor for the value in milliseconds.
 type TimeOfToday = (&'static str, &'static str, fn(&QueueCounters) -> u64);
 
 const TODAY: [OfToday; 14] = [
@@ -93,7 +93,7 @@ const TIMES_TODAY: [TimeOfToday; 5] = [
 ];
 
 pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
-    // The state is locked only for the copy, not for the count.
+    // Hold the state lock only while copying, not while counting.
     let known = node.freshness();
     let (roll, board, now) = {
         let view = node.state().view();
@@ -274,7 +274,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_state_of_a_site_has_a_sample() {
+    fn every_site_state_has_a_sample() {
         for state in [
             SiteState::Active,
             SiteState::Suspect,

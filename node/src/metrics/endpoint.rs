@@ -1,4 +1,4 @@
-//! The endpoint for scrapes: HTTP/1.1 without TLS, only `GET /metrics`.
+//! The scrape endpoint, which serves only `GET /metrics` over plain HTTP/1.1.
 
 use std::convert::Infallible;
 use std::io;
@@ -24,30 +24,30 @@ use crate::TokioRuntime;
 use crate::rpc::Timer;
 
 const PATH: &str = "/metrics";
-/// The most connections at one time, for some Prometheus servers and a person with curl. Each may
-/// have an unread answer in memory: some 100 KB with 50 queues, 15 MB at the limits of the centre.
+/// Maximum number of concurrent connections, enough for a few Prometheus servers and manual
+/// requests. Each can buffer a response of about 100 KB with 50 queues, or 15 MB at the centre's
+/// limits.
 const CONNECTIONS_MAX: usize = 16;
-/// The largest head of a request, in bytes; also the size of one write.
+/// Maximum size of a request head, in bytes. Also the size of one write.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// The most header lines.
+/// Maximum number of request headers.
 const HEADERS_MAX: usize = 64;
-/// The time limit for the head of a request.
+/// Timeout for reading a request head.
 const HEAD_TIMEOUT: Duration = Duration::from_secs(5);
-/// The time limit for a connection, from the first byte of the request to the last of the answer.
-/// Prometheus itself waits for 10 s by default.
+/// Timeout for a whole connection. Prometheus's own default timeout is 10 s.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
-/// The least time between two starts of scrapes. So a client that scrapes without pause takes at
-/// most a tenth of a core with 100,000 contacts.
+/// Minimum interval between scrapes, which limits a busy-looping client to a tenth of a core with
+/// 100,000 contacts.
 const SCRAPE_EVERY: Duration = Duration::from_millis(100);
-/// The pause after the operating system refused a connection (for lack of file descriptors, say).
+/// Delay after a failed `accept`, for example when file descriptors are exhausted.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
-/// The text format of a page.
+/// The exposition format of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Format {
-    /// OpenMetrics 1.0, for clients that ask for it.
+    /// OpenMetrics 1.0, for clients that request it.
     OpenMetrics,
-    /// The text format of Prometheus, for all others.
+    /// The Prometheus text format, used by default.
     Prometheus,
 }
 
@@ -75,29 +75,29 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
-    /// Listens on an address, host:port.
+    /// Binds to a `host:port` address.
     ///
     /// # Errors
     ///
-    /// The address is in use, does not belong to this machine, or needs other rights.
+    /// Fails if the address is in use, is not local, or requires privileges.
     pub async fn bind(listen: &str) -> io::Result<Self> {
         let listener = TcpListener::bind(listen).await?;
         let address = listener.local_addr()?;
         Ok(Self { listener, address })
     }
 
-    /// The address, with the real port if it was 0.
+    /// Returns the bound address, including the assigned port if port 0 was requested.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Answers scrapes until the future is dropped.
+    /// Serves scrapes until the future is dropped.
     pub async fn serve(self, sources: Sources) {
         let mut registry = Registry::default();
         registry.register_collector(Box::new(sources));
         let scraper = Scraper { registry: Arc::new(registry), last: Arc::default() };
         let timer = Timer::<TokioRuntime>::start();
-        // Dropping this set ends the connections.
+        // Dropping this set closes the connections.
         let mut connections = JoinSet::new();
         loop {
             let stream = match self.listener.accept().await {
@@ -125,16 +125,16 @@ impl Endpoint {
     }
 }
 
-/// Answers requests. Clones take turns.
+/// Handles requests. Scrapes are serialised across clones.
 #[derive(Clone)]
 struct Scraper {
     registry: Arc<Registry>,
-    /// The start of the last scrape; locked during a scrape.
+    /// The start time of the last scrape. Locked for the duration of a scrape.
     last: Arc<Mutex<Option<Instant>>>,
 }
 
 impl Scraper {
-    /// Answers a connection's only request.
+    /// Serves a single request on a connection.
     async fn answer_one(self, stream: TcpStream, timer: Timer<TokioRuntime>) {
         let service = service_fn(|request: Request<Incoming>| async {
             Ok::<_, Infallible>(self.answer(request).await)
@@ -171,7 +171,7 @@ impl Scraper {
         response
     }
 
-    /// None: the daemon is ending.
+    /// Renders the metrics. Returns `None` if the daemon is shutting down.
     async fn scrape(&self, format: Format) -> Option<String> {
         let mut last = self.last.clone().lock_owned().await;
         if let Some(last) = *last {
@@ -185,7 +185,7 @@ impl Scraper {
                 Format::OpenMetrics => text::encode(&mut text, &registry),
                 Format::Prometheus => prometheus_text::encode(&mut text, &registry),
             };
-            // The next scrape may start after this one, even if its client is gone.
+            // Hold the lock until rendering finishes, even if the client has disconnected.
             drop(last);
             written.map(|()| text)
         });
@@ -207,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_asks_for_openmetrics_gets_it() {
+    fn format_follows_accept_header() {
         let format = |accept: &'static str| {
             Format::of(&HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static(accept))]))
         };

@@ -1,21 +1,21 @@
-//! Metrics of a daemon for Prometheus and compatible systems. `docs/metrics.md` lists them.
+//! Prometheus metrics of the daemon, documented in `docs/metrics.md`.
 //!
 //! ```text
-//! scrape ─HTTP─▶ Endpoint ─one at a time, on a thread of its own─▶ Sources ─▶ Page ─▶ text
-//!                                                                    │
-//!       what the node knows anyway, asked for when a scrape comes ◀──┘
+//! scrape ─HTTP─▶ Endpoint ─one at a time, on a blocking thread─▶ Sources ─▶ Page ─▶ text
+//!                                                                  │
+//!                  data that the node already has, read on demand ◀┘
 //! ```
 //!
-//! Numbers are read from their source at a scrape; nothing is polled or measured only for metrics.
-//! No label has values that people or machines can invent without bound: labels are queues, sites,
-//! members, methods of the contract, and fixed words.
+//! Values are read from their source at scrape time; nothing is polled or measured solely for
+//! metrics. Label cardinality is bounded: label values are queues, sites, members, API methods and
+//! fixed strings.
 //!
-//! Cost of a scrape: the state is locked while one pointer per 32 contacts and agents is copied,
-//! some 40 µs for 100,000 and 10,000. Counting them takes some 10 ms without the lock
-//! ([`acd::census`]); a command that changes a page of the state meanwhile copies it first. Text:
-//! some 2 KB a queue, and at most 15 MB, with 4,096 queues of the longest names.
+//! A scrape locks the state while it copies one pointer per 32 contacts or agents, about 40 µs for
+//! 100,000 contacts and 10,000 agents. Counting them takes about 10 ms without the lock
+//! ([`acd::census`]); pages modified in the meantime are copied on write. The output is about 2 KB
+//! per queue, and at most 15 MB for 4,096 queues with maximum-length names.
 //!
-//! Simulations do not run this module, as it has its own socket and clock.
+//! Simulations do not run this module, since it uses a real socket and clock.
 
 mod centre;
 mod credentials;

@@ -1,4 +1,4 @@
-//! Writes metric families to a page.
+//! Helpers for encoding metric families.
 
 use std::fmt;
 
@@ -11,11 +11,11 @@ use crate::tally::Distribution;
 
 pub(super) type Label<'a> = (&'a str, &'a str);
 
-/// The page of one scrape. It lists a family even without samples.
+/// The output of one scrape. Families are listed even if they have no samples.
 pub(super) struct Page<'a>(pub(super) DescriptorEncoder<'a>);
 
 impl Page<'_> {
-    /// A gauge without labels. None: unknown now.
+    /// Writes an unlabelled gauge, without a sample if `value` is `None`.
     pub fn gauge(
         &mut self,
         name: &str,
@@ -37,7 +37,8 @@ impl Page<'_> {
         samples(&mut Gauges(self.0.encode_descriptor(name, help, None, MetricType::Gauge)?))
     }
 
-    /// A counter without labels; `_total` is added to its name. None: unknown now.
+    /// Writes an unlabelled counter, without a sample if `value` is `None`. `_total` is appended to
+    /// the name.
     pub fn counter(
         &mut self,
         name: &str,
@@ -50,7 +51,7 @@ impl Page<'_> {
         })
     }
 
-    /// Counters with one name; `_total` is added to it.
+    /// Writes a counter family. `_total` is appended to the name.
     pub fn counters(
         &mut self,
         name: &str,
@@ -60,7 +61,7 @@ impl Page<'_> {
         samples(&mut Counters(self.0.encode_descriptor(name, help, None, MetricType::Counter)?))
     }
 
-    /// A histogram. `per_unit`: how many of the counted units make one of the metric's.
+    /// Writes a histogram. `per_unit` is the number of recorded units per unit of the metric.
     pub fn histogram(
         &mut self,
         name: &str,
@@ -77,7 +78,7 @@ impl Page<'_> {
         encoder.encode_histogram::<NoLabelSet>(sum, count, &buckets, None)
     }
 
-    /// An `info` metric, whose labels describe something. `_info` is added to its name.
+    /// Writes an `info` metric. `_info` is appended to the name.
     pub fn info<const N: usize>(
         &mut self,
         name: &str,
@@ -112,7 +113,7 @@ impl Counters<'_> {
     }
 }
 
-/// Milliseconds as seconds.
+/// Converts milliseconds to seconds.
 pub(super) fn seconds(ms: u64) -> f64 {
     ms as f64 / 1_000.0
 }

@@ -1,4 +1,4 @@
-//! Metrics of the other members, from this node's view, and of clocks.
+//! Peer and clock metrics, as seen by this node.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -85,7 +85,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     )
 }
 
-/// The members at sites that were drained and then switched off.
+/// Returns the members at sites that were drained and then shut down.
 fn off_as_planned(node: &Node<TokioRuntime>) -> BTreeSet<NodeId> {
     let view = node.state().view();
     let centre = view.centre();

@@ -1,4 +1,4 @@
-//! Metrics of the process, under the usual names of exporters.
+//! Process metrics, under the standard Prometheus names.
 
 use std::{fmt, fs};
 
@@ -23,9 +23,9 @@ pub(super) fn write(page: &mut Page<'_>, started_ms: u64) -> fmt::Result {
     )
 }
 
-// Only Linux has the following values. They are unknown elsewhere, and where /proc is unreadable.
+// The following values are available only on Linux, and only if `/proc` is readable.
 
-/// The second number of `statm`: resident pages (proc_pid_statm(5)).
+/// Returns the resident set size, from the second field of `statm` (proc_pid_statm(5)).
 fn resident_bytes() -> Option<u64> {
     let text = fs::read_to_string("/proc/self/statm").ok()?;
     let pages: u64 = text.split_ascii_whitespace().nth(1)?.parse().ok()?;
@@ -36,10 +36,11 @@ fn open_files() -> Option<u64> {
     Some(fs::read_dir("/proc/self/fd").ok()?.count() as u64)
 }
 
-/// The 14th and 15th field of `stat`, in ticks: user and system time (proc_pid_stat(5)).
+/// Returns user plus system CPU time in seconds, from fields 14 and 15 of `stat`
+/// (proc_pid_stat(5)).
 fn cpu_s() -> Option<f64> {
     let text = fs::read_to_string("/proc/self/stat").ok()?;
-    // The second field is the program's name in parentheses, which may contain any character.
+    // The second field is the parenthesised command name, which may contain any character.
     let (_, rest) = text.rsplit_once(')')?;
     let mut fields = rest.split_ascii_whitespace().skip(11);
     let mut ticks = || fields.next()?.parse::<u64>().ok();
@@ -52,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_linux_tells_of_this_process_is_plausible() {
+    fn process_metrics_are_plausible() {
         assert!(resident_bytes().unwrap() > 100_000);
         assert!(open_files().unwrap() >= 3);
         let status = fs::read_to_string("/proc/self/status").unwrap();

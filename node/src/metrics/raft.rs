@@ -1,4 +1,4 @@
-//! Metrics of Raft, from this node's view.
+//! Raft metrics, as seen by this node.
 
 use std::fmt;
 

@@ -21,17 +21,17 @@ pub struct About {
     pub node: String,
     pub site: String,
     pub data: PathBuf,
-    /// For the end of the certificate, which changes at its renewal.
+    /// Provides the certificate expiry, which changes on renewal.
     pub credentials: Credentials,
-    /// The start of the daemon: ms since 1970, by the wall clock.
+    /// The daemon's start time, in milliseconds since the Unix epoch.
     pub started_ms: u64,
 }
 
-/// The parts of a daemon that metrics are read from. Reading blocks for some milliseconds.
+/// The daemon components from which metrics are read. Reading blocks for a few milliseconds.
 pub struct Sources {
     pub node: Node<TokioRuntime>,
     pub log: FileLog<TokioRuntime>,
-    /// Changes of the leader.
+    /// Counts leader changes.
     pub leaders: Arc<Counter>,
     pub about: About,
 }

@@ -1,4 +1,4 @@
-//! Metrics of the data folder.
+//! Storage metrics.
 
 use std::fmt;
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::storage::FileLog;
 use crate::storage::records::Period;
 use crate::{Node, TokioRuntime};
 
-/// Microseconds in a second.
+/// Microseconds per second.
 const US_PER_S: f64 = 1e6;
 
 pub(super) fn write(
@@ -94,7 +94,7 @@ pub(super) fn write(
          The maximum over all nodes is the cluster's last backup.",
         Some(crate::backup::last_backup_ms(&RealDisk::new(data)).unwrap_or(0) / 1_000),
     )?;
-    // Other parts report a folder that does not answer.
+    // An inaccessible directory is reported elsewhere.
     let room = RealDisk::new(data).room().ok();
     page.gauge(
         "quorumcall_data_free_bytes",

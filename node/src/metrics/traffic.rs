@@ -1,4 +1,4 @@
-//! Metrics of commands, connections and calls.
+//! Command, connection and RPC metrics.
 
 use std::fmt;
 
@@ -88,8 +88,8 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
          `other` for all others.",
         |out| {
             for (name, method) in rpc.methods() {
-                // A series should start before its first event. But series for all possible
-                // statuses would be a thousand, so only `OK` has one from the start.
+                // A series should exist before its first event, but all statuses would yield a
+                // thousand series, so only `OK` is pre-created.
                 let told = method.ended().filter(|(status, count)| *count > 0 || *status == "OK");
                 for (status, count) in told {
                     out.put([("method", name), ("status", status)], count)?;

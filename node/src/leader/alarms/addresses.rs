@@ -1,4 +1,5 @@
-//! Alarms about nodes that others do not find where they are, or that are too far away.
+//! Alarms for nodes that have a wrong address, are unreachable, or are too distant for the timing
+//! profile.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,33 +14,33 @@ use crate::leader::duties::Duties;
 use crate::peers::ADDRESS_BYTES_MAX;
 use crate::raft::{Member, NodeId};
 
-/// A condition that lasts for this long raises an alarm. A node that moves is found in some seconds, and a line may be slow for
-/// as long while a snapshot goes over it.
+/// How long a condition must persist to raise an alarm. A relocated node is rediscovered within
+/// seconds, and a snapshot transfer can slow a link for about this long.
 const LASTS: Duration = Duration::from_secs(30);
 
-/// Where a node is.
+/// A node's addresses and reachability.
 struct Place {
     node: NodeId,
-    /// Where others call it.
+    /// The address at which peers dial the node.
     at: String,
-    /// Its address by its own configuration, if known.
+    /// The address in the node's own configuration, if known.
     says: Option<String>,
-    /// It calls others, and does not answer there.
+    /// Whether the node makes outbound calls but does not answer at `at`.
     is_unreached: bool,
-    /// Round trips to it take longer than Raft's timing allows.
+    /// Whether the round-trip time exceeds what the Raft timing allows.
     is_far: bool,
 }
 
-/// An address as long as an alarm can name it. It has ASCII only.
+/// Truncates an ASCII address to fit into an alarm.
 fn short(address: &str) -> String {
     address.get(..ADDRESS_BYTES_MAX).unwrap_or(address).to_owned()
 }
 
-/// The alarms about these nodes.
+/// Returns the alarms for the given nodes.
 fn wanted(places: &[Place]) -> BTreeMap<AlarmId, Wanted> {
     let mut all = BTreeMap::new();
     let mut want = |critical, kind: &str, node: &NodeId, text: String| {
-        // Both consist of names and numbers, so they are short and valid.
+        // The id and text consist of names and numbers, so they are always valid.
         if let (Ok(id), Ok(text)) = (AlarmId::new(&format!("{kind}:{node}")), Label::new(&text)) {
             all.insert(id, Wanted { text, critical });
         }
@@ -63,8 +64,10 @@ fn wanted(places: &[Place]) -> BTreeMap<AlarmId, Wanted> {
 }
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// The alarms about nodes that have been misplaced for a while. `since`: when this leader saw each first; `standing`: what
-    /// an earlier one raised.
+    /// Returns the alarms for persistent address and latency problems.
+    ///
+    /// `since` tracks when this leader first saw each problem. Alarms in `standing` are already
+    /// active and apply immediately.
     pub(super) fn misplaced(
         &self,
         since: &mut BTreeMap<AlarmId, RT::Instant>,
@@ -99,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nodes_that_others_do_not_find_or_that_are_too_far_away_are_told() {
+    fn misaddressed_unreachable_and_distant_nodes_raise_alarms() {
         let (long, other) = ("x".repeat(ADDRESS_BYTES_MAX), "y".repeat(ADDRESS_BYTES_MAX));
         let place = |node, says: Option<&String>, is_unreached| Place {
             node,

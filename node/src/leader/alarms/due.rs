@@ -1,4 +1,4 @@
-//! From alarms that should stand to commands: only for what was so at two looks in a row.
+//! Turns wanted alarms into commands, debounced over two consecutive checks.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -11,26 +11,26 @@ use acd::text::Label;
 
 use super::rules::Wanted;
 
-/// Whether the alarm's condition has ended, and only its shelving keeps it listed.
+/// Returns whether the alarm's condition has ended and it is listed only because it is shelved.
 pub(super) fn has_ended(alarm: &Alarm) -> bool {
     [alarm::over(), alarm::critical_over()].iter().any(|text| text == alarm.text.as_str())
 }
 
-/// Whether the alarm is critical, or was when its condition ended.
+/// Returns whether the alarm is critical, or was when its condition ended.
 fn was_critical(alarm: &Alarm) -> bool {
     alarm.critical || alarm.text.as_str() == alarm::critical_over()
 }
 
-/// The commands that are due: for conditions that held, or did not hold, at two looks in a row,
-/// unless the state has them already.
+/// Returns the commands that bring the active alarms in line with conditions that were stable over
+/// the last two checks.
 pub(super) fn due(
     before: &BTreeMap<AlarmId, Wanted>,
     now: &BTreeMap<AlarmId, Wanted>,
     standing: &[Alarm],
 ) -> Vec<DutyCommand> {
     let is_gone = |alarm: &Alarm| !before.contains_key(&alarm.id) && !now.contains_key(&alarm.id);
-    // A shelved alarm stays until its shelving ends. Otherwise it would return unshelved at the
-    // next flicker. Until then it says that it is over.
+    // Keep a shelved alarm, marked as ended, until its shelving expires. Otherwise it would return
+    // unshelved the next time the condition flaps.
     let is_over = |alarm: &&Alarm| is_gone(alarm) && alarm.shelved_until.is_none();
     let (over, stay): (Vec<_>, Vec<_>) = standing.iter().partition(is_over);
     let told = stay.iter().filter(|alarm| is_gone(alarm)).filter_map(|alarm| {
@@ -42,7 +42,7 @@ pub(super) fn due(
     let mut raised: Vec<_> =
         now.iter().filter(|(id, wanted)| before.get(id) == Some(wanted)).collect();
     raised.sort_by_key(|(_, wanted)| Reverse(wanted.critical));
-    // Alarms that would be refused, or displaced at once, are not tried again and again.
+    // Skip alarms that would be rejected or immediately displaced, to avoid retrying forever.
     let mut room = ALARMS_MAX.saturating_sub(stay.len());
     let mut may_go = stay.iter().filter(|alarm| !alarm.critical).count();
     raised.retain(|(id, Wanted { text, critical })| match known.get(id) {
@@ -97,7 +97,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_is_written_was_so_at_two_looks() {
+    fn changes_are_debounced_over_two_checks() {
         let (none, one) = (some([]), some([("a".to_owned(), true)]));
         assert_eq!(due(&none, &one, &[]), []);
         assert_eq!(due(&one, &none, &[]), []);
@@ -129,7 +129,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_shelved_alarm_says_that_it_is_over_until_its_shelving_ends() {
+    fn shelved_alarm_is_marked_ended_until_shelving_expires() {
         let (none, one) = (some([]), some([("a".to_owned(), true)]));
         let mut shelved = standing(&one);
         shelved[0].shelved_until = Some(LogTime(9));
@@ -145,7 +145,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_there_is_no_room_for_is_not_tried_for_ever() {
+    fn alarms_beyond_capacity_are_not_retried() {
         let full = some((0..ALARMS_MAX).map(|n| (format!("a{n}"), n > 0)));
         let mut more = full.clone();
         more.extend(some([

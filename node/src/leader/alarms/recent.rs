@@ -1,8 +1,8 @@
-//! The service of queues in the last minutes.
+//! Each queue's service level over the last few minutes.
 //!
-//! A quarter of an hour that began badly stays below its target until its end, whatever is done about it. Whoever mends
-//! something has to see before that it helped. So the leader keeps the counters of the last minutes itself; a new leader begins
-//! anew.
+//! A 15-minute interval that starts badly stays below target until it ends, but supervisors need to
+//! see sooner that a fix has worked. The leader therefore keeps recent counters in memory; a new
+//! leader starts afresh.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -12,12 +12,12 @@ use acd::time::{LogTime, Millis};
 
 use super::rules::QueueFacts;
 
-/// The last minutes.
+/// Length of the sliding window.
 const LATELY: Millis = Millis::minutes(5);
-/// Time between two notes, of which there are ten.
+/// Interval between samples, of which the window holds ten.
 const NOTED_EVERY: Millis = Millis::seconds(30);
 
-/// Contacts whose waiting ended.
+/// Counts of contacts whose wait has ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Served {
     pub(super) in_target: u32,
@@ -29,22 +29,22 @@ impl Served {
         Self { in_target: counters.answered_in_target, all: counters.served() }
     }
 
-    /// Those since an earlier count of the day.
+    /// Returns the increase since an earlier sample of the daily counters.
     fn since(self, then: Self) -> Self {
         match (self.in_target.checked_sub(then.in_target), self.all.checked_sub(then.all)) {
             (Some(in_target), Some(all)) => Self { in_target, all },
-            // A new day has begun.
+            // The counters were reset for a new day.
             _ => self,
         }
     }
 }
 
-/// The counts of the day at earlier moments, the oldest first.
+/// Samples of the daily counters, oldest first.
 #[derive(Default)]
 pub(super) struct Recent(VecDeque<(LogTime, BTreeMap<QueueId, Served>)>);
 
 impl Recent {
-    /// Tells each queue what the last minutes brought.
+    /// Sets each queue's `recent` counts and takes a new sample if one is due.
     pub(super) fn tell(&mut self, now: LogTime, queues: &mut [QueueFacts]) {
         let Self(notes) = self;
         while notes.get(1).is_some_and(|(at, _)| now.since(*at) >= LATELY) {
@@ -69,7 +69,7 @@ mod tests {
     use crate::leader::alarms::rules::queue_facts;
 
     #[test]
-    fn a_queue_is_told_the_last_five_minutes() {
+    fn recent_counts_cover_last_five_minutes() {
         let mut recent = Recent::default();
         let mut told = |minute: u64, in_target, all| {
             let mut queue = queue_facts();

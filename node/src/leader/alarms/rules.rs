@@ -1,4 +1,4 @@
-//! The rules of alarms: which should stand, by the facts of one look.
+//! Alarm rules: derives the wanted alarms from the facts of one check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -19,59 +19,60 @@ use crate::peers::{CLOCK_ERROR_MAX_MS, Vitals};
 use crate::raft::NodeId;
 use crate::seams::Room;
 
-/// A node counts as silent after this long, which is three unanswered polls.
+/// Time after which a node counts as unreachable: three missed polls.
 const NODE_SILENT: Duration = Duration::from_secs(3);
-/// A connector raises an alarm after this time without any stream. A restart takes seconds.
+/// Time without any stream after which a connector raises an alarm. A restart takes only seconds.
 const CONNECTOR_GONE: Duration = Duration::from_secs(60);
-/// The kind of that alarm.
+/// Alarm kind for a disconnected connector.
 const CONNECTOR_ALARM: &str = "connector-gone";
-/// The kind of the alarm of a queue that misses its target.
+/// Alarm kind for a queue that misses its service level target.
 pub(super) const BEHIND_ALARM: &str = "queue-behind";
-/// A calendar, or the list of reporting days, raises an alarm this long before its end.
+/// How long before its expiry a calendar or the list of reporting days raises an alarm.
 pub(super) const CALENDAR_ENDS_WITHIN: Millis = Millis::days(14);
-/// A wait raises an alarm at this multiple of its queue's target, if it is at least [`WAITED_MIN`].
+/// Multiple of the queue's target answer time at which a wait raises an alarm, subject to
+/// [`WAITED_MIN`].
 const TARGETS_WAITED: u64 = 10;
-/// The shortest wait that raises an alarm, however short the target is.
+/// Minimum wait that raises an alarm, however short the target.
 const WAITED_MIN: Millis = Millis::minutes(2);
-/// Contacts whose waiting must have ended in the last minutes before they show that something was mended.
+/// Minimum number of recent contacts needed to conclude that a queue has recovered.
 const MENDED_MIN: u32 = 10;
-/// Events of a webhook raise an alarm after this wait: receivers are restarted and updated.
+/// Age of a webhook's backlog that raises an alarm, allowing for receiver restarts and upgrades.
 const WEBHOOK_WAITED_MAX: Millis = Millis::hours(1);
 
 #[derive(Clone, Debug)]
 pub(super) struct SiteFacts {
     pub(super) id: SiteId,
     pub(super) state: SiteState,
-    /// No node of the site answers.
+    /// Whether all of the site's nodes are unreachable.
     pub(super) silent: bool,
-    /// The drain expired while the site was not in order.
+    /// Whether the drain expired while the site was unhealthy.
     pub(super) drain_expired: bool,
-    /// It was drained, and then switched off.
+    /// Whether the site was drained and then shut down.
     pub(super) off_as_planned: bool,
-    /// It is lost, and may serve its own callers.
+    /// Whether the site is lost and may be in island mode.
     pub(super) may_be_island: bool,
 }
 
-/// A member of Raft.
+/// Facts about a Raft member.
 #[derive(Clone, Debug)]
 pub(super) struct NodeFacts {
     pub(super) node: NodeId,
     pub(super) site: SiteId,
     pub(super) votes: bool,
-    /// The time since the last answer.
+    /// The time since the node last responded.
     pub(super) silent: Duration,
     pub(super) clock_is_off: bool,
     pub(super) vitals: Vitals,
 }
 
-/// A connector that had streams, and has none.
+/// Facts about a connector that has lost all its streams.
 #[derive(Clone, Debug)]
 pub(super) struct ConnectorFacts {
     pub(super) id: PrincipalId,
     pub(super) site: SiteId,
-    /// The time for which this leader has known it.
+    /// How long this leader has seen the connector disconnected.
     pub(super) gone: Duration,
-    /// Its alarm stands: an earlier leader may have raised it.
+    /// Whether the alarm is already active, possibly raised by an earlier leader.
     pub(super) is_told: bool,
 }
 
@@ -87,23 +88,25 @@ impl ConnectorFacts {
 pub(super) struct QueueFacts {
     pub(super) id: QueueId,
     pub(super) target: ServiceTarget,
-    /// How it does now: in the running interval, or also in the one before if that says too little.
+    /// Counts for the current interval, plus the previous one if the sample is too small.
     pub(super) now: Served,
-    /// Since the beginning of the day.
+    /// Counts since the start of the day.
     pub(super) today: Served,
-    /// In the last minutes. Nothing: this leader has not led for so long.
+    /// Counts for the last few minutes. Zero if this node has only just become leader.
     pub(super) recent: Served,
     pub(super) longest_wait: Option<Millis>,
-    /// Customers wait whom nobody on duty can take now or soon.
+    /// Whether there are waiting contacts that no on-duty agent can take now or soon.
     pub(super) is_unserved: bool,
-    /// The alarm that it misses its target stands.
+    /// Whether the queue's service level alarm is active.
     pub(super) is_told: bool,
 }
 
 impl QueueFacts {
-    /// Whether it answers fewer in time than it should. It does not any more if the last minutes were well above the target:
-    /// something has been mended, though the quarter of an hour does not show it yet. Then they have to miss it again: an alarm
-    /// that came and went would lose the notes that people left with it.
+    /// Returns whether the queue is below its service level target.
+    ///
+    /// An active alarm clears early if the last few minutes were well above target, even though the
+    /// 15-minute figure lags. It returns only if they fall below target again. This hysteresis
+    /// matters because a flapping alarm would lose its operators' notes.
     fn is_behind(&self) -> bool {
         let target = u64::from(self.target.percent);
         let reaches = |Served { in_target, all }, percent: u64| {
@@ -118,15 +121,17 @@ impl QueueFacts {
 #[derive(Clone, Debug)]
 pub(super) struct WebhookFacts {
     pub(super) id: WebhookId,
-    /// The time for which events have been waiting.
+    /// How long events have been waiting for delivery.
     pub(super) waited: Millis,
-    /// Events were given up lately.
+    /// Whether events were dropped recently.
     pub(super) missed: bool,
 }
 
 impl WebhookFacts {
-    /// The facts about a webhook at a time. Its events also wait while no gateway sends them. If the receiver wants no more
-    /// events, none wait.
+    /// Returns the facts about a webhook at `now`.
+    ///
+    /// Events also count as waiting while no gateway is delivering them, but not if the receiver
+    /// has unsubscribed.
     pub(super) fn of(webhook: &Webhook, now: LogTime) -> Self {
         let Webhook { config, progress, reserved, .. } = webhook;
         let oldest = if progress.waiting > 0 { progress.upto } else { now };
@@ -135,25 +140,26 @@ impl WebhookFacts {
     }
 }
 
-/// The input of the rules.
+/// The input to the alarm rules.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Facts {
     pub(super) sites: Vec<SiteFacts>,
-    /// The city of which this is the island.
+    /// The site, if this node is an island.
     pub(super) island: Option<SiteId>,
     pub(super) nodes: Vec<NodeFacts>,
-    /// Connectors that are gone.
+    /// Disconnected connectors.
     pub(super) connectors: Vec<ConnectorFacts>,
     pub(super) queues: Vec<QueueFacts>,
-    /// Calendars that end soon.
+    /// Calendars that expire soon.
     pub(super) calendars: Vec<CalendarId>,
-    /// The list of reporting days ends soon. Later days would begin at the wrong hour.
+    /// Whether the list of reporting days ends soon, after which days would start at the wrong
+    /// hour.
     pub(super) days_end: bool,
-    /// Calendars that were replaced without their rules, and so no longer extend themselves. None
-    /// stands for the reporting days.
+    /// Calendars that were replaced without their timetable and are no longer extended
+    /// automatically. `None` denotes the reporting days.
     pub(super) outdated: Vec<Option<CalendarId>>,
     pub(super) webhooks: Vec<WebhookFacts>,
-    /// Wall time, in ms since 1970.
+    /// Wall-clock time in milliseconds since the Unix epoch.
     pub(super) now_ms: u64,
 }
 
@@ -164,7 +170,7 @@ pub(super) struct Wanted {
 }
 
 impl Wanted {
-    /// An active alarm, unchanged.
+    /// Returns an active alarm unchanged.
     pub(super) fn as_raised(alarm: &Alarm) -> Self {
         Self { text: alarm.text.clone(), critical: alarm.critical }
     }
@@ -173,7 +179,7 @@ impl Wanted {
 pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
     let mut all = BTreeMap::new();
     let mut want = |critical: bool, kind: &str, object: &dyn Display, text: String| {
-        // Both consist of names and numbers, so they are short and valid.
+        // The id and text consist of names and numbers, so they are always valid.
         if let (Ok(id), Ok(text)) = (AlarmId::new(&format!("{kind}:{object}")), Label::new(&text)) {
             all.insert(id, Wanted { text, critical });
         }
@@ -194,7 +200,8 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
         if *drain_expired {
             want(false, "drain-expired", id, alarm::drain_expired(id));
         }
-        // A connector that is heard elsewhere has its callers served there.
+        // If the site's connectors are attached elsewhere, their callers are served there and no
+        // island exists.
         if *may_be_island && facts.connectors.iter().any(|gone| gone.site == *id) {
             want(false, "island", id, alarm::may_be_island(id));
         }
@@ -219,7 +226,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             };
             want(left < CRITICAL_WITHIN, "certificate-ends", node, text);
         }
-        // A silent site has an alarm of its own.
+        // A wholly unreachable site has its own alarm.
         if !is_heard(&known) && heard.contains(site) {
             want(false, "node-silent", node, alarm::node_silent(node, site));
         }
@@ -228,7 +235,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
         }
     }
     for ConnectorFacts { id, site, gone, is_told } in &facts.connectors {
-        // A lost site has an alarm of its own.
+        // A lost site has its own alarm.
         let is_lost =
             facts.sites.iter().any(|known| known.id == *site && known.state == SiteState::Lost);
         if (*is_told || *gone >= CONNECTOR_GONE) && !is_lost {
@@ -283,7 +290,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
     all
 }
 
-/// A queue that is in order.
+/// Returns the facts of a healthy queue.
 #[cfg(test)]
 pub(super) fn queue_facts() -> QueueFacts {
     let within = Millis::seconds(20);
@@ -316,7 +323,7 @@ mod tests {
         ConnectorFacts::new(PrincipalId::new("pbx-lviv").unwrap(), site("lviv"), gone, standing)
     }
 
-    /// Three cities with a voter each, and a queue, all in order.
+    /// Returns a healthy cluster of three sites with one voter each, and one queue.
     fn well() -> Facts {
         let cities = ["kyiv", "lviv", "dnipro"];
         let site_facts = |id| SiteFacts {
@@ -349,7 +356,7 @@ mod tests {
         }
     }
 
-    /// The ids of the alarms after a change of facts.
+    /// Returns the ids of the alarms raised after applying `change` to a healthy cluster.
     fn wrong(change: impl FnOnce(&mut Facts)) -> Vec<String> {
         let mut facts = well();
         change(&mut facts);
@@ -357,13 +364,13 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_wrong_where_all_is_well() {
+    fn healthy_cluster_has_no_alarms() {
         assert_eq!(wrong(|_| {}), [""; 0]);
         assert_eq!(wanted(&Facts::default()), BTreeMap::new());
     }
 
     #[test]
-    fn a_site_is_lost_or_silent_or_waits_for_somebody() {
+    fn lost_suspect_and_returning_sites_raise_alarms() {
         let state = |state| move |facts: &mut Facts| facts.sites[1].state = state;
         assert_eq!(wrong(state(SiteState::Lost)), ["site-lost:lviv"]);
         assert_eq!(wrong(state(SiteState::Suspect)), ["site-silent:lviv"]);
@@ -384,7 +391,7 @@ mod tests {
     }
 
     #[test]
-    fn a_city_that_may_serve_its_own_callers_is_told_on_both_sides() {
+    fn island_alarm_is_raised_on_both_sides() {
         let lost = |facts: &mut Facts| {
             (facts.sites[1].state, facts.sites[1].may_be_island) = (SiteState::Lost, true);
         };
@@ -398,7 +405,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_silent_where_others_of_its_site_answer() {
+    fn node_alarm_requires_rest_of_site_reachable() {
         let silent = |facts: &mut Facts| facts.nodes[1].silent = NODE_SILENT;
         assert_eq!(wrong(silent), [""; 0], "the whole site is");
         let with_another = |facts: &mut Facts| {
@@ -416,10 +423,10 @@ mod tests {
     }
 
     #[test]
-    fn a_city_without_its_connector_has_an_alarm_until_that_is_back() {
+    fn disconnected_connector_raises_alarm_until_it_returns() {
         let gone = |facts: &mut Facts| facts.connectors = vec![connector(CONNECTOR_GONE, &[])];
         assert_eq!(wrong(gone), ["connector-gone:pbx-lviv"]);
-        // Another node leads now, and has just seen it.
+        // A new leader has only just noticed the disconnection.
         let standing = standing(&some([("connector-gone:pbx-lviv".to_owned(), true)]));
         let known = |facts: &mut Facts| {
             facts.connectors = vec![connector(Duration::ZERO, &standing)];
@@ -433,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn no_city_is_to_spare_when_the_loss_of_one_stops_the_cluster() {
+    fn site_essential_for_quorum_raises_alarm() {
         assert_eq!(wrong(|facts| facts.nodes[2].site = site("kyiv")), ["no-spare-city:kyiv"]);
         let two_of_two = wrong(|facts| facts.nodes.truncate(2));
         assert_eq!(two_of_two, ["no-spare-city:kyiv", "no-spare-city:lviv"]);
@@ -441,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn a_queue_is_judged_by_its_target() {
+    fn queue_below_service_target_raises_alarm() {
         let behind =
             |all, in_target| wrong(|facts| facts.queues[0].now = Served { in_target, all });
         assert_eq!(behind(20, 15), ["queue-behind:billing"]);
@@ -472,7 +479,7 @@ mod tests {
     }
 
     #[test]
-    fn hours_and_days_that_do_not_go_on_are_told() {
+    fn expiring_or_outdated_timetables_raise_alarms() {
         assert_eq!(wrong(|facts| facts.days_end = true), ["days-end:settings"]);
         let office = Some(CalendarId::new("office").unwrap());
         let outdated = wrong(|facts| facts.outdated = vec![None, office]);
@@ -480,7 +487,7 @@ mod tests {
     }
 
     #[test]
-    fn a_receiver_that_takes_no_events_is_told() {
+    fn stalled_webhook_raises_alarm() {
         let day = Millis::days(1);
         assert_eq!(
             wrong(|facts| facts.webhooks = vec![webhook(day, false)]),
@@ -491,7 +498,7 @@ mod tests {
     }
 
     #[test]
-    fn node_certificate_warns_then_becomes_critical_then_is_expired() {
+    fn certificate_alarm_escalates_as_expiry_nears() {
         let at = |day| {
             let mut facts = Facts { now_ms: Millis::days(day).0, ..well() };
             facts.nodes[0].vitals.certificate_until_ms = Some(Millis::days(90).0);
@@ -503,7 +510,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_any_length_make_alarms() {
+    fn maximum_length_names_fit_in_alarms() {
         let long = "x".repeat(acd::limits::SLUG_BYTES_MAX);
         let mut facts = well();
         for site in &mut facts.sites {

@@ -1,4 +1,4 @@
-//! Alarms about disks that went back, and disks that run twice.
+//! Alarms for disk rollbacks and cloned data directories.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use super::rules::{NodeFacts, Wanted};
 use crate::peers::WentBack;
 use crate::raft::NodeId;
 
-/// The alarms about these nodes. `copies`: where the disks run that run twice.
+/// Returns the alarms for the given nodes. `copies` holds both addresses of each cloned data
+/// directory.
 pub(super) fn wanted(
     nodes: &[NodeFacts],
     copies: &BTreeMap<NodeId, [String; 2]>,
@@ -43,7 +44,7 @@ mod tests {
     use crate::peers::Vitals;
 
     #[test]
-    fn a_disk_that_went_back_and_one_that_runs_twice_are_told() {
+    fn rolled_back_and_cloned_disks_raise_alarms() {
         let long = "x".repeat(acd::limits::SLUG_BYTES_MAX);
         let node = |(node, went_back)| NodeFacts {
             node,

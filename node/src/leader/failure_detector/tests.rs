@@ -10,21 +10,21 @@ use super::*;
 use crate::config::Profile;
 
 const ADMIN: &str = "olena";
-/// The heartbeat interval of the profile `city`, in ms.
+/// The heartbeat interval of the `city` profile, in milliseconds.
 const HEARTBEAT: u64 = 40;
 const HOLD: u64 = 30_000;
 
-/// A cluster as its leader sees it, with the common state.
+/// The leader's view of a cluster, together with the replicated state.
 struct Scene {
     leader: LeaderId,
     detector: FailureDetector,
     centre: Centre,
     now: u64,
     nodes: BTreeMap<NodeId, Option<Duration>>,
-    /// Nodes that the leader cannot hear.
+    /// Nodes that the leader cannot reach.
     silent: BTreeSet<NodeId>,
     behind: BTreeMap<NodeId, u64>,
-    /// Whether findings get into the log.
+    /// Whether findings reach the log.
     is_written: bool,
     index: u64,
 }
@@ -34,14 +34,14 @@ fn site(id: &str) -> SiteId {
 }
 
 impl Scene {
-    /// A cluster with nodes 1, 2, 3 … at these sites, led by node 1 for a while.
+    /// Creates a cluster with nodes 1, 2, 3… at the given sites, which node 1 has led for a second.
     fn led(sites: &[&str]) -> Self {
         let mut scene = Self::elected(sites, 1);
         assert_eq!(scene.pass(1_000), []);
         scene
     }
 
-    /// Like [`led`](Self::led), with a leader that was just elected.
+    /// Like [`led`](Self::led), but with a newly elected leader.
     fn elected(sites: &[&str], own: NodeId) -> Self {
         let delays = Profile::City.timing().site_delays();
         let mut scene = Self {
@@ -83,7 +83,7 @@ impl Scene {
         assert!(outcome.is_ok(), "{outcome:?}");
     }
 
-    /// Another node leads.
+    /// Makes node `own` the leader in a new term.
     fn elect(&mut self, own: NodeId) {
         self.leader = LeaderId { term: self.leader.term + 1, node_id: own };
         self.detector = FailureDetector::new(own, self.detector.delays);
@@ -106,7 +106,7 @@ impl Scene {
         self.must(agent, AgentCommand::LogIn { agent: id, node: acd::ids::NodeId(node) });
     }
 
-    /// The time of a quorum's last answer, which includes the leader itself.
+    /// Returns the time of the last response from a quorum, counting the leader itself.
     fn quorum(&self) -> Option<Duration> {
         let own = self.leader.node_id;
         let now = Duration::from_millis(self.now);
@@ -117,7 +117,7 @@ impl Scene {
         answers[(answers.len() - 1) / 2]
     }
 
-    /// All nodes that are not silent answer, and the leader checks.
+    /// Records a response from every reachable node and runs the detector.
     fn look(&mut self) -> Vec<Finding> {
         for (node, last) in &mut self.nodes {
             if !self.silent.contains(node) {
@@ -178,17 +178,17 @@ fn caught_up(id: &str) -> Finding {
 const THREE: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const FIVE: [&str; 5] = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
 
-// -- A site -----------------------------------------------------------------------------------------
+// -- Sites ----------------------------------------------------------------------------------------
 
 #[test]
-fn nothing_is_written_while_everybody_answers() {
+fn healthy_cluster_yields_no_findings() {
     for sites in [&THREE[..], &FIVE[..]] {
         assert_eq!(Scene::led(sites).pass(60_000), []);
     }
 }
 
 #[test]
-fn a_site_that_falls_silent_is_suspect_after_half_a_second_and_lost_after_three() {
+fn unreachable_site_becomes_suspect_then_lost() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     assert_eq!(scene.pass(480), []);
@@ -199,7 +199,7 @@ fn a_site_that_falls_silent_is_suspect_after_half_a_second_and_lost_after_three(
 }
 
 #[test]
-fn what_is_due_says_for_how_long_nobody_answered() {
+fn finding_reports_unreachable_duration() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     scene.is_written = false;
@@ -213,7 +213,7 @@ fn what_is_due_says_for_how_long_nobody_answered() {
 }
 
 #[test]
-fn a_suspect_site_that_answers_is_heard() {
+fn suspect_site_recovers_on_response() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     assert_eq!(scene.pass(2_000), [suspect("lviv")]);
@@ -223,7 +223,7 @@ fn a_suspect_site_that_answers_is_heard() {
 }
 
 #[test]
-fn a_lost_site_that_answers_returns_when_it_has_caught_up() {
+fn lost_site_returns_once_caught_up() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     assert_eq!(scene.pass(4_000), [suspect("lviv"), lost("lviv")]);
@@ -238,7 +238,7 @@ fn a_lost_site_that_answers_returns_when_it_has_caught_up() {
 }
 
 #[test]
-fn a_site_that_comes_up_long_after_the_founding_gets_into_service_by_itself() {
+fn site_starting_long_after_bootstrap_enters_service_automatically() {
     let mut scene = Scene::elected(&FIVE, 1);
     scene.silent.insert(5);
     assert_eq!(scene.pass(10_000), [suspect("dnipro"), lost("dnipro")]);
@@ -246,7 +246,7 @@ fn a_site_that_comes_up_long_after_the_founding_gets_into_service_by_itself() {
     assert_eq!(scene.pass(HOLD + 1_000), [caught_up("dnipro")]);
     scene.must("node-1", ClusterCommand::Tick);
     assert_eq!(scene.state("dnipro"), "active");
-    // A site that only starts slowly is not held.
+    // A site that merely starts slowly has no hold-down.
     let mut scene = Scene::elected(&FIVE, 1);
     scene.silent.insert(5);
     assert_eq!(scene.pass(2_900), [suspect("dnipro")]);
@@ -255,7 +255,7 @@ fn a_site_that_comes_up_long_after_the_founding_gets_into_service_by_itself() {
 }
 
 #[test]
-fn a_site_that_falls_silent_while_it_returns_is_not_in_service_before_it_is_heard() {
+fn unreachable_returning_site_stays_out_of_service() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     scene.pass(4_000);
@@ -273,7 +273,7 @@ fn a_site_that_falls_silent_while_it_returns_is_not_in_service_before_it_is_hear
 }
 
 #[test]
-fn a_draining_site_is_watched_like_any_other() {
+fn draining_site_is_still_monitored() {
     let mut scene = Scene::led(&THREE);
     let drain = SiteCommand::Drain {
         site: site("lviv"),
@@ -297,23 +297,23 @@ fn a_draining_site_is_watched_like_any_other() {
 }
 
 #[test]
-fn a_site_of_which_nobody_is_a_member_yet_is_left_alone() {
+fn site_without_raft_members_is_ignored() {
     let mut scene = Scene::led(&THREE);
     let config = SiteConfig::new(site("odesa"), Label::new("Odesa").unwrap());
     scene.must(ADMIN, SiteCommand::Put { config, expected: None });
     scene.must(ADMIN, SiteCommand::AddNode { site: site("odesa") });
     assert_eq!(scene.pass(60_000), []);
-    // The node joins, and counting begins.
+    // The node joins, and tracking begins.
     scene.nodes.insert(4, None);
     scene.silent.insert(4);
     assert_eq!(scene.pass(480), []);
     assert_eq!(scene.pass(120), [suspect("odesa")]);
 }
 
-// -- A node -----------------------------------------------------------------------------------------
+// -- Nodes ----------------------------------------------------------------------------------------
 
 #[test]
-fn a_node_that_is_lost_alone_takes_its_sessions_along_once() {
+fn lost_node_with_sessions_is_reported_once() {
     let mut scene = Scene::led(&FIVE);
     scene.log_in("anna", 3);
     scene.log_in("boris", 4);
@@ -328,7 +328,7 @@ fn a_node_that_is_lost_alone_takes_its_sessions_along_once() {
 }
 
 #[test]
-fn a_node_without_sessions_and_streams_is_lost_without_a_word() {
+fn lost_node_without_connections_is_not_reported() {
     let mut scene = Scene::led(&FIVE);
     scene.log_in("anna", 3);
     scene.silent.insert(4);
@@ -336,14 +336,14 @@ fn a_node_without_sessions_and_streams_is_lost_without_a_word() {
 }
 
 #[test]
-fn what_comes_to_a_node_after_its_loss_is_lost_too() {
+fn sessions_appearing_after_node_loss_are_lost_too() {
     let mut scene = Scene::led(&FIVE);
     scene.silent.insert(3);
     assert_eq!(scene.pass(10_000), []);
     scene.log_in("anna", 3);
     assert_eq!(scene.pass(3_000), [Finding::NodeLost(3)]);
     assert_eq!(scene.pass(60_000), []);
-    // The same together with a site.
+    // The same applies when the whole site is lost.
     scene.silent.insert(4);
     assert_eq!(scene.pass(10_000), [suspect("lviv"), lost("lviv")]);
     scene.log_in("anna", 4);
@@ -352,7 +352,7 @@ fn what_comes_to_a_node_after_its_loss_is_lost_too() {
 }
 
 #[test]
-fn a_site_is_lost_with_its_last_node() {
+fn site_is_lost_with_its_last_node() {
     let mut scene = Scene::led(&FIVE);
     scene.log_in("anna", 3);
     scene.log_in("boris", 4);
@@ -367,7 +367,7 @@ fn a_site_is_lost_with_its_last_node() {
 }
 
 #[test]
-fn a_site_is_lost_once_when_its_nodes_fall_silent_together() {
+fn simultaneous_node_failures_report_site_lost_once() {
     let mut scene = Scene::led(&FIVE);
     scene.log_in("anna", 3);
     scene.log_in("boris", 4);
@@ -378,7 +378,7 @@ fn a_site_is_lost_once_when_its_nodes_fall_silent_together() {
 // -- The leader -------------------------------------------------------------------------------------
 
 #[test]
-fn the_leaders_own_site_is_heard_by_definition() {
+fn leaders_own_site_is_always_reachable() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     assert_eq!(scene.pass(4_000), [suspect("lviv"), lost("lviv")]);
@@ -390,16 +390,16 @@ fn the_leaders_own_site_is_heard_by_definition() {
 }
 
 #[test]
-fn silence_counts_from_the_election_at_the_earliest() {
+fn unreachable_time_restarts_with_each_term() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(3);
     assert_eq!(scene.pass(480), []);
-    // A quorum elects node 2. Node 1 is lost, and node 3 returns in a moment.
+    // Node 2 is elected and node 1 keeps responding; node 3 is still unreachable.
     scene.elect(2);
     scene.silent.remove(&1);
     assert_eq!(scene.pass(480), []);
     assert_eq!(scene.pass(120), [suspect("dnipro")]);
-    // The next leader takes over the findings, but not the times.
+    // The next leader inherits the findings but not the timers.
     scene.elect(1);
     assert_eq!(scene.pass(2_960), []);
     assert_eq!(scene.pass(120), [lost("dnipro")]);
@@ -408,7 +408,7 @@ fn silence_counts_from_the_election_at_the_earliest() {
 }
 
 #[test]
-fn a_new_leader_hears_only_who_answered_it() {
+fn new_leader_clears_suspicion_only_after_response() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(3);
     assert_eq!(scene.pass(1_000), [suspect("dnipro")]);
@@ -419,7 +419,7 @@ fn a_new_leader_hears_only_who_answered_it() {
 }
 
 #[test]
-fn a_leader_that_is_cut_off_finds_nothing_also_when_it_hears_the_first_again() {
+fn partitioned_leader_reports_nothing_even_while_reconnecting() {
     let mut scene = Scene::led(&THREE);
     scene.silent.extend([2, 3]);
     assert_eq!(scene.pass(60_000), []);
@@ -430,7 +430,7 @@ fn a_leader_that_is_cut_off_finds_nothing_also_when_it_hears_the_first_again() {
 }
 
 #[test]
-fn a_leader_that_stood_still_gives_everybody_time_to_answer() {
+fn stalled_leader_gives_peers_time_to_respond() {
     for stood_still in [100, 400, 1_000, 60_000] {
         let mut scene = Scene::led(&THREE);
         scene.now += stood_still;
@@ -444,7 +444,7 @@ fn a_leader_that_stood_still_gives_everybody_time_to_answer() {
 }
 
 #[test]
-fn nothing_is_due_when_the_last_answer_of_a_quorum_is_old() {
+fn stale_quorum_suppresses_findings() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     scene.pass(480);
@@ -460,7 +460,7 @@ fn nothing_is_due_when_the_last_answer_of_a_quorum_is_old() {
 }
 
 #[test]
-fn what_is_refused_is_written_again_ever_more_seldom() {
+fn rejected_finding_is_retried_with_backoff() {
     let mut scene = Scene::led(&THREE);
     scene.silent.insert(2);
     scene.is_written = false;
@@ -474,7 +474,7 @@ fn what_is_refused_is_written_again_ever_more_seldom() {
 }
 
 #[test]
-fn a_node_that_is_not_on_the_list_yet_writes_nothing() {
+fn unlisted_leader_writes_no_findings() {
     let mut scene = Scene::elected(&THREE, 1);
     let node = acd::ids::NodeId(1);
     scene.must(ADMIN, SiteCommand::RetireNode { node, fewer: true, expected: None });
@@ -484,7 +484,7 @@ fn a_node_that_is_not_on_the_list_yet_writes_nothing() {
 }
 
 #[test]
-fn a_leader_alone_watches_its_learners() {
+fn sole_voter_monitors_its_learners() {
     let mut scene = Scene::elected(&THREE, 1);
     scene.silent.insert(3);
     let mut found = Vec::new();

@@ -1,45 +1,44 @@
-//! Exponential backoff for leadership transfers, against flapping.
+//! Exponential backoff for leadership transfers, to prevent flapping.
 //!
-//! Each node keeps its own history of leaders, so a new leader knows what it saw as a follower. A
-//! restart clears the history, and the shortest pause applies. As none of this is in the log, a
-//! leader's misjudgement does not spread.
+//! Each node keeps its own leader history, so a new leader knows what it saw as a follower. A
+//! restart clears the history and resets the backoff. None of this is replicated, so one leader's
+//! misjudgement cannot spread.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::raft::NodeId;
 
-/// The shortest time that a leader leads before it hands over because of a priority. This also
-/// limits how often the leadership moves.
+/// Minimum time in office before a leader transfers leadership for priority reasons. This also
+/// limits how often leadership moves.
 pub const PAUSE: Duration = Duration::from_secs(60);
-/// The longest pause for a node that lost the leadership quickly. The pause doubles each time.
+/// Maximum backoff for a node that keeps losing leadership quickly. The backoff doubles each time.
 pub const PAUSE_MAX: Duration = Duration::from_secs(3_600);
-/// A node that led for this long did not lose the leadership quickly.
+/// Time in office after which losing leadership no longer counts as quick.
 pub const STEADY: Duration = Duration::from_secs(300);
 /// The pause between two attempts to leave a site that is being drained, or to route around a partial partition.
 const LEAVE_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
-/// The leaders that this node has seen. Times are durations since a fixed moment before all of
-/// them.
+/// The leader history seen by this node. Times are durations since a fixed earlier instant.
 #[derive(Debug, Default)]
 pub struct Backoff {
-    /// The present leader, and the start of its leadership.
+    /// The current leader and when it took office.
     leads: Option<(NodeId, Duration)>,
-    /// Nodes that led before, or did not take the leadership.
+    /// Former leaders, and nodes to which a transfer failed.
     past: BTreeMap<NodeId, Past>,
-    /// The last offer of the leadership.
+    /// The time of the last transfer attempt.
     tried: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Past {
     ended: Duration,
-    /// Consecutive quick losses of the leadership.
+    /// Number of consecutive quick losses of leadership.
     soon: u32,
 }
 
 impl Backoff {
-    /// Notes the present leader. None does not end the last one's leadership.
+    /// Records the current leader. `None` does not end the previous leader's tenure.
     pub fn note(&mut self, now: Duration, leader: Option<NodeId>) {
         let Some(leader) = leader else { return };
         match self.leads {
@@ -50,7 +49,7 @@ impl Backoff {
         self.leads = Some((leader, now));
     }
 
-    /// Notes an offer of the leadership, and whether a node took it.
+    /// Records a transfer attempt and whether it succeeded.
     pub fn tried(&mut self, now: Duration, to: NodeId, was_taken: bool) {
         self.tried = Some(now);
         if !was_taken {
@@ -64,13 +63,16 @@ impl Backoff {
         self.past.insert(node, Past { ended: now, soon });
     }
 
-    /// Whether a leader may hand over now to reach a lost site. Only a recent attempt delays that, because callers are waiting.
+    /// Returns whether the leader may transfer now in order to reach a lost site. Only a recent
+    /// attempt delays this, because callers are waiting.
     pub fn allows_urgent(&self, now: Duration) -> bool {
         self.tried.is_none_or(|tried| now.saturating_sub(tried) >= LEAVE_AGAIN_AFTER)
     }
 
-    /// Whether a leader may hand over to a node now. With `leaves`, its site is being drained, and
-    /// it waits only if the node has lost the leadership quickly, or if an offer was just made.
+    /// Returns whether leader `own` may transfer leadership to `to` now.
+    ///
+    /// If `leaves` is set, the leader's site is being drained, and it waits only for the target's
+    /// backoff or after a recent attempt.
     pub fn allows(&self, now: Duration, own: NodeId, to: NodeId, leaves: bool) -> bool {
         let since = |moment: Duration| now.saturating_sub(moment);
         let rests = self.past.get(&to).is_some_and(|past| {
@@ -95,7 +97,8 @@ mod tests {
         Duration::from_secs(seconds)
     }
 
-    /// Node 1 leads from the beginning; `leads` lists later leaders with their first second.
+    /// Returns a history in which node 1 leads first, followed by `leads` as `(second, node)`
+    /// pairs.
     fn seen(leads: &[(u64, NodeId)]) -> Backoff {
         let mut backoff = Backoff::default();
         backoff.note(at(0), Some(1));
@@ -105,13 +108,13 @@ mod tests {
         backoff
     }
 
-    /// The first second, starting with `from`, at which node 1 may hand over to node 2.
+    /// Returns the first second, starting at `from`, at which node 1 may transfer to node 2.
     fn first(backoff: &Backoff, from: u64, leaves: bool) -> u64 {
         (from..100_000).find(|second| backoff.allows(at(*second), 1, 2, leaves)).expect("ever")
     }
 
     #[test]
-    fn a_leader_leads_for_a_minute_before_it_hands_over() {
+    fn leader_waits_a_minute_before_transfer() {
         let backoff = seen(&[]);
         assert_eq!(first(&backoff, 0, false), MINUTE);
         assert!(
@@ -121,12 +124,12 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_leaves_does_not_wait() {
+    fn draining_leader_transfers_immediately() {
         assert_eq!(first(&seen(&[]), 0, true), 0);
     }
 
     #[test]
-    fn whoever_loses_the_lead_soon_waits_twice_as_long_each_time() {
+    fn backoff_doubles_after_each_quick_loss() {
         let mut now = 0;
         let mut backoff = seen(&[]);
         for minutes in [2, 4, 8, 16, 32, 60, 60, 60] {
@@ -141,28 +144,28 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_leaves_waits_for_whoever_lost_the_lead_soon_as_well() {
+    fn draining_leader_respects_target_backoff() {
         let backoff = seen(&[(10, 2), (30, 1)]);
         assert_eq!(first(&backoff, 30, true), 30 + 2 * MINUTE);
         assert!(backoff.allows(at(31), 1, 3, true), "but not for others");
     }
 
     #[test]
-    fn whoever_led_for_long_waits_no_longer_than_others() {
+    fn long_tenure_resets_backoff() {
         let long = STEADY.as_secs();
         let backoff = seen(&[(60, 2), (80, 1), (300, 2), (300 + long, 1)]);
         assert_eq!(first(&backoff, 300 + long, false), 300 + long + MINUTE);
     }
 
     #[test]
-    fn others_do_not_wait_for_whoever_lost_it() {
+    fn backoff_is_per_node() {
         let backoff = seen(&[(60, 2), (80, 1)]);
         assert!(backoff.allows(at(80 + MINUTE), 1, 3, false));
         assert!(!backoff.allows(at(80 + MINUTE), 1, 2, false));
     }
 
     #[test]
-    fn an_offer_that_nobody_took_counts_as_a_lead_that_was_lost() {
+    fn failed_transfer_counts_as_quick_loss() {
         let mut backoff = seen(&[]);
         backoff.tried(at(60), 2, false);
         assert_eq!(first(&backoff, 60, false), 60 + 2 * MINUTE);
@@ -172,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_is_elected_again_was_never_gone() {
+    fn re_election_does_not_restart_tenure() {
         let mut backoff = seen(&[]);
         backoff.note(at(30), None);
         backoff.note(at(31), Some(1));

@@ -1,4 +1,4 @@
-//! One leadership transfer by Raft (thesis, 3.10), with a time limit.
+//! A single Raft leadership transfer (Raft thesis, section 3.10) with a timeout.
 
 use std::time::Duration;
 
@@ -8,17 +8,15 @@ use openraft_rt::watch::WatchReceiver;
 use crate::raft::NodeId;
 use crate::replica::Raft;
 
-/// Transfers the leadership to another node. Returns whether any other node leads within
-/// `patience`.
+/// Transfers leadership to `to`. Returns whether this node's leadership ended within `patience`.
 ///
-/// Once asked, Raft on this node proposes nothing and sends no heartbeats until the term changes.
-/// So if the message is lost, the other nodes hear nothing, and one of them stands for election
-/// after the timeout.
+/// Once triggered, Raft on this node stops proposing and sending heartbeats until the term changes.
+/// If the transfer message is lost, another node therefore starts an election after its timeout.
 pub async fn hand_over<RT: AsyncRuntime>(raft: &Raft<RT>, to: NodeId, patience: Duration) -> bool {
     let Ok(leader) = raft.as_leader() else { return true };
     let term = leader.leader_id().term;
     if raft.trigger().transfer_leader(to).await.is_err() {
-        return true; // Raft has stopped: nobody leads here.
+        return true; // Raft has stopped, so this node no longer leads.
     }
     let mut metrics = raft.server_metrics();
     let handed_over = async {

@@ -1,5 +1,5 @@
-//! Leadership: the policy for the best leader, the timing of transfers, transfers by operators, and
-//! the way out for a leader whose disk stalls.
+//! Leader placement: the policy, transfer backoff, operator-requested transfers, and stepping down
+//! when the leader's disk stalls.
 
 mod backoff;
 mod hand_over;

@@ -1,22 +1,21 @@
 //! Leadership policy: which voter should lead.
 //!
-//! ```text
-//!             of a site in service   answers   clock right   caught up      otherwise
-//! may lead          yes                yes         yes      within a batch    stays
-//! ```
+//! A voter is eligible if its site is in service, it responds, its clock is correct and it is
+//! within a batch of the leader's log.
 //!
-//! The leadership belongs to the site with the highest priority among those with an eligible voter.
-//! Between equal sites it stays where it is. It moves automatically only in a calm cluster: no site
-//! is silent, and the membership is settled. [`Backoff`] limits how often. The leader of a drained
-//! site does not wait for its turn.
+//! Leadership belongs to the highest-priority site with an eligible voter, and does not move
+//! between sites of equal priority. It moves automatically only while the cluster is stable: no
+//! site is unreachable and the membership is settled. [`Backoff`] limits how often, but the leader
+//! of a drained site does not wait out its minimum tenure.
 //!
-//! Reachability comes before priority. If the leader has lost a site that another voter still reaches, that voter takes over,
-//! even as a witness or at a site that is out of service. Leadership never moves automatically to a voter that would lose a site.
+//! Reachability takes precedence over priority. If the leader has lost a site that another voter
+//! still reaches, that voter takes over, even if it is a witness or its site is out of service.
+//! Leadership never moves automatically to a voter that would lose a site.
 //!
-//! An operator may choose another leader. Priorities are permanent wishes, so the leadership
-//! returns to them later. To move it permanently, change the priority or drain the site.
+//! An operator can choose another leader, but leadership later returns according to the priorities.
+//! To move it permanently, change the priorities or drain the site.
 //!
-//! Cost: a look at each node and site.
+//! An evaluation inspects every node and site.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -36,38 +35,38 @@ use super::reach::Links;
 use crate::leader::failure_detector::CAUGHT_UP_WITHIN;
 use crate::raft::NodeId;
 
-/// A voter, as the leader sees it.
+/// The leader's view of a voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoterHealth {
-    /// It has answered recently.
+    /// Whether the voter has responded recently.
     pub answers: bool,
-    /// Its wall clock is known to be close to the median of all.
+    /// Whether the voter's wall clock is known to be close to the cluster median.
     pub clock_is_right: bool,
-    /// Entries of the leader's log that it may not have.
+    /// The number of the leader's entries that the voter may lack.
     pub behind: u64,
 }
 
 pub struct PolicyInput<'a> {
     pub own: NodeId,
-    /// The state, with everything that was committed before this term.
+    /// The state, including everything committed before this term.
     pub centre: &'a Centre,
     pub voters: BTreeMap<NodeId, VoterHealth>,
     pub links: Links,
-    /// The membership is committed, and no change is in progress.
+    /// Whether the membership is committed and no change is in progress.
     pub is_settled: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
     NoVote,
-    /// It has not answered recently.
+    /// The node has not responded recently.
     Silent,
-    /// Its clock is wrong or unknown.
+    /// The node's clock is wrong or unknown.
     Clock,
     Behind(u64),
-    /// Its site is not in service, but in this state.
+    /// The node's site is out of service, in the given state.
     Site(SiteId, &'static str),
-    /// It has no site yet: the cluster is being founded.
+    /// The node has no site yet because the cluster is being bootstrapped.
     NoSite,
     Leaving,
 }
@@ -86,7 +85,7 @@ impl Obstacle {
     }
 }
 
-/// The reason why the leadership does not move.
+/// Why leadership cannot be transferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stays {
     Membership,
@@ -94,8 +93,7 @@ pub enum Stays {
     Moving,
     /// The only requested node is not eligible.
     Node(NodeId, Obstacle),
-    /// None of the requested nodes is eligible, each for its own reason. An empty list means that
-    /// there is no such node.
+    /// None of the requested nodes is eligible, for the listed reasons. Empty if no node matches.
     Nobody(Vec<(NodeId, Obstacle)>),
 }
 
@@ -117,10 +115,10 @@ impl fmt::Display for Stays {
 }
 
 impl Stays {
-    /// The reason for the audit trail, cut to its length limit.
+    /// Returns the reason for the audit log, truncated to the label limit.
     pub fn label(&self) -> Label {
         let mut text = self.to_string();
-        // The text is ASCII, as are the ids of sites.
+        // Truncation is safe because the text, including site ids, is ASCII.
         text.truncate(LABEL_BYTES_MAX);
         Label::new(&text).expect("a few words")
     }
@@ -144,11 +142,12 @@ pub enum Why {
 }
 
 impl PolicyInput<'_> {
-    /// The node that fits an operator's choice. None: the present leader fits.
+    /// Returns the best node for an operator's choice, or `None` if the current leader already
+    /// matches.
     ///
     /// # Errors
     ///
-    /// No requested node can take over, for this reason.
+    /// Returns the reason why no requested node can take over.
     pub fn choose(&self, choice: &LeaderChoice) -> Result<Option<NodeId>, Stays> {
         let is_meant = |node| choice.is(acd::ids::NodeId(node), self.site_of(node).map(Site::id));
         if is_meant(self.own) {
@@ -173,7 +172,7 @@ impl PolicyInput<'_> {
         best.map(Some).ok_or_else(nobody)
     }
 
-    /// The transfer that is due because of a priority or a drain.
+    /// Returns the transfer that is due because of site priority or a drain, if any.
     pub fn next(&self, backoff: &Backoff, now: Duration) -> Option<Move> {
         let is_silent = |site: &Site| site.silent || site.state == SiteState::Suspect;
         if !self.is_settled || self.centre.tables().sites().any(is_silent) {
@@ -191,13 +190,14 @@ impl PolicyInput<'_> {
         Some(Move { to, why: if leaves { Why::Drained } else { Why::Priority } })
     }
 
-    /// Whether an undrained site is lost because the leader's links to it are down.
+    /// Returns whether an undrained site is lost because the leader's links to it are down.
     pub fn has_unreachable_site(&self) -> bool {
         let is_lost = |id| self.centre.site(id).is_some_and(|site| site.state == SiteState::Lost);
         self.links.unreachable(self.centre).into_iter().any(is_lost)
     }
 
-    /// The best voter that reaches a lost site as well as all sites that the leader reaches.
+    /// Returns the best voter that reaches a lost site as well as every site that the leader
+    /// reaches.
     pub fn better_connected(&self) -> Option<NodeId> {
         if !self.is_settled || !self.has_unreachable_site() {
             return None;
@@ -211,21 +211,21 @@ impl PolicyInput<'_> {
         candidates.max_by_key(|node| (gained(*node), self.rank(*node)))
     }
 
-    /// Whether the leader's site is being drained, or was.
+    /// Returns whether the leader's site is draining or drained.
     pub fn leaves(&self) -> bool {
         let state = self.site_of(self.own).map(|site| site.state);
         matches!(state, Some(SiteState::Draining | SiteState::Drained))
     }
 
-    /// The reason why no node can take over from the leader of a drained site. None: a node can, or
-    /// the leader may stay.
+    /// Returns why no node can take over from the leader of a drained site. Returns `None` if one
+    /// can or the leader may stay.
     pub fn stuck(&self) -> Option<Stays> {
         let site = self.site_of(self.own).filter(|_| self.leaves())?;
         self.choose(&LeaderChoice::NotSite(site.id().clone())).err()
     }
 
-    /// The successor of a leader that must leave, whatever the state of its site: a voter that
-    /// answers and has a correct clock.
+    /// Returns a successor for a leader that must step down: a responsive voter with a correct
+    /// clock, regardless of its site's state.
     pub fn successor(&self) -> Option<NodeId> {
         let fit = self.voters.iter().filter(|(node, voter)| {
             voter.answers && voter.clock_is_right && !self.is_leaving(**node)
@@ -236,7 +236,7 @@ impl PolicyInput<'_> {
         fit.max_by_key(rank).map(|(node, _)| *node)
     }
 
-    /// The reason why another node is not eligible.
+    /// Returns why a node is ineligible, or `None` if it is eligible.
     fn obstacle(&self, node: NodeId) -> Option<Obstacle> {
         let Some(voter) = self.voters.get(&node) else { return Some(Obstacle::NoVote) };
         let Some(site) = self.site_of(node) else { return Some(Obstacle::NoSite) };
@@ -256,16 +256,15 @@ impl PolicyInput<'_> {
         (state != SiteState::Active).then(|| Obstacle::Site(site.id().clone(), state.word()))
     }
 
-    /// The rank of an eligible node: by the fewest sites that it would lose, then by priority, then by
-    /// the length of its log, then by the lowest number.
+    /// Ranks an eligible node by fewest sites lost, then priority, then log length, then lowest id.
     fn rank(&self, node: NodeId) -> (Reverse<usize>, Option<u8>, Reverse<u64>, Reverse<NodeId>) {
         let behind = self.voters.get(&node).map_or(0, |voter| voter.behind);
         let lost = self.links.sites_lost_by(node, self.centre);
         (Reverse(lost), self.priority(node), Reverse(behind), Reverse(node))
     }
 
-    /// The priority of a node: 0 for a witness, which leads only if no other node can. None: its
-    /// site is not in service.
+    /// Returns a node's priority, or `None` if its site is out of service. Witnesses have priority
+    /// 0, so they lead only as a last resort.
     fn priority(&self, node: NodeId) -> Option<u8> {
         let site = self.site_of(node)?;
         let is_in_service = site.state == SiteState::Active && !site.silent;

@@ -1,17 +1,17 @@
-//! Stall detector: a leader whose disk does not answer gives the leadership away.
+//! Disk stall detector: a leader whose disk is unresponsive transfers leadership.
 //!
-//! Heartbeats need no disk, so the followers would follow such a leader for ever. But once its log
-//! begins a file, nobody can read the log until the disk answers. Then nothing is replicated, and
-//! nothing is committed.
+//! Heartbeats need no disk I/O, so followers would keep following such a leader indefinitely. But
+//! once its log starts a new file, the log cannot be read until the disk responds, and nothing is
+//! replicated or committed.
 //!
 //! ```text
-//! entries wait for the disk ─▶ none gets there for 5 s ─▶ the other voters are a majority ─▶ hand over
+//! entries await the disk ─▶ none becomes durable for 5 s ─▶ the other voters form a quorum ─▶ transfer
 //! ```
 //!
-//! If the successor lacks entries that cannot be read, it declines, and an election follows. The
-//! stalled node cannot win it, as it would first have to save its own vote.
+//! If the successor lacks entries that cannot be read, it declines and an election follows. The
+//! stalled node cannot win, since it would first have to persist its own vote.
 //!
-//! Cost, a heartbeat: a look at Raft's metrics.
+//! The detector reads Raft's metrics once per heartbeat.
 
 use std::mem::replace;
 use std::time::Duration;
@@ -23,34 +23,33 @@ use super::Leadership;
 use crate::leader::quorum::answers;
 use crate::raft::NodeId;
 
-/// The time without any durable write after which a disk counts as stalled. That is 50 times the
-/// duration of a write that raises the alert `QuorumcallDiskSlow`: a disk that is only slow does not
-/// cost a leader its role.
+/// Time without a durable write after which the disk counts as stalled. This is 50 times the
+/// `QuorumcallDiskSlow` alert threshold, so a merely slow disk does not cause a transfer.
 const STALLED_AFTER: Duration = Duration::from_secs(5);
-/// The most time that counts between two looks. If there is more, the whole node stood still, which
-/// says nothing about its disk.
+/// Maximum time counted between two checks. A longer gap means that the whole process stalled,
+/// which says nothing about the disk.
 const BETWEEN_LOOKS_MAX: Duration = Duration::from_secs(1);
 
 /// The end of a leader's log.
 #[derive(Clone, Copy, Debug)]
 struct LogEnd {
-    /// The last entry.
+    /// The index of the last entry.
     last: Option<u64>,
-    /// The last entry that is on this node's disk.
+    /// The index of the last entry that is durable on this node.
     durable: Option<u64>,
 }
 
 #[derive(Debug, Default)]
 struct StallDetector {
-    /// The time of the last look at a leader's log, and the last durable entry.
+    /// The time and durable index of the previous check.
     before: Option<(Duration, Option<u64>)>,
-    /// The time for which entries have been waiting and none became durable.
+    /// How long entries have been pending without any becoming durable.
     stalled: Duration,
 }
 
 impl StallDetector {
-    /// Whether the disk has stalled by now. Times are durations since a fixed moment. `log` is None
-    /// while this node does not lead.
+    /// Returns whether the disk has stalled. `now` is relative to a fixed instant, and `log` is
+    /// `None` while this node is not the leader.
     fn has_stalled(&mut self, now: Duration, log: Option<LogEnd>) -> bool {
         let before = replace(&mut self.before, log.map(|log| (now, log.durable)));
         self.stalled = match (before, log) {
@@ -65,18 +64,18 @@ impl StallDetector {
     }
 }
 
-/// Watches the disk while this node leads.
+/// Monitors the disk while this node is the leader.
 #[derive(Debug, Default)]
 pub struct DiskWatch {
     detector: StallDetector,
     is_stalled: bool,
-    /// Whether the leadership was given away because of this stall.
+    /// Whether a transfer has been triggered for the current stall.
     has_left: bool,
 }
 
 impl DiskWatch {
-    /// Gives the leadership away if the disk has stalled and the others can do without this node.
-    /// Returns whether it has stalled.
+    /// Transfers leadership if the disk has stalled and the other voters form a quorum. Returns
+    /// whether the disk has stalled.
     pub async fn look<RT: AsyncRuntime>(&mut self, lead: &Leadership<RT>, now: Duration) -> bool {
         let is_stalled = self.detector.has_stalled(now, lead.log_end());
         if is_stalled != self.is_stalled {
@@ -95,8 +94,8 @@ impl DiskWatch {
             && let Some(to) = lead.successor_of_stalled()
         {
             tracing::warn!(to, "the lead leaves a node whose disk does not answer");
-            // Nobody waits for the result: until the disk answers, this node cannot even note that
-            // another one leads. An error means that Raft has stopped.
+            // Do not wait for the result: until the disk responds, this node cannot even record a
+            // new leader. An error means that Raft has stopped.
             self.has_left = lead.raft.trigger().transfer_leader(to).await.is_ok();
         }
         is_stalled
@@ -104,7 +103,7 @@ impl DiskWatch {
 }
 
 impl<RT: AsyncRuntime> Leadership<RT> {
-    /// None: this node does not lead.
+    /// Returns the end of the log, or `None` if this node is not the leader.
     fn log_end(&self) -> Option<LogEnd> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -113,8 +112,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         Some(LogEnd { last: metrics.last_log_index, durable })
     }
 
-    /// The successor if this node can write nothing. None: the other voters that answer are no
-    /// majority, and could neither elect a leader nor commit anything.
+    /// Returns a successor for a leader that cannot write, or `None` if the other responsive voters
+    /// do not form a quorum.
     fn successor_of_stalled(&self) -> Option<NodeId> {
         let answers = answers(&self.raft)?;
         let voters: Vec<_> = self.raft.voter_ids().collect();
@@ -136,14 +135,15 @@ mod tests {
         Some(LogEnd { last: Some(last), durable: Some(durable) })
     }
 
-    /// The time at which a disk counts as stalled. None: not within ten minutes.
+    /// Returns when the disk is first considered stalled, or `None` if that does not happen within
+    /// ten minutes.
     fn stalls(log: impl Fn(Duration) -> Option<LogEnd>) -> Option<Duration> {
         let mut detector = StallDetector::default();
         (0..2_400).map(|beat| BEAT * beat).find(|now| detector.has_stalled(*now, log(*now)))
     }
 
     #[test]
-    fn a_disk_has_stalled_when_nothing_gets_there_for_some_seconds() {
+    fn disk_without_progress_for_seconds_is_stalled() {
         assert_eq!(stalls(|_| log(9, 7)), Some(STALLED_AFTER));
         let more_and_more = |now: Duration| log(8 + now.as_secs(), 7);
         assert_eq!(stalls(more_and_more), Some(STALLED_AFTER));
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_stays_while_its_disk_is_slow_or_has_nothing_to_do() {
+    fn slow_or_idle_disk_is_not_stalled() {
         let slow = |now: Duration| log(1_000, now.as_secs() / 4);
         assert_eq!(stalls(slow), None);
         assert_eq!(stalls(|_| log(7, 7)), None);
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pause_of_the_whole_node_is_no_stall() {
+    fn process_pause_is_not_a_disk_stall() {
         let mut detector = StallDetector::default();
         for second in [0, 1, 600, 601] {
             assert!(!detector.has_stalled(Duration::from_secs(second), log(9, 7)));

@@ -1,5 +1,4 @@
-//! Moves the leadership when the policy wants it elsewhere and the backoff allows it, and away from
-//! a disk that stalls in any case.
+//! Transfers leadership when the policy and backoff call for it, or when the disk stalls.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,8 +12,8 @@ use super::stall::DiskWatch;
 use crate::leader::duties::Duties;
 
 impl<RT: AsyncRuntime> Duties<RT> {
-    /// Moves the leadership when it is due. Followers record the leaders and their times as well,
-    /// as any of them may lead next.
+    /// Transfers leadership when due. Followers also record the leader history, since any of them
+    /// may lead next.
     pub(in crate::leader) async fn place_leader(self: Arc<Self>) {
         let started = RT::Instant::now();
         let since_start = || RT::Instant::now().saturating_duration_since(started);

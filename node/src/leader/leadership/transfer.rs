@@ -1,15 +1,14 @@
-//! Leadership transfers on an operator's request.
+//! Operator-requested leadership transfers.
 //!
 //! ```text
-//! operator ─▶ any node ─▶ the leader: who is meant? may they lead?
-//!                           │ no:  a refusal, in the audit trail
-//!                           └ yes: the wish into the log ─▶ hand over ─▶ who leads?
+//! operator ─▶ any node ─▶ leader: which node is meant, and is it eligible?
+//!                           │ no:  reject, and record that in the audit log
+//!                           └ yes: log the request ─▶ transfer ─▶ report the new leader
 //! ```
 //!
-//! Raft decides who leads: the command in the log changes nothing, and only serves the audit trail.
-//! The leader checks the request before it writes the command, as only the leader knows which nodes
-//! answer and have caught up. A request names who should lead, or who should not, so a repeat is
-//! harmless.
+//! Raft decides who leads; the logged command changes no state and exists only for the audit log.
+//! The leader validates the request before writing it, since only the leader knows which nodes are
+//! responsive and caught up. A request names who should or should not lead, so it is idempotent.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,13 +32,14 @@ use crate::replica::{Raft, State};
 use crate::rpc::RpcError;
 use crate::submit::{Answer, COMMAND_DEADLINE, CommandRouter, answer_from_wire, answer_to_wire};
 
-/// The outcome of a request for another leader.
+/// The outcome of a leadership transfer request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Transferred {
-    /// The answer to the request. Unknown: the leadership was given away, and no new leader is
-    /// known yet.
+    /// The answer to the request. `Unknown` if this node stepped down and no new leader is known
+    /// yet.
     pub answer: Answer,
-    /// The new leader, if the command was committed. An election may have chosen another one.
+    /// The new leader, if the command was committed. An election may have chosen a node other than
+    /// the requested one.
     pub leader: Option<NodeId>,
 }
 
@@ -61,7 +61,7 @@ impl Transferred {
     }
 }
 
-/// This node's part in leadership. Clones share it.
+/// A shared handle for leadership operations on this node.
 pub struct Leadership<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
@@ -70,11 +70,11 @@ pub struct Leadership<RT: AsyncRuntime> {
     pub directory: Directory,
     pub peers: Peers<RT>,
     pub neighbours: Neighbours,
-    /// The silence after which a node counts as not answering.
+    /// Time without a response after which a node counts as unresponsive.
     pub suspect: Duration,
-    /// The lease of a leader: the time that followers wait before they elect another.
+    /// The leader's lease: how long followers wait before starting an election.
     pub silence: Duration,
-    /// The latest version of the rules that this software supports.
+    /// The highest feature level that this binary supports.
     pub rules: u32,
     /// Held during a transfer, so that only one runs at a time.
     pub moving: Arc<Mutex<()>>,
@@ -99,7 +99,8 @@ impl<RT: AsyncRuntime> Clone for Leadership<RT> {
 }
 
 impl<RT: AsyncRuntime> Leadership<RT> {
-    /// Evaluates the leadership policy. None: this node does not lead, or has only just begun to.
+    /// Calls `look` with the current policy input. Returns `None` if this node is not the leader or
+    /// has only just been elected.
     pub(in crate::leader) fn look<T>(&self, look: impl FnOnce(&PolicyInput<'_>) -> T) -> Option<T> {
         let answers = answers(&self.raft)?;
         let fit = self.neighbours.with_right_clocks();
@@ -125,7 +126,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         };
         let links = Links { own: self.neighbours.lines(), peers: self.neighbours.lines_of_peers() };
         let view = self.state.view();
-        // An earlier leader's entries are applied once an entry of this term is.
+        // Entries of earlier terms are known to be applied once an entry of this term is.
         if *view.applied()?.committed_leader_id() != answers.leader {
             return None;
         }
@@ -138,28 +139,28 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         }))
     }
 
-    /// The present leader, as far as this node knows.
+    /// Returns the current leader, as far as this node knows.
     pub fn leader(&self) -> Option<NodeId> {
         self.raft.server_metrics().borrow_watched().current_leader
     }
 
-    /// The successor of this node when it must give up the leadership.
+    /// Returns the node that should take over when this node must step down.
     pub fn successor(&self) -> Option<NodeId> {
-        // A new leader has no answers yet, but has polled its peers' clocks.
+        // A new leader has no responses yet, but has polled its peers' clocks.
         self.look(|sight| sight.successor()).flatten().or_else(|| {
             let voters: Vec<_> = self.raft.voter_ids().collect();
             self.neighbours.furthest(&voters)
         })
     }
 
-    /// Transfers the leadership. Returns whether any other node leads within `patience`. Nothing is
-    /// written meanwhile.
+    /// Transfers leadership, blocking writes in the meantime. Returns whether this node's
+    /// leadership ended within `patience`.
     pub async fn hand_over(&self, to: NodeId, patience: Duration) -> bool {
         hand_over(&self.raft, to, patience).await
     }
 
-    /// Carries out a request for another leader, here or at the leader. Takes about as long as an
-    /// election, and at most [`COMMAND_DEADLINE`].
+    /// Handles a transfer request, forwarding it to the leader if necessary. Takes about as long as
+    /// an election, and at most [`COMMAND_DEADLINE`].
     pub async fn transfer(&self, wish: Submission) -> Transferred {
         let transferred = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
@@ -169,10 +170,10 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         });
         let too_late = |_| Answer::unknown("no answer in time").into();
         let transferred = transferred.await.unwrap_or_else(too_late);
-        // Waits until this node knows the new leader, so that it does not send later requests to
-        // the old one.
+        // Wait until this node knows the new leader, so that later requests are not sent to the old
+        // one.
         if let Some(leader) = transferred.leader {
-            // The leadership may have moved on. The next request will show that.
+            // Leadership may have moved again, which the next request will discover.
             let _ = self.known_leader(|known| known == leader).await;
         }
         transferred
@@ -189,7 +190,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             Ok(response) => Transferred::from_wire(response.into_inner()),
             Err(status) => {
                 let words = format!("the way to the leader broke: {}", status.message());
-                // Without a connection, nothing was sent.
+                // If the connection failed, nothing was sent.
                 match RpcError::of(&status) {
                     Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
                     _ => Answer::unknown(&words),
@@ -199,9 +200,10 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         }
     }
 
-    /// Carries out or refuses a request for another leader, as the leader. The outcome goes into
-    /// the audit trail before the transfer. The command includes the reason for a refusal, which
-    /// only the leader knows.
+    /// Handles a transfer request as the leader.
+    ///
+    /// The outcome is written to the audit log before the transfer. The command carries any
+    /// rejection reason, which only the leader knows.
     pub async fn transfer_here(&self, wish: Submission) -> Transferred {
         let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = &wish.command else {
             return Answer::refused_here("malformed", "this is no wish for another leader").into();
@@ -223,14 +225,14 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             refused => return refused.into(),
         };
         let Ok(Some(successor)) = chosen else {
-            // This node fits the request, and leads already.
+            // This node already leads and matches the request.
             return Transferred { answer, leader: Some(self.node) };
         };
         tracing::info!(index, to = successor, asked = %to, "the lead goes where it was asked for");
         let term = || self.raft.as_leader().ok().map(|leader| leader.leader_id().term);
         let before = term();
         self.hand_over(successor, 2 * self.silence).await;
-        // This node may have been elected again.
+        // This node may have been re-elected.
         let is_new = |leader| leader != self.node || term() != before;
         match self.known_leader(is_new).await {
             Some(leader) => Transferred { answer, leader: Some(leader) },
@@ -241,7 +243,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         }
     }
 
-    /// Waits for at most the time of an election until this node knows a suitable leader.
+    /// Waits up to the duration of an election for a leader that satisfies `will_do`.
     async fn known_leader(&self, will_do: impl Fn(NodeId) -> bool + Send + Sync) -> Option<NodeId> {
         let mut metrics = self.raft.server_metrics();
         let known = async {
@@ -259,8 +261,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     }
 }
 
-/// The command that records a request. A refusal holds only for the moment, so it is not stored as
-/// the answer to the request id, and a repeat is checked again.
+/// Builds the command that audits a request. Rejections are transient, so they omit the request id
+/// and a retry is evaluated afresh.
 fn note(wish: Submission, stays: Option<&Stays>) -> Submission {
     let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = wish.command else {
         return wish;

@@ -1,20 +1,20 @@
-//! Plans the next step of the membership's reconciliation.
+//! Plans the next step of membership reconciliation.
 //!
-//! The state has the wanted role of each node, and Raft's membership the actual one. The leader
-//! takes one step at a time, so a new leader continues the old one's work:
+//! The state holds each node's desired role and the Raft membership its actual role. The leader
+//! takes one step at a time, so a new leader continues where the old one stopped:
 //!
 //! ```text
-//! a change that was interrupted is finished
-//! a node that joined is added as a learner
-//! who should vote does: spread over the cities, caught up, not gone for good
-//! a node that moves is dialled at its new address, once it answers there
-//! who should not be a member any more is dropped, and then removed from the state; not before a voter has
-//! the authority's key, if it has that, and not before others have all of its records, and the cluster its islands
+//! finish an interrupted change
+//! add a joined node as a learner
+//! adjust the voters: spread across sites, caught up, not permanently gone
+//! switch a relocated node to its new address, once it responds there
+//! drop a retired node from Raft and then from the state, but only after its CA key, records and islands
+//! are available elsewhere
 //! ```
 //!
-//! The set of voters never shrinks automatically. There are fewer voters only if an operator
-//! demoted or retired some, or if the cluster then survives the loss of any one city and could not
-//! before. No city gets a majority of the voters automatically.
+//! The voter set shrinks only if an operator demotes or retires voters, or if the smaller set
+//! survives the loss of any one site and the current set does not. No site is ever given a quorum
+//! of its own automatically.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -26,23 +26,23 @@ use acd::text::Address;
 
 use crate::raft::{Member, NodeId};
 
-/// The wanted role of a node.
+/// A node's desired membership.
 #[derive(Clone, Debug)]
 pub struct Wish {
     pub site: SiteId,
-    /// Whether it is meant to vote.
+    /// Whether the node is meant to vote.
     pub votes: bool,
-    /// Whether it is being retired.
+    /// Whether the node is being retired.
     pub leaving: bool,
-    /// The node's entry for Raft. None: it is a founder, which Raft knows.
+    /// The node's Raft membership entry, or `None` for an initial member, which Raft already knows.
     pub home: Option<Member>,
-    /// The address that an operator has given it.
+    /// The new address set by an operator.
     pub moved_to: Option<String>,
     /// The member that joined with a replacement token for this node.
     pub successor: Option<NodeId>,
 }
 
-/// The nodes that the state wants.
+/// Returns the desired membership of every node in the state.
 pub fn wishes(centre: &Centre) -> BTreeMap<NodeId, Wish> {
     let wish = |(node, site): (&acd::site::Node, &SiteId)| {
         let words = |address: &Address| address.as_str().to_owned();
@@ -63,28 +63,27 @@ pub fn wishes(centre: &Centre) -> BTreeMap<NodeId, Wish> {
 pub struct PlanInput {
     pub own: NodeId,
     pub wishes: BTreeMap<NodeId, Wish>,
-    /// The last assigned node number.
+    /// The last assigned node id.
     pub last_node: u64,
-    /// The voters, by Raft's membership.
+    /// The current Raft voters.
     pub voters: BTreeSet<NodeId>,
-    /// The voters after a change in progress.
+    /// The target voters of a change in progress.
     pub changing_to: Option<BTreeSet<NodeId>>,
-    /// Members of Raft, voters and learners.
+    /// All Raft members, both voters and learners.
     pub members: BTreeSet<NodeId>,
-    /// Members that answer and have caught up.
+    /// Members that are responsive and caught up.
     pub ready: BTreeSet<NodeId>,
-    /// Members that are gone for good.
+    /// Members considered permanently gone.
     pub gone: BTreeSet<NodeId>,
-    /// No city with a voter is suspect, and this leader has led for a moment.
+    /// Whether no site with a voter is suspect and this leader is established.
     pub is_calm: bool,
-    /// Members that keep the authority's key, by their last answer.
+    /// Members that last reported holding the CA key.
     pub with_key: BTreeSet<NodeId>,
-    /// The log ranges whose records cannot be had from each member, by its last answer: in their
-    /// order, and with others between them.
+    /// The log ranges for which each member last reported missing records, sorted and non-adjacent.
     pub lacking: BTreeMap<NodeId, Vec<RangeInclusive<u64>>>,
-    /// Members that are to leave, and may have an [island](crate::island) that is not handed back.
+    /// Retiring members that may have an unmerged [island](crate::island).
     pub with_island: BTreeSet<NodeId>,
-    /// A bug put in on purpose: lost nodes lose their vote, whatever remains.
+    /// Injected bug for mutation tests: demotes lost voters regardless of how many remain.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub shrinks: bool,
 }
@@ -107,19 +106,19 @@ pub enum Step {
     Finish(BTreeSet<NodeId>),
     /// Add a node as a learner.
     Add(NodeId, Member),
-    /// Give the leadership to one of these nodes, as this leader is to lose its vote.
+    /// Transfer leadership to one of these nodes, because this leader is about to lose its vote.
     HandOver(BTreeSet<NodeId>),
     /// Make these nodes the voters.
     Vote(BTreeSet<NodeId>),
-    /// Dial a member at another address.
+    /// Change a member's address.
     Move(NodeId, Member),
     /// Remove a learner from Raft's membership.
     Drop(NodeId),
-    /// Remove a node from the state that is no longer a member.
+    /// Remove a former Raft member from the state.
     Remove(NodeId),
 }
 
-/// The next step. None: the membership is as wanted, or the plan must wait.
+/// Returns the next step, or `None` if the membership is as desired or must wait.
 pub fn next(sight: &PlanInput) -> Option<Step> {
     if let Some(to) = &sight.changing_to {
         return Some(Step::Finish(to.clone()));
@@ -135,16 +134,15 @@ pub fn next(sight: &PlanInput) -> Option<Step> {
         return Some(step);
     }
     let stays = |node: &NodeId| {
-        // Founders are members of Raft before they are in the state.
+        // Initial members are in the Raft membership before they are in the state.
         *node > sight.last_node || sight.wishes.get(node).is_some_and(|wish| !wish.leaving)
     };
-    // The last copy of the authority's key must not leave: first a voter must have it, and confirm
-    // it.
+    // The last copy of the CA key must not leave until a voter has confirmed holding it.
     let is_there = |node: &NodeId| *node == sight.own || sight.ready.contains(node);
     let is_kept = sight.with_key.intersection(&sight.voters).any(is_there);
     let has_last_key =
         |node: &NodeId| sight.with_key.contains(node) && !is_kept && !sight.gone.contains(node);
-    // Likewise the records of closed contacts, which others fetch for hours after they joined.
+    // The same applies to contact records, which new members take hours to fetch.
     let lacking = |node: &NodeId| sight.lacking.get(node).map(Vec::as_slice).unwrap_or_default();
     let keepers = sight.members.iter().filter(|node| stays(node) && is_there(node));
     let not_kept = keepers.fold(vec![0..=u64::MAX], |rest, node| common(&rest, lacking(node)));
@@ -154,7 +152,7 @@ pub fn next(sight: &PlanInput) -> Option<Step> {
         };
         !not_kept.iter().all(lacks) && !sight.gone.contains(node)
     };
-    // Nobody else has what its city did alone. Only members may hand that back.
+    // Only the node itself has its island's data, and only members may merge.
     let must_wait = |node: &NodeId| {
         has_last_key(node) || has_last_records(node) || sight.with_island.contains(node)
     };
@@ -168,8 +166,10 @@ pub fn next(sight: &PlanInput) -> Option<Step> {
     Some(Step::Remove(*node))
 }
 
-/// The step of a node that others are to dial at another address. None: all members are where they are meant to be. Of
-/// several, it is one after the other: `last` is the one whose step failed last.
+/// Returns the next address change, or `None` if all addresses are as desired.
+///
+/// Changes are tried round-robin, starting after `last`, the node whose change failed most
+/// recently.
 pub fn next_move(
     wishes: &BTreeMap<NodeId, Wish>,
     members: &BTreeMap<NodeId, Member>,
@@ -184,15 +184,16 @@ pub fn next_move(
     wishes.range(after..).chain(wishes.range(..after)).find_map(step)
 }
 
-/// Whether a retired node's machine has been replaced: an operator named it in a replacement token, or a newer member has
-/// its address. If such a node is unreachable, its disk is gone and it has no island to merge.
+/// Returns whether a retired node's machine has been replaced: a replacement token named it, or a
+/// newer member has its address. If such a node is unreachable, its disk is gone and it has no
+/// island to merge.
 pub fn is_replaced(node: NodeId, wish: &Wish, members: &BTreeMap<NodeId, Member>) -> bool {
     let address = members.get(&node).map(|member| &member.address);
     let mut newer = members.range(node + 1..).map(|(_, member)| &member.address);
     wish.successor.is_some() || newer.any(|other| Some(other) == address)
 }
 
-/// The intersection of two lists of ranges.
+/// Returns the intersection of two lists of ranges.
 fn common(
     some: &[RangeInclusive<u64>],
     others: &[RangeInclusive<u64>],
@@ -209,9 +210,9 @@ fn common(
     parts
 }
 
-/// The step towards the wanted voters.
+/// Returns the next step towards the desired voter set.
 fn voters(sight: &PlanInput) -> Option<Step> {
-    // The voters do not change during the founding.
+    // Do not change voters during bootstrap.
     if sight.voters.iter().any(|node| *node > sight.last_node) {
         return None;
     }
@@ -249,22 +250,23 @@ fn voters(sight: &PlanInput) -> Option<Step> {
         let sites = voters.iter().filter_map(|node| sight.wishes.get(node));
         survival(sites.map(|wish| &wish.site)).automatic
     };
-    // The result that the operator accepted with a demotion: all wanted voters vote.
+    // The voter set that the operator accepted by demoting a node, assuming that all nodes are
+    // available.
     let meant = choose(&|_| true);
     let gives_up_a_city = may_shrink && !bears_any_loss(&meant);
     let allowed = |to: &BTreeSet<NodeId>| {
         let (bore, bears) = (bears_any_loss(&sight.voters), bears_any_loss(to));
-        // A long outage of one city must not give another one the majority. Only operators give a
-        // city up.
+        // A long outage of one site must not give another site a quorum of its own. Only an
+        // operator can give up a site.
         let is_worse = bore && !bears && !gives_up_a_city;
         let live = to.iter().filter(|node| **node == sight.own || sight.ready.contains(node));
-        // Without a majority that answers, nothing could be committed, including this change.
+        // Without a responsive quorum nothing can commit, including this change.
         let can_decide = 2 * live.count() > to.len();
         let is_enough = to.len() >= sight.voters.len() || (may_shrink && to.len() >= meant.len());
         can_decide && ((is_enough && !is_worse) || (bears && !bore) || shrinks)
     };
     let to = Some(with_those_that_live).filter(allowed);
-    // Without a replacement, lost voters keep their vote.
+    // Lost voters keep their vote if there is no replacement.
     let to =
         to.or_else(|| Some(choose(&|node| may_stay(node) || is_ready(node))).filter(allowed))?;
     if to == sight.voters {
@@ -273,13 +275,13 @@ fn voters(sight: &PlanInput) -> Option<Step> {
     if to.contains(&sight.own) {
         return Some(Step::Vote(to));
     }
-    // The new leader must not have to leave, too: two such nodes would pass the leadership back and
-    // forth for ever.
+    // The successor must remain a voter, or two outgoing nodes could pass leadership back and forth
+    // forever.
     let heirs = to.intersection(&sight.voters).filter(|node| sight.ready.contains(node));
     let heirs: BTreeSet<NodeId> = heirs.copied().collect();
     Some(match heirs.is_empty() {
         false => Step::HandOver(heirs),
-        // The next leader must get its vote first.
+        // Promote the successors first.
         true => Step::Vote(to.into_iter().chain([sight.own]).collect()),
     })
 }
@@ -292,8 +294,8 @@ mod tests {
         Member { address: format!("n{node}:1"), site: site.into(), incarnation: node.into() }
     }
 
-    /// Nodes at their sites, all members and ready, and all wanted as voters. The first `voting`
-    /// ones vote.
+    /// Returns an input in which all nodes are ready members meant to vote, and the first `voting`
+    /// are voters.
     fn sight(sites: &[&str], voting: usize) -> PlanInput {
         let all: BTreeSet<_> = (1..=sites.len() as u64).collect();
         let wish = |(node, site): (u64, &&str)| {
@@ -336,7 +338,7 @@ mod tests {
     const THREE: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
     #[test]
-    fn a_node_that_joined_becomes_a_learner_first() {
+    fn joined_node_is_added_as_learner() {
         let mut sight = sight(&THREE, 1);
         sight.members = BTreeSet::from([1]);
         sight.ready = BTreeSet::from([1]);
@@ -348,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn learners_get_their_vote_when_they_have_caught_up_and_make_the_voters_odd() {
+    fn caught_up_learners_are_promoted_keeping_voters_odd() {
         let mut sight = sight(&THREE, 1);
         sight.ready = BTreeSet::from([1, 2]);
         assert_eq!(next(&sight), None, "two voters survive no more than one");
@@ -359,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_that_move_are_dialled_anew_one_after_the_other() {
+    fn address_changes_are_tried_round_robin() {
         let mut wishes = sight(&THREE, 3).wishes;
         let members: BTreeMap<_, _> =
             (1..).zip(THREE).map(|(node, site)| (node, member(node, site))).collect();
@@ -381,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_was_interrupted_is_finished_first() {
+    fn interrupted_change_is_finished_first() {
         let mut sight = sight(&THREE, 1);
         let to = BTreeSet::from([1, 2, 3]);
         sight.changing_to = Some(to.clone());
@@ -390,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn all_is_well_when_all_is_as_it_is_meant_to_be() {
+    fn desired_membership_needs_no_step() {
         assert_eq!(next(&sight(&THREE, 3)), None);
         assert_eq!(next(&sight(&["kyiv"], 1)), None);
         let five = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
@@ -398,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn no_city_keeps_a_majority_when_a_third_one_comes() {
+    fn third_site_removes_single_site_quorum() {
         let mut sight = sight(&["kyiv", "kyiv", "lviv", "dnipro"], 3);
         assert_eq!(next(&sight), vote(&[1, 3, 4]));
         sight.own = 2;
@@ -406,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_is_gone_for_good_is_replaced_and_never_just_dropped() {
+    fn gone_voter_is_replaced_but_never_just_dropped() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "dnipro"], 3);
         sight.ready.remove(&3);
         assert_eq!(next(&sight), None, "it may come back");
@@ -417,7 +419,7 @@ mod tests {
     }
 
     #[test]
-    fn no_city_gets_a_majority_because_another_one_is_gone() {
+    fn site_outage_gives_no_other_site_a_quorum() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "kyiv"], 3);
         (sight.gone, sight.ready) = (BTreeSet::from([3]), BTreeSet::from([1, 2, 4]));
         assert_eq!(next(&sight), None, "kyiv would have two of three");
@@ -426,17 +428,17 @@ mod tests {
     }
 
     #[test]
-    fn no_city_gets_a_majority_because_a_node_of_another_one_is_replaced() {
+    fn node_replacement_gives_no_site_a_quorum() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "kyiv", "lviv"], 3);
         (sight.gone, sight.ready) = (BTreeSet::from([3]), BTreeSet::from([1, 2, 4, 5]));
         sight.own = 2;
         sight.wishes.get_mut(&1).unwrap().leaving = true;
-        // The wanted voters are in three cities. Dnipro is off, and no operator has given it up.
+        // The desired voters span three sites. Dnipro is down, but no operator has given it up.
         assert_eq!(next(&sight), vote(&[2, 3, 4]));
     }
 
     #[test]
-    fn who_is_retired_loses_the_vote_then_the_membership_then_the_number() {
+    fn retired_node_is_demoted_dropped_then_removed() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "odesa"], 3);
         sight.wishes.get_mut(&2).unwrap().leaving = true;
         assert_eq!(next(&sight), vote(&[1, 3, 4]));
@@ -464,7 +466,7 @@ mod tests {
     }
 
     #[test]
-    fn spare_takes_a_replaced_vote_only_if_the_successor_never_starts() {
+    fn spare_is_promoted_only_if_successor_never_starts() {
         let mut sight = sight(&WITH_SPARE, 3);
         let old = sight.wishes.get_mut(&3).unwrap();
         (old.leaving, old.successor) = (true, Some(5));
@@ -477,7 +479,7 @@ mod tests {
     }
 
     #[test]
-    fn node_is_replaced_by_a_token_or_at_its_address() {
+    fn node_is_replaced_by_token_or_by_address() {
         let mut wish = sight(&THREE, 3).wishes.remove(&3).unwrap();
         let mut members = BTreeMap::from([3, 4].map(|node| (node, member(node, "dnipro"))));
         assert!(!is_replaced(3, &wish, &members));
@@ -490,7 +492,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_the_last_copy_of_the_key_stays_until_a_voter_has_it() {
+    fn last_ca_key_holder_stays_until_voter_has_key() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "odesa"], 3);
         sight.wishes.get_mut(&4).unwrap().leaving = true;
         sight.with_key = BTreeSet::from([4]);
@@ -508,7 +510,7 @@ mod tests {
     }
 
     #[test]
-    fn who_alone_has_some_records_stays_until_others_have_them() {
+    fn sole_holder_of_records_stays_until_replicated() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "odesa"], 3);
         sight.wishes.get_mut(&4).unwrap().leaving = true;
         // The others have just joined, and node 4 has years of records with a gap.
@@ -528,14 +530,14 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_is_retired_hands_over_first() {
+    fn retired_leader_transfers_leadership_first() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "odesa"], 3);
         sight.wishes.get_mut(&1).unwrap().leaving = true;
         assert_eq!(next(&sight), hand_over(&[2, 3]));
     }
 
     #[test]
-    fn the_lead_goes_to_nobody_who_has_to_go_too() {
+    fn leadership_is_not_transferred_to_outgoing_voter() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "kyiv", "lviv", "dnipro"], 3);
         sight.wishes.get_mut(&1).unwrap().leaving = true;
         sight.wishes.get_mut(&2).unwrap().leaving = true;
@@ -548,14 +550,14 @@ mod tests {
     }
 
     #[test]
-    fn who_is_demoted_by_hand_may_leave_fewer_voters() {
+    fn manual_demotion_can_shrink_voters() {
         let mut sight = sight(&THREE, 3);
         sight.wishes.get_mut(&3).unwrap().votes = false;
         assert_eq!(next(&sight), vote(&[1]), "two cities alone: the majority stays at one of them");
     }
 
     #[test]
-    fn a_leader_that_votes_alone_lets_its_heir_vote_first() {
+    fn sole_voter_promotes_successor_before_transfer() {
         let mut sight = sight(&["kyiv", "lviv"], 1);
         sight.wishes.get_mut(&1).unwrap().leaving = true;
         assert_eq!(next(&sight), vote(&[1, 2]));
@@ -566,7 +568,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_that_is_taken_away_takes_no_others_along() {
+    fn demotion_waits_while_remaining_voters_are_down() {
         let mut sight = sight(&["a", "a", "b", "b", "c"], 5);
         sight.wishes.get_mut(&3).unwrap().votes = false;
         sight.gone = BTreeSet::from([4, 5]);
@@ -577,19 +579,19 @@ mod tests {
     }
 
     #[test]
-    fn nothing_shrinks_by_itself() {
+    fn voters_do_not_shrink_automatically() {
         assert_eq!(next(&sight(&["kyiv", "lviv"], 2)), None);
         assert_eq!(next(&sight(&["kyiv", "lviv", "dnipro", "odesa"], 4)), None);
     }
 
     #[test]
-    fn fewer_voters_that_bear_the_loss_of_any_city_are_better() {
+    fn voters_shrink_to_gain_site_fault_tolerance() {
         let sight = sight(&["kyiv", "kyiv", "kyiv", "kyiv", "kyiv", "lviv", "dnipro"], 5);
         assert_eq!(next(&sight), vote(&[1, 6, 7]));
     }
 
     #[test]
-    fn founders_that_are_not_in_the_state_yet_are_left_alone() {
+    fn initial_members_missing_from_state_are_kept() {
         let mut sight = sight(&THREE, 3);
         sight.wishes.remove(&3);
         sight.last_node = 2;
@@ -597,7 +599,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stranger_whose_number_was_given_is_dropped() {
+    fn member_removed_from_state_is_dropped() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "odesa"], 3);
         sight.wishes.remove(&4);
         assert_eq!(next(&sight), Some(Step::Drop(4)));

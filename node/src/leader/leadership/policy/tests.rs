@@ -7,7 +7,7 @@ use super::*;
 use crate::peers::{Line, LinesFrom};
 
 const ADMIN: &str = "olena";
-/// The leader has led for longer than any pause.
+/// A time by which every backoff has expired.
 const NOW: Duration = Duration::from_secs(36_000);
 
 fn site(id: &str) -> SiteId {
@@ -18,7 +18,7 @@ fn node(number: NodeId) -> LeaderChoice {
     LeaderChoice::Node(acd::ids::NodeId(number))
 }
 
-/// A cluster as its leader, node 1, sees it.
+/// A cluster as seen by its leader, node 1.
 struct Scene {
     centre: Centre,
     voters: BTreeMap<NodeId, VoterHealth>,
@@ -29,7 +29,7 @@ struct Scene {
 }
 
 impl Scene {
-    /// Nodes 1, 2, 3 … at these sites with these priorities, all in order.
+    /// Creates healthy nodes 1, 2, 3… with the given sites and priorities.
     fn of(nodes: &[(&str, u8)]) -> Self {
         let well = VoterHealth { answers: true, clock_is_right: true, behind: 0 };
         let voters = (2..).zip(&nodes[1..]).map(|(node, _)| (node, well)).collect();
@@ -60,7 +60,7 @@ impl Scene {
         scene
     }
 
-    /// Carries out a command as a principal who may give it.
+    /// Applies a command as a principal that is authorised for it.
     fn must(&mut self, command: impl Into<Command>) {
         let command = command.into();
         self.index += 1;
@@ -127,25 +127,25 @@ impl Scene {
     }
 }
 
-/// Kyiv has the highest priority, and node 1 in Lviv leads.
+/// Creates a scene in which node 1 in Lviv leads although Kyiv has the highest priority.
 fn away() -> Scene {
     Scene::of(&[("lviv", 50), ("kyiv", 90), ("dnipro", 60)])
 }
 
 #[test]
-fn the_lead_goes_to_the_site_with_the_highest_priority() {
+fn leadership_moves_to_highest_priority_site() {
     assert_eq!(away().next(), Some(Move { to: 2, why: Why::Priority }));
 }
 
 #[test]
-fn the_lead_stays_among_equals() {
+fn leadership_stays_among_equal_priorities() {
     assert_eq!(Scene::of(&[("lviv", 50), ("kyiv", 50), ("dnipro", 50)]).next(), None);
     assert_eq!(Scene::of(&[("kyiv", 90), ("kyiv", 90), ("dnipro", 0)]).next(), None);
     assert_eq!(Scene::of(&[("kyiv", 90)]).next(), None);
 }
 
 #[test]
-fn the_next_best_site_has_it_while_nobody_of_the_best_may_lead() {
+fn next_best_site_leads_if_best_is_ineligible() {
     type Ill = fn(&mut Scene);
     let table: [(&str, Ill); 9] = [
         ("silent", |scene| scene.voter(2).answers = false),
@@ -172,14 +172,14 @@ fn the_next_best_site_has_it_while_nobody_of_the_best_may_lead() {
 }
 
 #[test]
-fn within_a_batch_is_near_enough() {
+fn voter_within_one_batch_is_eligible() {
     let mut scene = away();
     scene.voter(2).behind = CAUGHT_UP_WITHIN;
     assert_eq!(scene.goes_to(), Some(2));
 }
 
 #[test]
-fn of_one_site_the_node_that_has_most_leads() {
+fn most_up_to_date_node_of_site_is_chosen() {
     let mut scene = Scene::of(&[("lviv", 50), ("kyiv", 90), ("kyiv", 90), ("kyiv", 90)]);
     assert_eq!(scene.goes_to(), Some(2), "the first of equals");
     scene.voter(2).behind = 2;
@@ -189,7 +189,7 @@ fn of_one_site_the_node_that_has_most_leads() {
 }
 
 #[test]
-fn nothing_moves_while_a_site_is_silent_or_the_membership_changes() {
+fn no_transfer_during_site_suspicion_or_membership_change() {
     let mut scene = away();
     scene.must(SiteCommand::Suspect { site: site("dnipro") });
     assert_eq!(scene.next(), None);
@@ -198,14 +198,14 @@ fn nothing_moves_while_a_site_is_silent_or_the_membership_changes() {
     scene.is_settled = false;
     assert_eq!(scene.next(), None);
     scene.is_settled = true;
-    // A silent site that is being drained does not become suspect, but still counts as silent.
+    // A draining site does not become suspect, but still counts as unreachable.
     scene.drain("dnipro");
     scene.must(SiteCommand::Suspect { site: site("dnipro") });
     assert_eq!(scene.next(), None);
 }
 
 #[test]
-fn a_leader_that_was_just_elected_keeps_the_lead_for_a_minute() {
+fn new_leader_keeps_leadership_for_a_minute() {
     let mut scene = away();
     scene.backoff.note(NOW - Duration::from_secs(30), Some(3));
     scene.backoff.note(NOW - Duration::from_secs(20), Some(1));
@@ -214,7 +214,7 @@ fn a_leader_that_was_just_elected_keeps_the_lead_for_a_minute() {
 }
 
 #[test]
-fn a_leader_leaves_a_site_that_is_drained_at_once() {
+fn leader_leaves_drained_site_immediately() {
     let mut scene = Scene::of(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 60)]);
     assert_eq!(scene.sight().stuck(), None);
     scene.backoff = Backoff::default();
@@ -234,7 +234,7 @@ fn a_leader_leaves_a_site_that_is_drained_at_once() {
 }
 
 #[test]
-fn a_site_with_priority_0_leads_if_nobody_else_can() {
+fn priority_0_site_leads_as_last_resort() {
     let mut scene = Scene::of(&[("kyiv", 90), ("lviv", 50), ("vinnytsia", 0)]);
     scene.drain("kyiv");
     assert_eq!(scene.goes_to(), Some(2));
@@ -245,7 +245,7 @@ fn a_site_with_priority_0_leads_if_nobody_else_can() {
 }
 
 #[test]
-fn a_leader_whose_site_is_out_of_service_hands_over_in_its_time() {
+fn leader_at_out_of_service_site_transfers_after_backoff() {
     let mut scene = away();
     scene.must(SiteCommand::Lost { site: site("lviv") });
     scene.must(SiteCommand::CaughtUp { site: site("lviv") });
@@ -258,7 +258,7 @@ fn a_leader_whose_site_is_out_of_service_hands_over_in_its_time() {
 }
 
 #[test]
-fn an_operator_may_choose_a_site_with_a_lower_priority() {
+fn operator_can_choose_lower_priority_site() {
     let scene = Scene::of(&[("kyiv", 90), ("lviv", 50), ("dnipro", 60), ("kyiv", 90)]);
     let choose = |choice| scene.sight().choose(&choice);
     assert_eq!(choose(node(2)), Ok(Some(2)));
@@ -268,7 +268,7 @@ fn an_operator_may_choose_a_site_with_a_lower_priority() {
 }
 
 #[test]
-fn where_such_a_node_leads_already_nothing_is_to_be_done() {
+fn choice_matching_current_leader_is_a_no_op() {
     let mut scene = Scene::of(&[("kyiv", 90), ("lviv", 50)]);
     scene.is_settled = false;
     let choices = [
@@ -283,7 +283,7 @@ fn where_such_a_node_leads_already_nothing_is_to_be_done() {
 }
 
 #[test]
-fn whoever_asks_is_told_why_the_lead_stays() {
+fn rejected_transfer_explains_why() {
     let mut scene = away();
     scene.voter(2).answers = false;
     scene.voter(3).clock_is_right = false;
@@ -304,7 +304,7 @@ fn whoever_asks_is_told_why_the_lead_stays() {
 }
 
 #[test]
-fn what_is_told_fits_into_the_audit_trail() {
+fn rejection_reason_fits_audit_label() {
     let nobody = (1..100).map(|node| (node, Obstacle::Behind(node)));
     let stays = Stays::Nobody(nobody.collect());
     assert!(stays.to_string().len() > LABEL_BYTES_MAX);
@@ -313,7 +313,7 @@ fn what_is_told_fits_into_the_audit_trail() {
 }
 
 #[test]
-fn a_leader_that_must_go_takes_whoever_there_is() {
+fn forced_step_down_picks_any_healthy_voter() {
     let mut scene = Scene::of(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 0)]);
     assert_eq!(scene.sight().successor(), Some(2), "the lead stays in the city");
     scene.voter(2).behind = 10_000;
@@ -324,7 +324,7 @@ fn a_leader_that_must_go_takes_whoever_there_is() {
     assert_eq!(scene.sight().successor(), Some(2));
     scene.voter(2).answers = false;
     assert_eq!(scene.sight().successor(), None);
-    // Before the founding, no node has a site.
+    // Before bootstrap, no node has a site.
     let centre = Centre::new();
     let sight = PolicyInput { centre: &centre, ..away().sight() };
     assert_eq!(sight.successor(), Some(2));
