@@ -37,18 +37,18 @@ use crate::sim::{
 pub(crate) const PORT: u16 = 7400;
 /// Principal of the first operator.
 pub const ADMIN: &str = "admin";
-/// Interval at which replicas compare their states.
+/// Interval at which replicas compare state hashes.
 const CHECKPOINT_EVERY: Duration = Duration::from_secs(5);
 const YEAR_MS: u64 = 365 * 86_400_000;
 
-/// Sizes so small that rare events, such as snapshots, happen every few seconds.
+/// Returns limits so small that rare events, such as snapshots, occur every few seconds.
 fn small() -> (LogSettings, node::config::Limits) {
     let log = LogSettings { snapshot_after_bytes: 24 << 10, kept_entries: 24 };
     let limits = node::config::Limits { watch_events: 400, ..Default::default() };
     (log, limits)
 }
 
-/// Makes an observer for each start of a node.
+/// Factory that creates an observer each time a node starts.
 pub type Observers = Arc<dyn Fn(u64) -> Arc<dyn Observer> + Send + Sync>;
 
 /// The configuration of a node.
@@ -56,36 +56,36 @@ pub type Observers = Arc<dyn Fn(u64) -> Arc<dyn Observer> + Send + Sync>;
 pub(crate) struct Setup {
     pub(crate) config: NodeConfig,
     pub(crate) credentials: Credentials,
-    /// The founding, for a node that founds the cluster.
+    /// Bootstrap data, if the node is one of the initial members.
     pub(crate) founding: Option<Founding>,
-    /// The members in its configuration, used until its log names others.
+    /// Members from the node's configuration, used until its log has a membership.
     pub(crate) told: BTreeMap<u64, Member>,
 }
 
-/// A simulated cluster, whose nodes can crash and start again.
+/// A simulated cluster whose nodes can crash and restart.
 pub struct Cluster {
     world: World,
     network: Network,
     founded: Mutex<Founded>,
-    /// By number, including machines for later nodes.
+    /// Machines by node ID, including spares for nodes that join later.
     machines: BTreeMap<u64, Machine>,
     setups: Mutex<BTreeMap<u64, Setup>>,
     running: Mutex<BTreeMap<u64, (Life, Node<NodeRuntime>)>>,
     starting: Mutex<BTreeSet<u64>>,
-    /// Whether members may come and go.
+    /// Whether the membership may change.
     moves: bool,
     observers: Observers,
     mutation: Mutex<Option<Mutation>>,
     log: LogSettings,
 }
 
-/// Validity of certificates: the whole run, including wrong clocks.
+/// Returns a certificate validity period that covers the whole run, including clock skew.
 fn validity() -> Validity {
     Validity { not_before_ms: START_MS - YEAR_MS, not_after_ms: START_MS + YEAR_MS }
 }
 
 impl Cluster {
-    /// Founds a cluster of nodes 1, 2, 3 … at these sites. No node runs yet.
+    /// Bootstraps a cluster with nodes 1, 2, 3 … at `sites`, without starting them.
     pub fn found(
         world: &World,
         network: &Network,
@@ -96,8 +96,8 @@ impl Cluster {
         Self::found_with_room(world, network, sites, 0, profile, observers)
     }
 
-    /// As [`found`](Self::found), with this many spare machines on which nodes may join. The first
-    /// node then keeps the authority's key.
+    /// Like [`found`](Self::found), with `more` spare machines for joining nodes. If there are
+    /// spares, the first node holds the CA key.
     pub fn found_with_room(
         world: &World,
         network: &Network,
@@ -170,7 +170,7 @@ impl Cluster {
         }
     }
 
-    /// Gives all nodes room for islands of their cities. They have it from their next start on.
+    /// Gives every node island storage, effective from its next start.
     pub fn keep_islands(&mut self) {
         for (number, machine) in &mut self.machines {
             let observer = (self.observers)(*number);
@@ -179,12 +179,13 @@ impl Cluster {
         }
     }
 
-    /// Makes all logs keep every entry.
+    /// Makes all logs retain every entry.
     pub fn keep_everything(&mut self) {
         self.log = LogSettings::default();
     }
 
-    /// Puts a bug into the logs of all nodes, and into their records from the next start on.
+    /// Injects a bug into the logs of all nodes, and into their record stores from their next
+    /// start.
     pub fn mutate(&self, mutation: Mutation) {
         for Machine { log, .. } in self.machines.values() {
             log.set_mutations(mutation.of_log());
@@ -192,18 +193,18 @@ impl Cluster {
         *lock(&self.mutation) = Some(mutation);
     }
 
-    /// The numbers of all nodes so far, including former members.
+    /// Returns the IDs of all nodes so far, including former members.
     pub fn nodes(&self) -> Vec<u64> {
         lock(&self.setups).keys().copied().collect()
     }
 
-    /// The numbers of all machines, including those for later nodes.
+    /// Returns the IDs of all machines, including spares.
     pub fn machines(&self) -> Vec<u64> {
         self.machines.keys().copied().collect()
     }
 
-    /// The intended members, as the leader sees them. All nodes, if members do not change or there
-    /// is no leader.
+    /// Returns the intended members according to the leader, or all nodes if the membership is
+    /// static or there is no leader.
     pub fn members(&self) -> Vec<u64> {
         let leader = self.leader().filter(|_| self.moves);
         let members = leader.and_then(|leader| {
@@ -220,19 +221,19 @@ impl Cluster {
         &self.network
     }
 
-    /// SHA-256 of its authority's certificate.
+    /// Returns the SHA-256 hash of the CA certificate.
     pub(crate) fn authority_hash(&self) -> [u8; 32] {
         sha256(&[lock(&self.founded).authority.certificate()])
     }
 
-    /// Ends the founding, so that no node can found the cluster again.
+    /// Discards the bootstrap data, so that no node can bootstrap the cluster again.
     pub(crate) fn close_founding(&self) {
         for setup in lock(&self.setups).values_mut() {
             setup.founding = None;
         }
     }
 
-    /// Sets a machine up as a node, which can then be started.
+    /// Provisions a machine as a node, ready to be started.
     pub(crate) fn install(&self, number: u64, setup: Setup, incarnation: u128) {
         self.mark(number, &setup, incarnation);
         lock(&self.setups).insert(number, setup);
@@ -248,7 +249,7 @@ impl Cluster {
         marker.create(&self.machines[&number].disk).expect("an empty disk takes a marker");
     }
 
-    /// Wipes a machine's disk, and sets it up again under the same number.
+    /// Wipes a machine's disk and provisions it again with the same node ID.
     pub(crate) fn wipe(&self, number: u64, incarnation: u128) {
         self.world.crash(Host::Node(number));
         let Machine { disk, log, keeper, .. } = &self.machines[&number];
@@ -259,28 +260,28 @@ impl Cluster {
         self.mark(number, &setup, incarnation);
     }
 
-    /// Ends a node's process.
+    /// Kills a node's process.
     pub(crate) fn end(&self, number: u64) {
         self.world.kill(Host::Node(number));
         let last = lock(&self.running).remove(&number);
         self.world.within(Host::Node(number), || drop(last));
     }
 
-    /// The nodes with a running process.
+    /// Returns the nodes whose process is running.
     pub fn running(&self) -> Vec<u64> {
         let running = lock(&self.running);
         let alive = running.iter().filter(|(_, (life, _))| self.world.is_alive(*life));
         alive.map(|(number, _)| *number).collect()
     }
 
-    /// The running node. None: it was not started, or has crashed since.
+    /// Returns the running node, or `None` if it was never started or has crashed.
     pub fn node(&self, number: u64) -> Option<Node<NodeRuntime>> {
         lock(&self.running).get(&number).map(|(_, node)| node.clone())
     }
 
     pub fn identity(&self, principal: &PrincipalId) -> Identity {
         let mut rng = SmallRng::seed_from_u64(self.world.seed());
-        // Signatures with other keys may differ in length, and runs of one seed would then differ.
+        // Signature length can vary with the key, which would make a seed non-deterministic.
         let key = NewKey::generate().expect("the machine has entropy");
         let (founded, subject) =
             (lock(&self.founded), node::identity::Subject::Client(principal.clone()));
@@ -290,8 +291,8 @@ impl Cluster {
             .expect("anybody but a node gets a certificate")
     }
 
-    /// The connections of a node to another one from a host of the test, for messages that the node sent earlier. Returns
-    /// the other one, too.
+    /// Returns peer connections that act as node `number` from the test host `from`, together with
+    /// the member `to`. Used to deliver messages that the node sent earlier.
     pub fn peers_of(&self, number: u64, to: u64, from: Host) -> (Peers<NodeRuntime>, Member) {
         let marker = DiskIdentity::open(&self.machines[&number].disk).expect("it was synced");
         let Setup { credentials, told, .. } = lock(&self.setups)[&number].clone();
@@ -307,7 +308,7 @@ impl Cluster {
         lock(&self.founded).founding.cluster
     }
 
-    /// The leader that most nodes follow, if it also sees itself as leader.
+    /// Returns the leader, if exactly one running node considers itself leader.
     pub fn leader(&self) -> Option<u64> {
         match self.leaders()[..] {
             [leader] => Some(leader),
@@ -315,9 +316,10 @@ impl Cluster {
         }
     }
 
-    /// The running nodes that see themselves as leader. One that was cut off may not know that it
-    /// has lost its term. Paused nodes do not count, nor does a restarted one that only remembers
-    /// its own vote.
+    /// Returns the running nodes that consider themselves leader.
+    ///
+    /// A partitioned leader may not know that it has been deposed. Paused nodes are excluded, as is
+    /// a restarted node that merely remembers its own vote.
     pub fn leaders(&self) -> Vec<u64> {
         let running = lock(&self.running).clone();
         let leads = |(life, node): &&(Life, Node<NodeRuntime>)| {
@@ -329,7 +331,7 @@ impl Cluster {
         running.values().filter(leads).map(|(_, node)| node.number()).collect()
     }
 
-    /// The leader that a node follows.
+    /// Returns the leader that a node follows.
     pub fn follows(&self, number: u64) -> Option<u64> {
         self.node(number)?.raft().metrics().borrow_watched().current_leader
     }
@@ -341,11 +343,11 @@ impl Cluster {
         Some(read(view.centre()))
     }
 
-    /// Starts a node on its present disk and log.
+    /// Starts a node from its current disk and log.
     ///
     /// # Panics
     ///
-    /// If it does not start: no fault may leave a disk that a node refuses.
+    /// Panics if the node fails to start: no fault may leave a disk that the node rejects.
     pub async fn start_node(&self, number: u64) {
         let deps = self.deps(number);
         let host = Host::Node(number);
@@ -353,7 +355,7 @@ impl Cluster {
         let starting = self.world.spawn_on(host, Node::<NodeRuntime>::start(deps));
         match starting.await {
             Ok(Ok(node)) => {
-                // The node may have crashed just after its start.
+                // The node may have crashed right after starting.
                 if self.world.is_alive(life) {
                     lock(&self.running).insert(number, (life, node));
                 }
@@ -376,15 +378,15 @@ impl Cluster {
         records
     }
 
-    /// The records on a node's disk, read again from its files.
+    /// Reopens the record store from a node's disk.
     pub fn records(&self, number: u64) -> Result<RecordStore, StorageError> {
         let disk = Arc::new(self.machines[&number].disk.clone());
         RecordStore::open(disk, Box::new(MemoryIndex::default()))
     }
 
-    /// The members that a node knows at its start, found as the daemon does.
+    /// Returns the members that a node knows at startup, determined as the daemon does.
     fn known_members(&self, machine: &Machine, setup: &Setup) -> BTreeMap<u64, Member> {
-        // Without changes, the founders are all members there will ever be.
+        // With static membership, the initial members are the only ones.
         let stored = self.moves.then(|| machine.stored_members()).flatten();
         let Some(mut members) = stored.filter(|members| !members.is_empty()) else {
             return setup.told.clone();
@@ -436,9 +438,9 @@ impl Subject for Cluster {
     async fn start(&self, number: u64) {
         let is_up = self.running().contains(&number);
         if is_up || !self.nodes().contains(&number) || !lock(&self.starting).insert(number) {
-            return; // Somebody else has started it, or it is no node yet.
+            return; // Already started, or not yet provisioned.
         }
-        // The old process holds nothing that the node needs.
+        // Drop the old process, so that it holds nothing that the new one needs.
         let last = lock(&self.running).remove(&number);
         self.world.within(Host::Node(number), || drop(last));
         self.start_node(number).await;
@@ -450,7 +452,7 @@ impl Subject for Cluster {
         if let Some(leader) = leader.filter(|leader| leader.raft().voter_ids().any(|v| v == to)) {
             let host = Host::Node(leader.number());
             let ask = self.world.spawn_on(host, async move {
-                // The transfer may fail; the cluster must go on all the same.
+                // The transfer may fail, which the cluster must tolerate.
                 let _ = leader.hand_over_to(to).await;
             });
             drop(ask);

@@ -1,15 +1,15 @@
-//! Faults: simulation, real processes, and the checkers that judge what happened.
+//! Fault testing: deterministic simulation, real processes, and the invariant checkers.
 //!
-//! | module | what it is |
+//! | module | purpose |
 //! |---|---|
-//! | [`sim`] | hosts, clocks, network, disks and logs in one thread on virtual time |
-//! | [`cluster`] | real nodes in that world, and the way of clients to them |
-//! | [`workload`] | front ends, desktops, a supervisor and an administrator at work |
-//! | [`members`] | nodes that join, are promoted, demoted and retired, and lose their disks |
-//! | [`history`], [`checks`] | what was recorded, and the invariants that judge it |
-//! | [`layer1`], [`report`] | one seed of the simulation, and its report |
-//! | [`proxy`], [`layer2`] | delay, loss and refusal between real processes; real daemons in three cities behind it |
-//! | [`mutation`] | bugs that can be switched on, to test the checkers |
+//! | [`sim`] | simulated hosts, clocks, network, disks and logs, in one thread and virtual time |
+//! | [`cluster`] | real nodes in the simulation, and client access to them |
+//! | [`workload`] | simulated ingresses, desktops, a supervisor and an administrator |
+//! | [`members`] | membership changes: join, promotion, demotion, retirement and disk loss |
+//! | [`history`], [`checks`] | the recorded history and the invariants checked against it |
+//! | [`layer1`], [`report`] | running one simulation seed, and its report |
+//! | [`proxy`], [`layer2`] | a proxy that delays, drops and rejects traffic; real daemons at three sites behind it |
+//! | [`mutation`] | injectable bugs that test the checkers |
 
 pub mod checks;
 pub mod cluster;

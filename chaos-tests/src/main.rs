@@ -100,7 +100,7 @@ impl Arguments {
         (self.mutate, self.mutate.is_some() && !self.count)
     }
 
-    /// The bug, and whether to stop at the first seed that catches it.
+    /// Returns the injected bug, and whether to stop at the first seed that detects it.
     #[cfg(not(any(debug_assertions, feature = "mutations")))]
     fn mutation(&self) -> (Option<Mutation>, bool) {
         (None, false)
@@ -124,7 +124,7 @@ fn range(text: &str) -> Result<Range<u64>, String> {
     Ok(number(from)?..number(to)?)
 }
 
-/// The same allocator as in the daemon.
+/// Uses the same allocator as the daemon.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -174,7 +174,7 @@ fn main() -> ExitCode {
             scope.spawn(|| {
                 loop {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
-                    // A panic while printing ends the program in any case.
+                    // Ignore poisoning: a panic while printing ends the program anyway.
                     let totals = || totals.lock().unwrap_or_else(|e| e.into_inner());
                     if seed >= seeds.end || (first_is_enough && !totals().caught.is_empty()) {
                         return;
@@ -196,7 +196,7 @@ fn main() -> ExitCode {
     if is_as_it_should { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Runs seeds of layer 2 one after the other, so that each has the machine to itself.
+/// Runs layer 2 seeds sequentially, so that each has the machine to itself.
 fn processes(arguments: &Arguments, seeds: Range<u64>) -> ExitCode {
     let mut totals = Totals::default();
     for seed in seeds {
@@ -220,7 +220,7 @@ fn processes(arguments: &Arguments, seeds: Range<u64>) -> ExitCode {
     if totals.failed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Measures failover. The run is judged by the checks, too.
+/// Measures failover time and checks the run's invariants.
 fn measure(arguments: &Arguments, seed: u64, times: u32) -> ExitCode {
     let settings = failover::Settings {
         seed,
@@ -293,15 +293,15 @@ fn measure_throughput(arguments: &Arguments, lasts: Duration) -> ExitCode {
 /// Totals over all seeds.
 #[derive(Default)]
 struct Totals {
-    /// The option that these seeds were run with.
+    /// Command-line option with which the seeds were run.
     option: &'static str,
     seeds: u64,
     acknowledged: usize,
     faults: BTreeMap<String, u64>,
     failed: Vec<u64>,
-    /// Seeds that caught the bug, if there is one.
+    /// Seeds that detected the injected bug, if any.
     caught: Vec<u64>,
-    /// Number of seeds that failed each invariant, or ended early.
+    /// Number of seeds that violated each invariant or ended early.
     found: BTreeMap<String, u64>,
 }
 
@@ -314,7 +314,7 @@ impl Totals {
             *self.faults.entry(name.clone()).or_default() += n;
         }
         if format == Format::Json {
-            // Cannot fail: the report has only numbers and strings.
+            // Cannot fail: the report contains only numbers and strings.
             println!("{}", serde_json::to_string(report).unwrap_or_default());
         }
         if report.passes() {

@@ -1,4 +1,4 @@
-//! Mutations: bugs put into the program on purpose, to test that the checks find them.
+//! Mutations: deliberately injected bugs that verify that the checks detect them.
 
 use std::time::Duration;
 
@@ -53,17 +53,17 @@ pub enum Mutation {
     ReturningSiteIdle,
 }
 
-/// The required effect of a bug. Any other failure may have another cause.
+/// The symptom that a bug must produce. Any other failure may have an unrelated cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Catch {
-    /// The invariant does not hold.
+    /// The invariant is violated.
     Fails(Invariant),
-    /// A node halts with these words.
+    /// A node halts with this message.
     Stops(&'static str),
 }
 
 impl Catch {
-    /// Whether a run shows this effect. An invariant that could not be judged does not count.
+    /// Returns whether `report` shows this symptom. An unknown verdict does not count.
     pub fn is_in(self, report: &Report) -> bool {
         match self {
             Self::Fails(invariant) => {
@@ -75,26 +75,27 @@ impl Catch {
 }
 
 impl Mutation {
-    /// The effects that count as a catch; any one is enough.
+    /// Returns the symptoms that count as detecting this bug. Any one is sufficient.
     pub fn caught_by(self) -> &'static [Catch] {
         use Invariant::{I4, I5, I6, I8, I9, I11, I12, J2, J3, J4, J7};
         match self {
             Self::RecordsNotWritten | Self::ReplyBeforeFsync | Self::LaterCommitTaken => {
                 &[Catch::Fails(I5)]
             }
-            // A restarted node has a vote that is older than its log, and Raft halts as soon as the
-            // node is to lead or follow by it. Two leaders in one term would need a node that
-            // restarts between the requests of two candidates, with no entry of that term in its
-            // log. No run gets that far.
+            // A restarted node has a vote older than its log, and Raft halts as soon as the node
+            // leads or follows with that vote. Two leaders in one term would require a restart
+            // between two candidates' requests, with no entry of that term in the node's log; no
+            // run gets that far.
             Self::VoteNotPersisted => &[
-                // With debug assertions Raft reports this; without them a later step fails.
+                // Raft reports this when debug assertions are enabled; otherwise a later step
+                // fails.
                 Catch::Stops("must GE last_leader_log_ids"),
                 Catch::Stops("no data to send"),
                 Catch::Stops("can not be owned by the installing leader"),
             ],
             Self::FenceNotChecked => &[Catch::Fails(I8)],
             Self::ArrivalResetOnRequeue => &[Catch::Fails(I4)],
-            // A repeat gets another answer, or the restored state differs from the others.
+            // A retry gets a different reply, or the restored state diverges.
             Self::MemoryNotInSnapshot => &[Catch::Fails(I6), Catch::Fails(I9)],
             Self::DeadlineInGap | Self::GapNotAnnounced => &[Catch::Fails(I11)],
             Self::OtherOrder => &[Catch::Fails(I9)],
@@ -102,28 +103,28 @@ impl Mutation {
             Self::IslandNumbers | Self::TwoSides => &[Catch::Fails(J3)],
             Self::IslandTally | Self::AdoptRepeats => &[Catch::Fails(J2)],
             Self::PlacementIgnored | Self::ReturningSiteIdle => &[Catch::Fails(J7)],
-            // A call of theirs is closed twice, or is not what it was.
+            // Another site's call is closed twice or altered.
             Self::OtherCalls => &[Catch::Fails(J2), Catch::Fails(J4)],
         }
     }
 
-    /// Whether a run caught this bug.
+    /// Returns whether a run detected this bug.
     pub fn is_caught(self, report: &Report) -> bool {
         self.caught_by().iter().any(|catch| catch.is_in(report))
     }
 
-    /// Whether the history of a run that is not over shows the bug already.
+    /// Returns whether the history of an unfinished run already shows this bug.
     pub fn shows_in(self, history: &History, bounds: Bounds) -> bool {
         self.caught_by().iter().any(|catch| match catch {
             Catch::Fails(invariant) => {
                 matches!(judge_so_far(*invariant, history, bounds), Verdict::False { .. })
             }
-            // That ends the run by itself.
+            // A halt ends the run anyway.
             Catch::Stops(_) => false,
         })
     }
 
-    /// The part of the bug in the logs of all nodes.
+    /// Returns the part of the bug that applies to the logs of all nodes.
     pub fn of_log(self) -> Mutations {
         match self {
             Self::ReplyBeforeFsync => Mutations { reply_before_fsync: true, ..Default::default() },
@@ -132,24 +133,26 @@ impl Mutation {
         }
     }
 
-    /// The bytes per second of the lines to nodes that join. None: usual lines. This bug shows only if
-    /// such nodes lack many entries.
+    /// Returns the bandwidth of the links to joining nodes in bytes per second, or `None` for
+    /// normal links. `VoteTooEarly` shows only if those nodes lag by many entries.
     pub fn slow_lines(self) -> Option<u64> {
         (self == Self::VoteTooEarly).then_some(32_000)
     }
 
-    /// The length of the time with faults and clients, for a bug that only shows at the end: logs are purged every few
-    /// seconds. None: the usual length.
+    /// Returns the duration of the fault phase, or `None` for the default. A bug that shows only at
+    /// the end needs just a short run, since logs are purged every few seconds.
     pub fn busy(self) -> Option<Duration> {
         (self == Self::RecordsNotWritten).then_some(Duration::from_secs(10))
     }
 
-    /// Whether the bug shows only if all nodes lose power at once. Others tell a node what its disk has lost.
+    /// Returns whether the bug shows only when all nodes lose power at once. Otherwise a node's
+    /// peers report what its disk has lost.
     pub fn needs_a_cut_of_all(self) -> bool {
         self == Self::ReplyBeforeFsync
     }
 
-    /// The part of the bug in the leader's choice of voters. It shows only where members change.
+    /// Returns the part of the bug that applies to the leader's voter selection. It shows only with
+    /// membership changes.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub fn of_voters(self) -> Option<WrongVoters> {
         match self {
@@ -159,10 +162,10 @@ impl Mutation {
         }
     }
 
-    /// The part of the bug in a node's state machine.
+    /// Returns the part of the bug that applies to a node's state machine.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub fn of_centre(self, node: u64) -> Option<acd::Mutation> {
-        /// The one node that differs from the others.
+        /// The node that diverges from the others.
         const ODD: u64 = 2;
         match self {
             Self::ReplyBeforeFsync
@@ -205,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_a_bug_leads_to_is_a_catch() {
+    fn only_expected_invariant_counts_as_catch() {
         let catch = Catch::Fails(Invariant::I5);
         assert!(catch.is_in(&report(None, Some(Invariant::I5))));
         assert!(catch.is_in(&report(Some("a panic"), Some(Invariant::I5))));
@@ -215,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_stops_must_say_the_expected_words() {
+    fn halt_counts_as_catch_only_with_expected_message() {
         let catch = Catch::Stops("its vote is older");
         assert!(catch.is_in(&report(Some("node 1 stopped: its vote is older"), None)));
         assert!(!catch.is_in(&report(Some("index out of bounds"), Some(Invariant::I5))));

@@ -1,4 +1,4 @@
-//! The report of a run, for people and for the mutation gate.
+//! The report of a run, for human readers and the mutation gate.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -12,14 +12,13 @@ use crate::history::History;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Report {
     pub seed: u64,
-    /// Layer of the fault tests: 1 is the simulation of nodes, 2 real processes, 0 the state
-    /// machine alone.
+    /// The test layer: 0 for the state machine alone, 1 for simulated nodes, 2 for real processes.
     pub layer: u8,
-    /// Operations that were carried out and acknowledged.
+    /// Number of operations that were executed and acknowledged.
     pub operations_acknowledged: usize,
     /// Number of injected faults, by name.
     pub faults: BTreeMap<String, u64>,
-    /// The reason why the run ended early, if it did.
+    /// Why the run ended early, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stopped: Option<String>,
     /// The verdicts by invariant: "true", "false" or "unknown".
@@ -28,13 +27,13 @@ pub struct Report {
     pub history_hash: String,
     /// The path of the history, if it is kept.
     pub history: Option<PathBuf>,
-    /// The invariants that must have been judged.
+    /// The invariants that must have a verdict.
     #[serde(skip)]
     pub judged_by: &'static [Invariant],
 }
 
 impl Report {
-    /// The report of a history and its verdicts.
+    /// Creates a report from a history and its verdicts.
     pub fn new(
         seed: u64,
         layer: u8,
@@ -56,7 +55,7 @@ impl Report {
         }
     }
 
-    /// Whether the run was complete and every invariant held. An unknown verdict fails.
+    /// Returns whether the run completed and every invariant held. An unknown verdict is a failure.
     pub fn passes(&self) -> bool {
         let is_judged = |which: &Invariant| self.invariants.contains_key(&which.to_string());
         let holds = self.invariants.values().all(|word| *word == "true");

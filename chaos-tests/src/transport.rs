@@ -1,6 +1,8 @@
-//! Connections of simulated clients to the cluster: their own certificates, TLS, HTTP/2 and gRPC
-//! over the simulated network. Watches are opened at the node directly, without a call. A node also
-//! gets those commands directly which its stream refuses, because a node has to complete them.
+//! Transport for simulated clients: gRPC over HTTP/2 and TLS, with per-client certificates, on the
+//! simulated network.
+//!
+//! Watches are opened directly on the node, without an RPC. Commands that the command stream
+//! rejects, because a node has to complete them, are also passed to the node directly.
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -54,7 +56,7 @@ impl SimTransport {
         }
     }
 
-    /// The host of a principal.
+    /// Returns a principal's host.
     pub fn host(&self, principal: &PrincipalId) -> Host {
         self.client(principal).0
     }
@@ -71,7 +73,7 @@ impl SimTransport {
         client.clone()
     }
 
-    /// The connection of a principal to a node.
+    /// Returns the connection from `principal` to `node`.
     pub fn channel(&self, principal: &PrincipalId, node: u64) -> Channel<NodeRuntime> {
         let key = (principal.clone(), node);
         if let Some(channel) = lock(&self.clients).channels.get(&key) {
@@ -92,8 +94,10 @@ impl SimTransport {
         channel
     }
 
-    /// Sends commands of one principal to a node together, or to an island that it has. Returns what is known of each within this
-    /// time: the others may still be carried out.
+    /// Submits a batch of one principal's commands to a node, or to one of its islands.
+    ///
+    /// Returns the outcomes known after `within`. Commands with an unknown outcome may still be
+    /// executed.
     pub async fn submit_all(
         &self,
         node: u64,
@@ -107,7 +111,7 @@ impl SimTransport {
         outcomes
     }
 
-    /// Sends commands, and notes each outcome until all are known or the connection is lost.
+    /// Submits commands and stores their outcomes until all are known or the connection is lost.
     async fn ask(
         &self,
         node: u64,
@@ -141,7 +145,7 @@ impl SimTransport {
         }
     }
 
-    /// Has a node carry out a command of a client that it has authenticated.
+    /// Passes a command directly to a node, as if the node had authenticated the client.
     async fn hand_over(&self, number: u64, submission: Submission) -> Outcome {
         let running =
             self.cluster.node(number).filter(|_| self.cluster.running().contains(&number));
@@ -152,8 +156,8 @@ impl SimTransport {
     }
 }
 
-/// Whether clients send a part of this command only: nodes add the hash of an erased customer, and
-/// find a contact's recording.
+/// Returns whether a node must complete this command before proposing it, by adding an erased
+/// customer's hash or looking up a contact's recording.
 fn is_completed_by_nodes(command: &Command) -> bool {
     matches!(
         command,
@@ -197,7 +201,7 @@ fn ours(token: Token) -> ResumeToken {
     ResumeToken { epoch: token.epoch, index: token.index }
 }
 
-/// A watch, which ends with its node's life.
+/// A watch that ends with its node's life.
 pub struct SimWatch {
     world: World,
     life: Life,

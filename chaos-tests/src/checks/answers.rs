@@ -1,5 +1,6 @@
-//! I6: a repeated request gets the first answer, as long as the cluster promises to remember it.
-//! That holds across failover, snapshot and restart, because all of these are one log.
+//! I6: idempotency. A repeated request gets the original reply within the deduplication window.
+//!
+//! This holds across failover, snapshots and restarts, since they all share one log.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ use super::ledger::{self, Ledger};
 use super::{Findings, Verdict};
 use crate::history::{Answer, AppliedEntry, Log};
 
-/// A submission and its first answer.
+/// A submission and its first reply.
 type First = (Submission, Answer);
 
 #[derive(Default)]
@@ -29,7 +30,7 @@ pub(super) fn same_answer(log: &Log) -> Verdict {
     let mut firsts = Firsts::default();
     ledger::walk(log, |ledger, entry, event| {
         if event.is_some() {
-            return; // Once an entry, as the state is before it.
+            return; // Check once per entry, against the state before it.
         }
         for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
             if let Err(why) = firsts.judge(ledger, entry, submission, answer) {
@@ -92,7 +93,7 @@ impl Firsts {
         submission: &Submission,
         answer: &Answer,
     ) -> Result<(), String> {
-        // Refusals from before the request is looked up are not its first answer.
+        // Rejections that precede the request lookup do not count as the first reply.
         let is_no_answer = |answer: &Answer| {
             answer.as_ref().is_err_and(|rejection| {
                 matches!(
@@ -172,14 +173,14 @@ fn same(what: &str, id: &str, first: &Answer, answer: &Answer) -> Result<(), Str
     Err(format!("{what} {id} was first answered {first:?}, then {answer:?}"))
 }
 
-/// Whether a contact is live, or was closed so recently that it is remembered.
+/// Returns whether a contact is live, or closed recently enough to be remembered.
 fn is_remembered(ledger: &Ledger, contact: &ContactId) -> bool {
     let closed = ledger.closed.get(contact);
     let ago = closed.map(|record| ledger.clocks.now.since(record.closed));
     ledger.contacts.contains_key(contact) || ago.is_some_and(|ago| ago <= limits::REMEMBERED_FOR)
 }
 
-/// Whether the contact was with an agent by this offer when it was closed.
+/// Returns whether the contact was assigned under `token` when it was closed.
 fn was_closed_with(ledger: &Ledger, contact: &ContactId, token: OfferToken) -> bool {
     let closed = ledger.closed.get(contact);
     is_remembered(ledger, contact)
@@ -187,8 +188,8 @@ fn was_closed_with(ledger: &Ledger, contact: &ContactId, token: OfferToken) -> b
         && closed.is_some_and(|record| record.token == Some(token))
 }
 
-/// Whether the contact stays with the agent by this offer during the whole entry, in the session
-/// that sent the command.
+/// Returns whether the contact stays assigned under `token`, in the sender's session, throughout
+/// the entry.
 fn still_theirs(
     ledger: &Ledger,
     entry: &AppliedEntry,
@@ -214,7 +215,8 @@ fn still_theirs(
     with.token == token && in_session && !disturbed
 }
 
-/// Whether the offer ended this way before the entry, and the contact lives on after it.
+/// Returns whether the offer ended with `end` before the entry, and the contact is still live after
+/// it.
 fn past_end(
     ledger: &Ledger,
     entry: &AppliedEntry,
@@ -223,7 +225,7 @@ fn past_end(
     end: OfferEnd,
 ) -> bool {
     let Some(live) = ledger.contacts.get(contact) else { return false };
-    // An offer that ends within the entry may push the oldest one out of memory.
+    // An offer that ends within the entry may evict the oldest remembered offer.
     let disturbed = entry.events.iter().any(|event| match event {
         Event::Contact { contact: id, what } => {
             id == contact

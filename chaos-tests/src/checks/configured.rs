@@ -1,4 +1,4 @@
-//! Configuration, as the audit trail shows it.
+//! Tracks configuration changes from the audit log.
 
 use acd::command::{ClusterCommand, Command, ConfigCommand, SiteCommand};
 use acd::config::{Object, QueueConfig};
@@ -6,7 +6,7 @@ use acd::event::SiteState;
 
 use super::ledger::Ledger;
 
-/// Notes a successful act of administration.
+/// Applies a successful administrative command to the ledger.
 pub(crate) fn note(ledger: &mut Ledger, command: &Command) {
     match command {
         Command::Cluster(ClusterCommand::Init { site, .. }) => {

@@ -1,5 +1,5 @@
-//! I1: every acknowledged contact is in exactly one place. I2: at most one live offer or
-//! connection per contact.
+//! I1: every acknowledged contact is in exactly one place. I2: each contact has at most one live
+//! offer or connection.
 
 use std::collections::BTreeMap;
 
@@ -41,7 +41,7 @@ pub(super) fn each_in_one_place(history: &History, log: &Log) -> Verdict {
     findings.verdict()
 }
 
-/// Checks that events happen only to contacts that exist.
+/// Checks that events refer only to contacts that exist.
 fn life(
     findings: &mut Findings,
     ledger: &Ledger,
@@ -52,7 +52,7 @@ fn life(
     let index = entry.index;
     let live = ledger.contacts.contains_key(id);
     match what {
-        // Surveys and recordings may become known after the end, and recordings are heard then.
+        // Surveys, recordings and playback can be reported after a contact has closed.
         ContactEvent::CsatReceived { .. }
         | ContactEvent::RecordingSet { .. }
         | ContactEvent::RecordingPlayed { .. }
@@ -88,7 +88,7 @@ fn life(
     }
 }
 
-/// The contact that a submission put in, judging by its answer.
+/// Returns the contact that `submission` enqueued, according to its reply.
 pub(super) fn put_in<'a>(submission: &'a Submission, reply: &Reply) -> Option<&'a ContactId> {
     if !matches!(reply, Reply::Enqueued { .. } | Reply::TurnedAway { .. }) {
         return None;
@@ -102,7 +102,7 @@ pub(super) fn put_in<'a>(submission: &'a Submission, reply: &Reply) -> Option<&'
     }
 }
 
-/// Checks that the log has no contact whose client was told that it was not put in.
+/// Checks that the log contains no submission that was reported to its client only as unavailable.
 fn not_put_in(history: &History, log: &Log, findings: &mut Findings) {
     let mut possible: BTreeMap<Vec<u8>, bool> = BTreeMap::new();
     for operation in &history.operations {

@@ -1,5 +1,5 @@
-//! I5: acknowledged operations survive, and so do the records of closed contacts. I9: replicas that
-//! applied the same entries have the same state.
+//! I5: acknowledged operations and the records of closed contacts are durable. I9: replicas that
+//! have applied the same entries have the same state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +45,8 @@ pub(super) fn survives(history: &History, log: &Log) -> Verdict {
     }
 }
 
-/// Whether this is what a client has sent. Nodes add by which way an act came.
+/// Returns whether `found` is the submission that the client sent, ignoring the fields that nodes
+/// add.
 fn is_same(found: &Submission, sent: &Submission) -> bool {
     let Submission { principal, session, request, reason, way: _, age: _, numbers: _, command } =
         found;

@@ -6,14 +6,14 @@ use acd::event::OfferEnd;
 use acd::ids::{AgentId, ContactId, OfferToken, QueueId, SessionEpoch, SiteId};
 use acd::time::LogTime;
 
-/// The offer by which a contact is with an agent.
+/// The offer that assigns a contact to an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct With {
     pub(crate) token: OfferToken,
     pub(crate) agent: AgentId,
 }
 
-/// The stage of a contact's life.
+/// A contact's lifecycle stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
     Scheduled { until: LogTime },
@@ -66,18 +66,18 @@ pub(crate) struct PassedOn {
     pub(crate) contact: ContactId,
     pub(crate) agent: AgentId,
     pub(crate) medium: Medium,
-    /// Its time limit, in attended time.
+    /// Deadline, in attended time.
     pub(crate) due: u64,
-    /// Index of the entry that ended it.
+    /// Index of the entry that ended the wrap-up.
     pub(crate) over: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Contact {
-    /// Its number, as the client was told.
+    /// Sequence number, as reported to the client.
     pub(crate) seq: u64,
     pub(crate) queue: QueueId,
-    /// The queue that last transferred it.
+    /// The queue from which the contact was last transferred.
     pub(crate) left: Option<QueueId>,
     pub(crate) channel: Channel,
     pub(crate) effective: i64,
@@ -87,15 +87,15 @@ pub(crate) struct Contact {
     pub(crate) spilled: bool,
     pub(crate) entered: LogTime,
     pub(crate) stage: Stage,
-    /// Earliest time at which its stage may end by the clock, in attended time.
+    /// Earliest attended time at which the current stage may time out.
     pub(crate) due: u64,
-    /// Earliest time at which its wait in this queue may end by the clock.
+    /// Earliest time at which the wait in the current queue may time out.
     pub(crate) wait_due: u64,
     pub(crate) past: Vec<Past>,
 }
 
 impl Contact {
-    /// The sort key among contacts of the same demand.
+    /// Returns the sort key among contacts with the same demand.
     pub(crate) fn place(&self) -> (i64, u64) {
         (self.effective, self.seq)
     }
@@ -125,11 +125,11 @@ pub(crate) struct Agent {
     pub(crate) moved: Option<Vec<Assignment>>,
     pub(crate) session: Option<Session>,
     pub(crate) presence: Presence,
-    /// Whether the agent is not ready once free.
+    /// Whether the agent becomes not ready when the current work ends.
     pub(crate) pending: bool,
     pub(crate) closed_media: Media,
     pub(crate) load: [u8; Medium::COUNT],
-    /// Earliest time at which an unreachable agent may count as offline.
+    /// Earliest time at which an unreachable agent may go offline.
     pub(crate) due: u64,
 }
 

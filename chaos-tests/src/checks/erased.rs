@@ -1,4 +1,4 @@
-//! Records that go because their customers were erased, as the log has it.
+//! Derives from the log which records must be deleted because their customers were erased.
 
 use std::collections::BTreeMap;
 
@@ -11,19 +11,19 @@ use proto::erased::hashed;
 use super::records::Position;
 use crate::history::Log;
 
-/// What the log says of erased customers.
+/// Customer erasures in the log.
 #[derive(Default)]
 pub(super) struct Erased {
     key: u128,
-    /// By the hash of each, the last entry that erased them.
+    /// Index of the last erasure of each customer, keyed by customer hash.
     customers: BTreeMap<u128, u64>,
-    /// Their contacts: the arrival, and the entry that erased the customer.
+    /// Contacts of erased customers, with the arrival time and the index of the erasure.
     contacts: BTreeMap<ContactId, (LogTime, u64)>,
-    /// The records of these contacts, which name the customers.
+    /// Positions of the contact records that name an erased customer.
     named: Vec<Position>,
-    /// The arrival of all contacts with a record.
+    /// Arrival time of every contact that has a record.
     recorded: BTreeMap<ContactId, LogTime>,
-    /// What became known of any contact beside its record, and when.
+    /// Amendments to any contact, with their times.
     amendments: Vec<(Position, LogTime, ContactId)>,
 }
 
@@ -44,7 +44,7 @@ impl Erased {
         erased
     }
 
-    /// Notes a record that the log makes.
+    /// Adds a record produced by the log.
     pub(super) fn note(&mut self, at: Position, stamp: LogTime, record: &Record) {
         if self.customers.is_empty() {
             return;
@@ -69,8 +69,10 @@ impl Erased {
         }
     }
 
-    /// The records that go, each with whether it must: what became known after the erasure may stay,
-    /// and so may what is of no recorded contact.
+    /// Returns the records that may be deleted, each with whether it must be.
+    ///
+    /// Deletion is optional for amendments made after the erasure and for those that belong to no
+    /// recorded contact.
     pub(super) fn records(&self) -> BTreeMap<Position, bool> {
         let amendments = self.amendments.iter().filter_map(|(at, stamp, contact)| {
             if let Some(must_go) = self.takes(*at, *stamp, contact) {
@@ -82,7 +84,8 @@ impl Erased {
         self.named.iter().map(|at| (*at, true)).chain(amendments).collect()
     }
 
-    /// Whether what is kept of a contact beside its record must go. None: its customer is not erased.
+    /// Returns whether auxiliary data of a contact must be deleted, or `None` if its customer has
+    /// not been erased.
     pub(super) fn takes(&self, at: Position, stamp: LogTime, contact: &ContactId) -> Option<bool> {
         let (arrived, by) = self.contacts.get(contact)?;
         Some(stamp >= *arrived && at.0 < *by)

@@ -1,8 +1,8 @@
-//! I8: a stale token or epoch changes nothing.
+//! I8: a stale token or epoch has no effect.
 //!
-//! Two parts. A command with a fence that ended before its entry is refused, or gets the answer of
-//! the same command from before. And every event that people cause has a command in its entry with
-//! the present fence.
+//! The check has two parts. A command whose fencing token expired before its entry is rejected, or
+//! gets the reply to an earlier identical command. And every user-initiated event has a command
+//! with the current fencing token in the same entry.
 
 use std::collections::BTreeSet;
 
@@ -41,8 +41,8 @@ pub(super) fn stale_changes_nothing(log: &Log) -> Verdict {
     findings.verdict()
 }
 
-/// Fences made within an entry, and other changes after which the state before the entry does not
-/// show the state in its middle.
+/// Fencing tokens issued within an entry, and other mid-entry changes that the state before the
+/// entry does not reflect.
 struct Fresh {
     entry: u64,
     offers: BTreeSet<(ContactId, OfferToken)>,
@@ -72,7 +72,7 @@ impl Fresh {
     }
 }
 
-/// Checks that a successful command carried a present fence, or repeats an earlier success.
+/// Checks that a successful command carried a current fencing token or repeats an earlier success.
 fn was_carried_out(ledger: &Ledger, fresh: &Fresh, submission: &Submission) -> Result<(), String> {
     let stale = || Err(format!("{:?} was carried out under an old fence", submission.command));
     match &submission.command {
@@ -100,7 +100,7 @@ fn was_carried_out(ledger: &Ledger, fresh: &Fresh, submission: &Submission) -> R
             | ContactCommand::BridgeFailed { contact, token }
             | ContactCommand::BridgeFailedBecause { contact, token, .. },
         ) if is_over(ledger, fresh, contact, *token) => {
-            // The failure of a connection may be reported after its time limit.
+            // A bridge failure may be reported after the connect timeout.
             let is_failure =
                 !matches!(submission.command, Command::Contact(ContactCommand::Bridged { .. }));
             let repeats = closed_with(ledger, contact, *token)
@@ -110,7 +110,7 @@ fn was_carried_out(ledger: &Ledger, fresh: &Fresh, submission: &Submission) -> R
                     && past_end(ledger, contact, *token, OfferEnd::Rona);
             if repeats { Ok(()) } else { stale() }
         }
-        // A repeat gets its answer from any session.
+        // A retry gets its original reply, whichever session sends it.
         Command::Agent(AgentCommand::Call { contact, .. })
             if ledger.contacts.contains_key(contact) || ledger.closed.contains_key(contact) =>
         {
@@ -124,7 +124,7 @@ fn was_carried_out(ledger: &Ledger, fresh: &Fresh, submission: &Submission) -> R
     }
 }
 
-/// The wrap-up that a command is about, if its contact was transferred.
+/// Returns the post-transfer wrap-up that `work` refers to, if any.
 fn has_wrap_up<'a>(ledger: &'a Ledger, fresh: &Fresh, work: &WorkCommand) -> Option<&'a PassedOn> {
     let (WorkCommand::End { contact, token }
     | WorkCommand::Complete { contact, token, .. }
@@ -138,15 +138,15 @@ fn has_wrap_up<'a>(ledger: &'a Ledger, fresh: &Fresh, work: &WorkCommand) -> Opt
     (is_present && passed_on.contact == *contact).then_some(passed_on)
 }
 
-/// Whether an offer ended before the entry, or never existed.
+/// Returns whether an offer ended before the entry or never existed.
 fn is_over(ledger: &Ledger, fresh: &Fresh, contact: &ContactId, token: OfferToken) -> bool {
     let with = ledger.contacts.get(contact).and_then(|c| c.stage.with());
     let is_present = with.is_some_and(|with| with.token == token);
     !is_present && !fresh.offers.contains(&(contact.clone(), token))
 }
 
-/// Whether a front end reports that an agent let the phone ring. Agents who answer offers by their
-/// phones lose them by that.
+/// Returns whether `command` is an ingress's report that the agent did not answer the phone. For
+/// agents who accept by phone, this ends the offer.
 pub(super) fn rang_in_vain(command: &Command, id: &ContactId, offer: OfferToken) -> bool {
     matches!(
         command,
@@ -171,7 +171,7 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
     let (contact, token) = work.subject();
     match work {
         WorkCommand::Accept { .. } => closed_with(ledger, contact, token),
-        // The last agent may still complete the contact, and so may an agent who transferred it.
+        // Both the last agent and an agent who transferred the contact may still complete it.
         WorkCommand::End { .. }
         | WorkCommand::Complete { .. }
         | WorkCommand::SetDisposition { .. }
@@ -194,7 +194,8 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
     }
 }
 
-/// Whether a session ended before the entry. With `connected`, a lost session counts as ended.
+/// Returns whether a session ended before the entry. If `connected` is set, a lost session counts
+/// as ended.
 fn is_old_session(
     ledger: &Ledger,
     fresh: &Fresh,
@@ -228,8 +229,8 @@ fn fence_of(command: &AgentCommand) -> Option<(&AgentId, SessionEpoch)> {
     }
 }
 
-/// Whether a successful command of this entry asked for the event, with the fence that was present
-/// when it happened.
+/// Returns whether a successful command in this entry caused `event`, using the fencing token that
+/// was current at the time.
 fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
     let mut asked = entry.submissions.iter().zip(&entry.answers).filter(|(_, a)| a.is_ok());
     match event {
@@ -242,7 +243,7 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
                 ContactEvent::Accepted { token, agent } => {
                     let calls = |command: &Command| match command {
                         Command::Agent(AgentCommand::Call { contact, .. }) => contact == id,
-                        // A consultation with an outside number is called at once.
+                        // A consultation with an external number is dialled immediately.
                         Command::Work(WorkCommand::Consult { consult, .. }) => {
                             consult == id && ledger.asks_outside(id)
                         }
@@ -262,7 +263,7 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
                 ContactEvent::OfferEnded { end: OfferEnd::Declined, .. } => {
                     asked.any(over(Asked::Decline))
                 }
-                // A decline ends like this if it was the phone that refused, as it was in another call.
+                // A decline ends this way if the phone rejected the call as busy.
                 ContactEvent::OfferEnded { end: OfferEnd::BridgeFailed, .. } => {
                     asked.any(|answered| {
                         over(Asked::BridgeFailed)(answered) || over(Asked::Decline)(answered)
@@ -294,12 +295,11 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
                     });
                     let is_cut =
                         entry.events.iter().any(|e| matches!(e, Event::DrainDeadline { .. }));
-                    // The consulted colleague takes the customer over.
+                    // The consulted colleague takes over the customer.
                     let customer = ledger.consults.get(id);
                     let is_taken_over =
                         customer.is_some_and(|customer| ledger::is_passed_on(entry, customer));
-                    // A conference ends with the customer's conversation, and so does a call to an
-                    // outside number.
+                    // Conferences and external consultations end with the customer's conversation.
                     let is_over = (ledger.conferences.contains(id) || ledger.asks_outside(id))
                         && customer.is_some_and(|customer| {
                             ledger::has_happened(entry, customer, |what| {
@@ -350,7 +350,7 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
     }
 }
 
-/// Requests that need a token.
+/// Requests that require an offer token.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Asked {
     Accept,

@@ -1,4 +1,4 @@
-//! The ledger of a log that goes on from a state, as that of an island does.
+//! Initialises a ledger from an existing state, as needed for an island's log.
 
 use std::collections::BTreeSet;
 
@@ -65,7 +65,7 @@ fn contact_of(tables: Tables<'_>, live: &contact::Contact) -> Contact {
         end: past.end,
         excluded_until: past.excluded_until.unwrap_or(LogTime(0)),
     });
-    // Once reached, a customer counts as a caller.
+    // Once reached, a customer is treated as an inbound caller.
     let is_called = live.is_outgoing() && !live.stage.is_live();
     Contact {
         seq: live.seq.0,

@@ -1,6 +1,8 @@
-//! I10: after healing, within a time limit, there is one leader, fresh writes are carried out, all
-//! contacts are served and all nodes are at one index. Slow disks need no healing: writes are
-//! carried out even while all disks are slow, if that is the only fault. And no callback is forgotten.
+//! I10: liveness after healing.
+//!
+//! Within a time limit there is a single leader, new writes commit, all contacts are served and all
+//! nodes reach the same index. If slow disks are the only fault, writes commit even without
+//! healing. No callback is forgotten.
 
 use std::collections::BTreeSet;
 
@@ -59,13 +61,14 @@ pub(super) fn recovers(history: &History, log: &Log, bounds: Bounds) -> Verdict 
     findings.verdict()
 }
 
-/// Checks that no callback stays scheduled when its time has come: each entry fires what is due. None would be missed in the
-/// end, when customers take theirs back.
+/// Checks that no callback stays scheduled past its time, since every entry fires the due timers.
+///
+/// The final state cannot reveal this, because customers cancel their callbacks at the end.
 fn calls_back_in_time(findings: &mut Findings, log: &Log) {
     let mut due: BTreeSet<(ContactId, LogTime)> = BTreeSet::new();
     ledger::walk(log, |ledger, entry, event| {
         if event.is_some() {
-            return; // Once an entry, as the state is before it.
+            return; // Check once per entry, against the state before it.
         }
         let now = ledger.previous.max(entry.stamp);
         let contacts = ledger.contacts.iter().filter_map(|(id, contact)| match contact.stage {
@@ -80,7 +83,7 @@ fn calls_back_in_time(findings: &mut Findings, log: &Log) {
     });
 }
 
-/// Whether a write was called and carried out between two times.
+/// Returns whether a write was both invoked and committed between `from` and `to`.
 fn some_write(history: &History, from: u64, to: u64) -> bool {
     history.operations.iter().any(|operation| {
         operation.called >= from

@@ -1,5 +1,7 @@
-//! J2 to J4 and J6: a city that is cut off serves its own callers, and gives everything back ([`acd::island`]). Both sides of a
-//! cut are judged together: the entries of the cluster, and those of each island.
+//! J2 to J4 and J6: a partitioned site serves its own callers and later merges everything back
+//! ([`acd::island`]).
+//!
+//! The entries of the cluster and of every island are checked together.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
@@ -24,45 +26,46 @@ use v1::snapshot_item::Item;
 use super::{Bounds, Findings, Invariant, Verdict, answers, contacts, fences, offers};
 use crate::history::{AppliedEntry, Before, History, Log};
 
-/// Time of an agent that both sides may count: without a leader, nobody notes at once that a city is lost.
+/// Agent time, in milliseconds, that both sides may count: a site loss is not recorded immediately
+/// while there is no leader.
 const COUNTED_TWICE_MAX: u64 = 5_000;
 
-/// The sides of a cluster that was cut, as they were seen.
+/// Observations of all sides of a partitioned cluster.
 #[derive(Default)]
 pub struct Sides {
-    /// Entries of the cluster.
+    /// The cluster's log entries.
     cluster: Vec<Arc<AppliedEntry>>,
-    /// Its records.
+    /// The cluster's records.
     records: Vec<Record>,
-    /// By epoch.
+    /// Islands, by epoch.
     islands: BTreeMap<u64, Seen>,
-    /// What a change of sides did to calls.
+    /// Violations in calls that moved between the cluster and an island.
     calls: Findings,
-    /// What an island changed of others.
+    /// Changes that a merge made to state outside its island.
     others: Findings,
-    /// What came out differently after a restart.
+    /// Entries that were applied differently after a restart.
     restarts: Findings,
 }
 
-/// What was seen of an island.
+/// Observations of one island.
 struct Seen {
     site: SiteId,
-    /// Index of its first entry.
+    /// Index of the island's first entry.
     first: u64,
-    /// The state behind that.
+    /// State after the first entry.
     before: Before,
     entries: BTreeMap<u64, Arc<AppliedEntry>>,
-    /// Its calls in the end. None: it serves.
+    /// The island's calls when it ended, or `None` while it is serving.
     ended: Option<BTreeMap<ContactId, Place>>,
 }
 
-/// What a change of sides must leave as it is of a call.
+/// The properties of a call that must be preserved when it changes sides.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Place {
     arrived: LogTime,
     entered: LogTime,
     effective: i64,
-    /// The agent who has it, and the offer.
+    /// The assigned agent and offer token.
     with: Option<(AgentId, OfferToken)>,
 }
 
@@ -74,7 +77,8 @@ impl Place {
         Self { arrived, entered, effective, with }
     }
 
-    /// Whether it may be this one a moment later. Who waits may have been offered to somebody.
+    /// Returns whether `later` is a valid successor of `self`. A waiting call may have been offered
+    /// in between.
     fn may_become(&self, later: &Self) -> bool {
         let with = self.with.is_none() || self.with == later.with;
         with && Self { with: None, ..self.clone() } == Self { with: None, ..later.clone() }
@@ -82,8 +86,8 @@ impl Place {
 }
 
 impl Sides {
-    /// The cluster has applied an entry, after which this is its state. `before`: the state before it, without which it is not
-    /// judged what an island hands back by it.
+    /// Records an entry applied by the cluster, with the states `before` and `after` it. Merges are
+    /// checked only if `before` is given.
     pub fn cluster(&mut self, before: Option<&Centre>, entry: Arc<AppliedEntry>, after: &Centre) {
         self.records.extend(record::of_entry(after, &entry.events));
         if let Some(before) = before
@@ -95,8 +99,8 @@ impl Sides {
         self.cluster.push(entry);
     }
 
-    /// An island has applied an entry, after which this is its state. After a restart it does so again. `before`: the state in which
-    /// it began, for its first entry.
+    /// Records an entry applied by an island, with the state `after` it. Entries are repeated after
+    /// a restart. For the first entry, `before` is the state from which the island started.
     pub fn island(&mut self, before: Option<&Centre>, entry: &Arc<AppliedEntry>, after: &Centre) {
         let Some(own) = after.island() else { return };
         let (epoch, index) = (own.island.epoch, entry.index);
@@ -128,7 +132,8 @@ impl Sides {
         }
     }
 
-    /// A connector parts a customer from an agent because of what its side says. Perhaps the agent has passed them on meanwhile.
+    /// Records that a connector disconnected a customer from an agent on the verdict of its side.
+    /// This is a violation unless the agent has transferred the contact.
     pub fn parted(&mut self, held: &HeldContact, why: impl Debug, at: LogTime) {
         if !self.entries().any(|entry| passes_on(entry, held)) {
             let why = || format!("{} talked with an agent; its side says {why:?}", held.contact);
@@ -136,13 +141,13 @@ impl Sides {
         }
     }
 
-    /// What was applied so far, on whichever side.
+    /// Returns the entries applied so far on all sides.
     fn entries(&self) -> impl Iterator<Item = &Arc<AppliedEntry>> {
         let of_islands = self.islands.values().flat_map(|seen| seen.entries.values());
         self.cluster.iter().chain(of_islands)
     }
 
-    /// All contacts that were closed so far, whichever side did it.
+    /// Returns the contacts closed so far on all sides.
     fn closed(&self) -> BTreeMap<ContactId, Box<ContactRecord>> {
         let events = self.entries().flat_map(|entry| &entry.events);
         let records = events.filter_map(|event| match event {
@@ -154,7 +159,7 @@ impl Sides {
         records.collect()
     }
 
-    /// J3: what goes on is in the cluster as it was in the end of the island.
+    /// J3: checks that live calls are merged into the cluster as they were when the island ended.
     fn compare_calls(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
         for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
             let Some((island, part, items)) = returned(submission) else { continue };
@@ -166,7 +171,7 @@ impl Sides {
                 let here = after.contact(&id).map(|call| Place::of(after, call));
                 let goes_on =
                     there.zip(here.as_ref()).is_some_and(|(there, here)| there.may_become(here));
-                // Or the cluster has closed it.
+                // Alternatively, the cluster has already closed the contact.
                 let is_over = was.is_none() && before.closed_contact(&id).is_some();
                 if !is_over && !goes_on {
                     let why = || format!("{id} was {there:?} on its island, and is {here:?}");
@@ -176,7 +181,8 @@ impl Sides {
         }
     }
 
-    /// J4: the same entry without what an island hands back leaves all others as they are now.
+    /// J4: checks that applying the entry without its merge commands gives the same state outside
+    /// the island.
     fn compare_others(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
         let islands = entry.submissions.iter().filter_map(returned);
         let cities: BTreeSet<&SiteId> = islands.map(|(island, ..)| &island.site).collect();
@@ -189,7 +195,7 @@ impl Sides {
                 }
                 None => submission.clone(),
             };
-            // The answers are those that it got.
+            // Ignore the replies, which the entry already records.
             let _ = without.execute(instead, &mut events);
         }
         without.end(&mut events);
@@ -212,7 +218,7 @@ impl Sides {
         }
     }
 
-    /// The verdicts. `end`: the state of the cluster after its last entry.
+    /// Returns the verdicts. `end` is the cluster's state after its last entry.
     pub fn judge(self, end: &Centre) -> BTreeMap<Invariant, Verdict> {
         let Self { cluster, records, islands, mut calls, others, restarts } = self;
         let mut once = Findings::default();
@@ -240,7 +246,7 @@ fn all_came_back(findings: &mut Findings, islands: &BTreeMap<u64, Seen>, end: &C
     }
 }
 
-/// Each contact that any side has acknowledged is live, or was closed once.
+/// Checks that every contact acknowledged by any side is either live or was closed exactly once.
 fn each_once(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
@@ -272,7 +278,8 @@ fn each_once(
     }
 }
 
-/// What was added up on the way is what the records of contacts add up to. No agent has more time than there was.
+/// Checks that the interval statistics match the contact records, and that no agent is credited
+/// with more time than has elapsed.
 fn counted_once(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
@@ -312,7 +319,7 @@ fn counted_once(
     }
 }
 
-/// How many contacts were offered, answered and abandoned, by quarter of an hour and queue.
+/// Counts offered, answered and abandoned contacts per 15-minute interval and queue.
 fn ends_of_waiting(records: &[Record]) -> BTreeMap<(LogTime, String), [u32; 3]> {
     let scale = Scale { every: Some(INTERVAL), ..Scale::default() };
     let mut report = Report::new(Subject::Queue, LogTime(0)..LogTime(u64::MAX), scale);
@@ -329,7 +336,8 @@ fn in_conversation(call: &Contact) -> bool {
     matches!(call.stage, Stage::Connected { .. } | Stage::Held { .. })
 }
 
-/// Callers keep their places when their city begins to serve itself, and those who talk with somebody there talk on.
+/// Checks that callers keep their queue positions when an island starts, and that conversations
+/// with local agents continue.
 fn compare_beginning(
     findings: &mut Findings,
     city: &SiteId,
@@ -348,14 +356,14 @@ fn compare_beginning(
             && call.channel.medium() == Medium::Voice
             && call.waits_as() != Channel::Callback;
         let with = call.stage.engagement();
-        // Others go back to their place.
+        // Calls with a remote agent return to the queue.
         let is_here = with.is_none_or(|with| tables.site(with.site).id() == city);
         if !is_its_own || !is_here || is_closed(&call.id) {
             continue;
         }
         let mut was = Place::of(before, call);
         if !in_conversation(call) {
-            was.with = None; // An offer may be withdrawn, and a wrap-up may be over.
+            was.with = None; // An offer may be withdrawn, and a wrap-up may end.
         }
         let is = after.contact(&call.id).map(|there| Place::of(after, there));
         if !is.as_ref().is_some_and(|is| was.may_become(is)) {
@@ -366,7 +374,7 @@ fn compare_beginning(
     }
 }
 
-/// Whether the agent who talks with a customer passes them on by an entry.
+/// Returns whether `entry` contains a successful transfer of `held` by its agent.
 fn passes_on(entry: &AppliedEntry, held: &HeldContact) -> bool {
     let mut answered = entry.submissions.iter().zip(&entry.answers);
     answered.any(|(submission, answer)| match &submission.command {
@@ -377,7 +385,7 @@ fn passes_on(entry: &AppliedEntry, held: &HeldContact) -> bool {
     })
 }
 
-/// Offers and sessions of all sides are told apart by their numbers.
+/// Checks that offer tokens and session epochs are unique across all sides.
 fn no_number_twice(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
@@ -399,7 +407,7 @@ fn no_number_twice(
     }
 }
 
-/// The island that hands something back by a command, the number of the part, and the part.
+/// Returns the island, part number and items of a merge command.
 fn returned(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
     match &submission.command {
         Command::Cluster(ClusterCommand::Adopt { island, part, items, .. }) => {
@@ -409,7 +417,7 @@ fn returned(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
     }
 }
 
-/// The contacts in a part that go on.
+/// Returns the live contacts in a merge part.
 fn live_in(items: &[Bytes]) -> impl Iterator<Item = ContactId> {
     let items = items.iter().filter_map(|item| v1::IslandItem::decode(item.clone()).ok()?.item);
     items.filter_map(|item| match item {
@@ -420,8 +428,8 @@ fn live_in(items: &[Bytes]) -> impl Iterator<Item = ContactId> {
 
 // -- J4 -----------------------------------------------------------------------------------------------
 
-/// All that islands of these cities leave alone: what is configured, and calls of other cities. Who waits may be offered to agents
-/// whom an island has set free.
+/// Returns the state that islands of these sites must not change: the configuration and the calls
+/// of other sites. Waiting calls may be offered to agents that a merge has freed.
 fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<ContactId, Place>) {
     let mut bytes = Vec::new();
     centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
@@ -451,7 +459,7 @@ fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<C
                 };
                 Item::Agent(roster)
             }
-            // Its own calls, people who signed in there, and what was counted.
+            // A merge may change the island's own calls, its sign-in sessions and the statistics.
             Some(
                 Item::Centre(_)
                 | Item::Contact(_)
@@ -478,7 +486,8 @@ fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<C
 
 // -- J6 -----------------------------------------------------------------------------------------------
 
-/// The log of an island keeps what every log keeps. None: each of them does.
+/// Checks the cluster invariants on each island's log. Returns the first violation, or `None` if
+/// there is none.
 fn as_in_a_cluster(islands: BTreeMap<u64, Seen>) -> Option<Verdict> {
     islands.into_iter().find_map(|(epoch, seen)| {
         let log = Log { before: Some(seen.before), entries: seen.entries, ..Log::default() };

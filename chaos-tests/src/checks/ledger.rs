@@ -1,6 +1,7 @@
-//! Contacts, agents and sites, folded from their events: a second account, with other rules and
-//! structures than the state machine's own. The ledger accepts every event; the checks judge
-//! whether it may follow.
+//! An independent model of contacts, agents and sites, folded from events.
+//!
+//! The ledger uses different rules and data structures from the state machine. It accepts every
+//! event; the checks decide whether an event was legal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +26,7 @@ pub(crate) struct Ledger {
     pub(crate) clocks: Clocks,
     /// Log time of the previous entry.
     pub(crate) previous: LogTime,
-    /// Index of the present entry.
+    /// Index of the current entry.
     index: u64,
     pub(crate) contacts: BTreeMap<ContactId, Contact>,
     pub(crate) closed: BTreeMap<ContactId, Box<ContactRecord>>,
@@ -38,18 +39,19 @@ pub(crate) struct Ledger {
     pub(crate) wishes: BTreeMap<ContactId, BTreeSet<AgentId>>,
     /// The customer's contact of each consultation.
     pub(crate) consults: BTreeMap<ContactId, ContactId>,
-    /// Consultations with an outside number, which the agent calls.
+    /// Consultations with an external number, which the agent dials.
     outside: BTreeSet<ContactId>,
-    /// Consultations whose colleague also talked with the customer.
+    /// Consultations that became conferences.
     pub(crate) conferences: BTreeSet<ContactId>,
-    /// Wrap-ups after a transfer, by the offer of the agent who transferred.
+    /// Post-transfer wrap-ups, keyed by the transferring agent's offer token.
     pub(crate) passed_on: BTreeMap<OfferToken, PassedOn>,
-    /// Numbers and requirements of contacts that arrive in the present entry.
+    /// Sequence numbers and requirements of the contacts that arrive in the current entry.
     arriving: BTreeMap<ContactId, (u64, Requirements)>,
 }
 
-/// Walks through a log. `look` sees the ledger before each event, and once per entry, without an
-/// event, before the first. Returns the ledger after the last entry.
+/// Replays a log and returns the final ledger.
+///
+/// `look` is called with `None` at the start of each entry, and then before each event is applied.
 pub(crate) fn walk(
     log: &Log,
     mut look: impl FnMut(&Ledger, &AppliedEntry, Option<&Event>),
@@ -100,7 +102,7 @@ impl Ledger {
         }
     }
 
-    /// Ends wrap-ups after transfers, by the agent or by the clock.
+    /// Ends the post-transfer wrap-ups that the agent has completed or that have timed out.
     fn end_wrap_up(&mut self, entry: &AppliedEntry) {
         let answered = entry.submissions.iter().zip(&entry.answers).filter(|(_, a)| a.is_ok());
         let completed: BTreeSet<OfferToken> = answered
@@ -119,8 +121,8 @@ impl Ledger {
         }
     }
 
-    /// Whether this entry transfers a customer to the consulted colleague: the consultation ends,
-    /// and the colleague gets the customer without an offer.
+    /// Returns whether this entry completes a transfer to the consulted colleague: the consultation
+    /// closes, and the colleague gets the customer without an offer.
     pub(crate) fn is_taken_over(
         &self,
         entry: &AppliedEntry,
@@ -182,7 +184,7 @@ impl Ledger {
             Event::QueueReopened { queue } => {
                 self.shut.remove(queue);
             }
-            // A city may be added with its first node.
+            // A site may be created along with its first node.
             Event::NodeAdded { site, .. } => {
                 self.sites.entry(site.clone()).or_insert(SiteState::Active);
             }
@@ -193,8 +195,8 @@ impl Ledger {
         }
     }
 
-    /// Whether the contact is an agent's consultation with an outside number, for which the agent
-    /// needs no capacity.
+    /// Returns whether the contact is a consultation with an external number, which uses none of
+    /// the agent's capacity.
     pub(crate) fn asks_outside(&self, id: &ContactId) -> bool {
         self.outside.contains(id)
     }
@@ -226,15 +228,15 @@ impl Ledger {
         self.contacts.insert(id.clone(), contact);
     }
 
-    /// Earliest time at which a wait that begins now in this queue may end by the clock.
+    /// Returns the earliest time at which a wait that starts now in `queue` may time out.
     fn wait_due(&self, queue: &QueueId, channel: Channel) -> u64 {
         let longest = self.queues.get(queue).map_or(Millis::ZERO, |config| config.wait_max);
         let none = longest == Millis::ZERO || channel == Channel::Callback;
         self.due_in(if none { limits::DURATION_MAX } else { longest })
     }
 
-    /// As [`wait_due`](Self::wait_due), for a contact that waits for one agent while the queue is
-    /// closed.
+    /// Like [`wait_due`](Self::wait_due), for a contact that waits for a specific agent while the
+    /// queue is closed.
     fn wait_due_if_shut(&self, queue: &QueueId) -> u64 {
         let config = self.queues.get(queue).filter(|_| self.shut.contains(queue));
         let longest = config.map(|config| config.preferred_wait.0 + config.offer_timeout.0);
@@ -299,7 +301,7 @@ impl Ledger {
             ContactEvent::Accepted { token, agent } => {
                 let queue = self.queues.get(&contact.queue);
                 contact.due = self.due_in(match contact.channel {
-                    // The agent calls, and may let it ring for long.
+                    // Outbound calls may ring for longer.
                     Channel::Outgoing => limits::CALLING_FOR,
                     _ => queue.map_or(Millis::ZERO, |q| q.connect_timeout),
                 });
@@ -309,7 +311,7 @@ impl Ledger {
                 let queue = self.queues.get(&contact.queue);
                 contact.due = self.due_in(queue.map_or(Millis::ZERO, |q| q.handle_max));
                 contact.stage = Stage::Connected(With { token: *token, agent: agent.clone() });
-                // Once reached, the customer counts as a caller.
+                // Once reached, the customer is treated as an inbound caller.
                 if let Channel::Callback | Channel::Outgoing = contact.channel {
                     contact.channel = Channel::Voice;
                 }
@@ -376,7 +378,7 @@ impl Ledger {
         self.contacts.insert(id.clone(), contact);
     }
 
-    /// Restarts steps and waiting; the place stays.
+    /// Resets the routing step and wait timer, keeping the queue position.
     fn enter(&self, contact: &mut Contact) {
         contact.entered = self.clocks.now;
         (contact.step, contact.spilled) = (0, false);
@@ -418,7 +420,7 @@ impl Ledger {
             AgentEvent::MediumOpened { medium } => {
                 agent.closed_media = agent.closed_media.without(*medium);
             }
-            // Happens in the entry that transferred the contact.
+            // Emitted in the same entry as the transfer.
             AgentEvent::WrapUpEnded { contact } => {
                 let is_it = |passed_on: &&mut PassedOn| {
                     passed_on.over.is_none()
@@ -452,8 +454,8 @@ fn load(agents: &mut BTreeMap<AgentId, Agent>, agent: &AgentId, medium: Medium, 
     }
 }
 
-/// Whether an agent transfers a contact in this entry, leaves it to a colleague in a conference, or
-/// has stayed away from it for too long.
+/// Returns whether, in this entry, the contact's agent transfers it, leaves it to a colleague in a
+/// conference, or loses it after a long absence.
 pub(super) fn is_passed_on(entry: &AppliedEntry, id: &ContactId) -> bool {
     let mut answered = entry.submissions.iter().zip(&entry.answers);
     has_happened(entry, id, |what| matches!(what, ContactEvent::Transferred { .. }))
@@ -463,7 +465,7 @@ pub(super) fn is_passed_on(entry: &AppliedEntry, id: &ContactId) -> bool {
         })
 }
 
-/// Whether this entry has a matching event of a contact.
+/// Returns whether `entry` has an event for contact `id` that matches `is`.
 pub(super) fn has_happened(
     entry: &AppliedEntry,
     id: &ContactId,
@@ -482,7 +484,7 @@ fn named(to: &TransferTarget) -> Option<&AgentId> {
     }
 }
 
-/// Whether an agent whose offer ended this way is excluded from the contact for a while.
+/// Returns whether this offer outcome temporarily excludes the agent from the contact.
 fn excludes(end: OfferEnd) -> bool {
     matches!(
         end,

@@ -1,7 +1,8 @@
-//! I12: members come and go one change at a time, as the log intends it, and end as intended.
+//! I12: membership changes one step at a time, follows the intent in the log, and converges to it.
 //!
-//! The intended members follow from events alone; the actual ones are Raft's memberships as
-//! replicas applied them. The number and spread of voters are computed here a second time.
+//! The intended membership is derived from events alone; the actual membership is the Raft
+//! configuration that replicas applied. The number and placement of voters are recomputed here
+//! independently.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,10 +13,10 @@ use super::{Findings, Verdict};
 use crate::history::{AppliedEntry, History, Log, Members, Membership, ReplicaAct};
 
 const VOTERS_MAX: usize = 5;
-/// Fewest voters with which any one city may be lost.
+/// Minimum number of voters that can survive the loss of any one site.
 const VOTERS_MIN: usize = 3;
-/// Most entries that a learner may lack when it gets its vote. The leader promotes one that lacks
-/// 64, but is some batches further by then.
+/// Maximum lag, in entries, of a learner at promotion. The leader promotes at a lag of 64, but has
+/// advanced by a few batches by then.
 const LACKS_MAX: u64 = 64 + 64;
 
 /// The intended state of a node.
@@ -25,21 +26,21 @@ struct Wish {
     leaving: bool,
 }
 
-/// The state up to a place in the log.
+/// Membership state up to a log position.
 #[derive(Default)]
 struct Account {
     wishes: BTreeMap<u64, Wish>,
-    /// The highest node number so far.
+    /// Highest node ID assigned so far.
     given: u64,
     removed: BTreeSet<u64>,
     incarnations: BTreeMap<u64, u128>,
     membership: Membership,
-    /// The fewest intended voters since the voters last changed: the leader may have decided at any
-    /// time since.
+    /// Minimum intended number of voters since the last voter change. The leader may have decided
+    /// at any point in that period.
     fewest_meant: Option<usize>,
 }
 
-/// Checks I12. None: no member was to come or go.
+/// Checks I12. Returns `None` if the run has no planned membership changes.
 pub(super) fn come_and_go(history: &History, log: &Log) -> Option<Verdict> {
     let members = history.members.as_ref()?;
     let (account, mut findings) = follow_changes(members, log);
@@ -51,13 +52,13 @@ pub(super) fn come_and_go(history: &History, log: &Log) -> Option<Verdict> {
     })
 }
 
-/// Checks I12 in a run that goes on: the changes so far, and not what the members are in the end.
+/// Checks I12 for an unfinished run: the changes so far, but not the final membership.
 pub(super) fn come_and_go_so_far(history: &History, log: &Log) -> Option<Verdict> {
     let (_, findings) = follow_changes(history.members.as_ref()?, log);
     Some(findings.verdict())
 }
 
-/// Checks each change of members.
+/// Checks each membership change.
 fn follow_changes(members: &Members, log: &Log) -> (Account, Findings) {
     let mut findings = Findings::default();
     for index in &members.conflicts {
@@ -130,8 +131,8 @@ impl Account {
         }
     }
 
-    /// The largest number of intended voters such that no city has a majority. None: that is
-    /// impossible.
+    /// Returns the largest voter count at which no single site holds a quorum, or `None` if there
+    /// is no such count.
     fn meant(&self) -> Option<usize> {
         let mut cities: BTreeMap<&SiteId, usize> = BTreeMap::new();
         for wish in self.wishes.values().filter(|wish| wish.votes && !wish.leaving) {
@@ -144,7 +145,7 @@ impl Account {
         [VOTERS_MAX, VOTERS_MIN].into_iter().find(fits)
     }
 
-    /// The city that has a majority of these voters.
+    /// Returns the site that holds a quorum of `voters`, if any.
     fn majority_at(&self, voters: &BTreeSet<u64>) -> Option<&SiteId> {
         let mut cities: BTreeMap<&SiteId, usize> = BTreeMap::new();
         for site in voters.iter().filter_map(|node| self.wishes.get(node)).map(|wish| &wish.site) {
@@ -161,7 +162,7 @@ impl Account {
             findings.at_index(index, || format!("{from:?} becomes {to:?} in one change"));
         }
         if !is_first && before.configs != to.configs && before.incarnations != to.incarnations {
-            // A change of voters may only turn a voter into a learner.
+            // A voter change may demote a voter to learner, but must not add or remove members.
             findings.at_index(index, || "members and voters change at once".into());
         }
         for (node, incarnation) in &to.incarnations {
@@ -188,7 +189,7 @@ impl Account {
         }
     }
 
-    /// Notes the new voters.
+    /// Checks and records a new voter set.
     fn vote(
         &mut self,
         index: u64,
@@ -218,7 +219,7 @@ impl Account {
         }
     }
 
-    /// Checks the members at the end.
+    /// Checks the final membership.
     fn end(&self, history: &History, members: &Members, findings: &mut Findings) {
         let at_end = || "the end".to_owned();
         let meant: BTreeSet<_> = self.wishes.keys().collect();
@@ -263,7 +264,8 @@ impl Account {
     }
 }
 
-/// Whether one entry may change the voters this way: to a joint membership, or back from one.
+/// Returns whether a single entry may make this voter change: entering or leaving a joint
+/// configuration.
 fn follows(from: &[BTreeSet<u64>], to: &[BTreeSet<u64>]) -> bool {
     match (from, to) {
         ([a], [b]) => a == b,
@@ -282,7 +284,7 @@ mod tests {
 
     const CITIES: [&str; 4] = ["kyiv", "lviv", "dnipro", "odesa"];
 
-    /// Four nodes in four cities, of which three vote.
+    /// Returns four nodes at four sites, three of them voters.
     fn account() -> Account {
         let mut account = Account::default();
         let events = (1..).zip(CITIES).map(|(node, site)| Event::NodeAdded {
@@ -326,7 +328,7 @@ mod tests {
     }
 
     #[test]
-    fn one_takes_the_place_of_another_that_was_retired() {
+    fn replacing_retired_voter_is_accepted() {
         let mut account = account();
         retire(&mut account, 2);
         let all = [1, 2, 3, 4];
@@ -340,14 +342,14 @@ mod tests {
     }
 
     #[test]
-    fn two_changes_at_once_are_found() {
+    fn detects_two_changes_at_once() {
         let all = [1, 2, 3, 4];
         let found = changes(&mut account(), 6, &[&[1, 3, 4]], &all).unwrap();
         assert!(found.contains("in one change"), "{found}");
     }
 
     #[test]
-    fn voters_that_get_fewer_by_themselves_are_found() {
+    fn detects_unrequested_loss_of_voters() {
         let mut account = account();
         let all = [1, 2, 3, 4];
         assert_eq!(changes(&mut account, 6, &[&[1, 2, 3], &[1]], &all), None);
@@ -356,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_for_a_node_that_has_not_caught_up_is_found() {
+    fn detects_promotion_of_lagging_learner() {
         let mut account = account();
         let mut findings = Findings::default();
         let all = [1, 2, 3, 4];
@@ -369,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_that_is_given_twice_is_found() {
+    fn detects_reused_node_id() {
         let again = Event::NodeAdded {
             node: acd::ids::NodeId(3),
             site: SiteId::new("kyiv").unwrap(),

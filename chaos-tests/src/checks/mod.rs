@@ -1,34 +1,34 @@
-//! The invariants, judged over a recorded history from outside the state machine.
+//! Invariant checkers that run over a recorded history, outside the state machine.
 //!
-//! The checks read commands, answers and events; they never ask the state machine for the right
-//! result. An invariant that cannot be judged is *unknown*, and unknown fails.
+//! The checks read commands, replies and events; they never use the state machine as an oracle. An
+//! invariant that cannot be evaluated is *unknown*, which counts as a failure.
 //!
-//! Traces of each kind of bug in a history, and the invariant that finds them:
+//! Each class of bug, its trace in a history, and the invariant that detects it:
 //!
-//! | bug | what it leaves | found by |
+//! | bug | trace | detected by |
 //! |---|---|---|
-//! | answers before the entry is safe | an acknowledged index that others went past, filled with something else, or never reached again | I5 (I1 if it was an arrival) |
-//! | a vote that is not persisted | two entries at one index | I5 |
-//! | a fence that is not checked | a command carried out under an old token; an event without a command under the present one | I8 (I6) |
-//! | effective arrival reset on requeue | an offer out of order; a step that moves a contact from where it was not | I4 |
-//! | remembered ids left out of the snapshot | a restored state with another hash; a repeat with another answer; a contact that comes in again | I9, I6, I1 |
-//! | a deadline that fires in a leaderless gap | an offer that ended before its time, or a silence that no gap takes off | I11 |
-//! | one replica iterates in another order | other events or another hash at one index | I9 |
-//! | records that are not written before the log is purged | a log that begins after the last segment, or a hole between segments | I5 |
-//! | records that are lost, repeated or changed | other records than the events of the log make | I1 |
-//! | a customer who is erased only in part | a record that names them, or is of their contact | I1 |
-//! | a watch that is forgotten | an open watch that is behind in the end | I7 |
-//! | a learner that votes before it has caught up; voters that get fewer by themselves | a membership that was not to be | I12 |
-//! | a leader that writes nothing but its own entries while disks are slow | no write in that time | I10 |
-//! | a callback that is forgotten | it stays scheduled when its time has come | I10 |
-//! | an island that draws the same numbers as its cluster | an offer with the number of another one | J3 |
-//! | an island that counts what its cluster has counted | an agent with more time than there was | J2 |
-//! | an island that serves callers of other cities | a call of theirs that is gone, or with somebody else, when it comes back | J4 (J2) |
-//! | what an island hands back is taken twice | a contact that is closed once more | J2 |
+//! | reply sent before the entry is durable | an acknowledged index that is skipped, overwritten or never reached again | I5 (I1 for an arrival) |
+//! | vote not persisted | two entries at one index | I5 |
+//! | fencing token not checked | a command executed under a stale token; an event without a command under the current token | I8 (I6) |
+//! | effective arrival reset on requeue | an out-of-order offer; a step that moves a contact from the wrong position | I4 |
+//! | remembered IDs missing from the snapshot | a restored state with a different hash; a retry with a different reply; a contact enqueued twice | I9, I6, I1 |
+//! | deadline fires during a leaderless gap | an offer that ends early, or leaderless time that no gap accounts for | I11 |
+//! | one replica iterates in a different order | different events or hashes at one index | I9 |
+//! | records not written before the log is purged | a log that starts after the last segment, or a hole between segments | I5 |
+//! | records lost, duplicated or altered | records that differ from those the log's events imply | I1 |
+//! | customer only partly erased | a record that names the customer or belongs to their contact | I1 |
+//! | watch forgotten | an open watch that lags at the end | I7 |
+//! | learner promoted before catching up; voter set shrinks unprompted | an unintended membership | I12 |
+//! | leader writes only its own entries while disks are slow | no client write in that period | I10 |
+//! | callback forgotten | a callback that stays scheduled past its time | I10 |
+//! | island allocates the same numbers as its cluster | two offers with the same token | J3 |
+//! | island counts what its cluster has already counted | an agent credited with more time than has elapsed | J2 |
+//! | island serves callers of other sites | such a call is missing or reassigned after the merge | J4 (J2) |
+//! | merge applied twice | a contact that is closed twice | J2 |
 //!
-//! Offers and their ends are judged by a second account of all contacts and agents (`ledger`), kept
-//! from events alone. Time is the stamps of entries; attended time is that without the announced
-//! gaps.
+//! Offers and their outcomes are checked against an independent model of all contacts and agents
+//! (`ledger`), built from events alone. Time comes from entry stamps; attended time excludes the
+//! announced gaps.
 
 mod answers;
 mod configured;
@@ -57,46 +57,49 @@ use crate::history::{History, Log};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Invariant {
-    /// Every acknowledged contact is in exactly one place. None is lost, none is invented.
+    /// Every acknowledged contact is in exactly one place; none is lost or invented.
     I1,
     /// At most one live offer or connection per contact at any log index.
     I2,
-    /// Nothing is offered above capacity.
+    /// No offer exceeds an agent's capacity.
     I3,
-    /// Contacts of a demand class are offered in order of effective arrival, which only a step
-    /// changes.
+    /// Contacts of a demand class are offered in order of effective arrival, which only a routing
+    /// step changes.
     I4,
-    /// Acknowledged operations survive.
+    /// Acknowledged operations are durable.
     I5,
-    /// A repeated contact id, token or request id gets the same answer.
+    /// A repeated contact ID, token or request ID gets the same reply.
     I6,
-    /// Watches: ordered, unique, atomic per entry, gap-free or explicitly compacted.
+    /// Watches deliver entries in order, exactly once and atomically, with no gaps other than
+    /// reported compaction.
     I7,
-    /// Stale tokens and epochs change nothing.
+    /// Stale tokens and epochs have no effect.
     I8,
-    /// Equal applied index, equal hash.
+    /// Replicas at the same applied index have the same state hash.
     I9,
-    /// After healing: one leader, the queue drained, fresh writes, within a bound. No callback is forgotten.
+    /// Within a bound after healing, there is one leader, the queues drain and new writes commit.
+    /// No callback is forgotten.
     I10,
-    /// No offer begins, and none ends, where the rules forbid it.
+    /// No offer starts or ends in violation of the routing rules.
     I11,
-    /// Members come and go one change at a time, as intended, and no former member is heard. Judged
-    /// only where members change.
+    /// Membership changes one step at a time, as intended, and removed nodes have no effect.
+    /// Checked only in runs with membership changes.
     I12,
-    /// When a city that was cut off is back, each acknowledged contact is there once, and counted once.
+    /// After a partitioned site returns, each acknowledged contact exists once and is counted once.
     J2,
-    /// Neither the beginning nor the end of an island parts a conversation, or changes a place.
+    /// Starting or ending an island neither disconnects a conversation nor changes a queue
+    /// position.
     J3,
-    /// An island changes nothing but its calls and its agents' states.
+    /// An island changes only its own calls and its agents' states.
     J4,
-    /// The log of each island keeps I2, I3, I6, I8 and I11.
+    /// Each island's log satisfies I2, I3, I6, I8 and I11.
     J6,
     /// Once the network stops changing, every site connects a waiting caller to an eligible local agent within a bound.
     J7,
 }
 
 impl Invariant {
-    /// The invariants that every history is judged by, in order.
+    /// The invariants checked for every history, in order.
     pub const ALL: [Self; 11] = [
         Self::I1,
         Self::I2,
@@ -111,7 +114,7 @@ impl Invariant {
         Self::I11,
     ];
 
-    /// Those by which cities are judged that were cut off, and served their own callers.
+    /// The invariants checked for runs with island mode.
     pub const OF_ISLANDS: [Self; 5] = [Self::J2, Self::J3, Self::J4, Self::J6, Self::J7];
 }
 
@@ -126,10 +129,10 @@ pub enum Verdict {
     True,
     False {
         why: String,
-        /// Log index, operation or watch.
+        /// Location of the violation: a log index, operation or watch.
         at: String,
     },
-    /// The invariant cannot be judged.
+    /// The invariant cannot be evaluated.
     Unknown {
         why: String,
     },
@@ -140,7 +143,7 @@ impl Verdict {
         *self == Self::True
     }
 
-    /// "true", "false" or "unknown".
+    /// Returns "true", "false" or "unknown".
     pub fn word(&self) -> &'static str {
         match self {
             Self::True => "true",
@@ -150,12 +153,12 @@ impl Verdict {
     }
 }
 
-/// The first violation of an invariant. Checks continue, but one reason is enough.
+/// The first violation of an invariant. Later violations are ignored.
 #[derive(Default)]
 struct Findings(Option<(String, String)>);
 
 impl Findings {
-    /// Notes a violation at a log index.
+    /// Records a violation at a log index.
     fn at_index(&mut self, index: u64, why: impl FnOnce() -> String) {
         self.at(why, || format!("index {index}"));
     }
@@ -171,17 +174,18 @@ impl Findings {
     }
 }
 
-/// Usual limit from healing to the end, in ms. A run must wait longer, so that an overrun shows.
+/// Default limit from healing to quiescence, in milliseconds. A run must wait longer than this for
+/// an overrun to be visible.
 pub const DRAINED_MS_MAX: u64 = 45_000;
 
-/// Time limits of recovery, in ms.
+/// Recovery time limits, in milliseconds.
 #[derive(Clone, Copy, Debug)]
 pub struct Bounds {
-    /// From healing to an acknowledged fresh write.
+    /// Limit from healing to the first newly acknowledged write.
     pub fresh_write: u64,
-    /// From healing to the end: all contacts served, all nodes at one index.
+    /// Limit from healing until all contacts are served and all nodes are at the same index.
     pub drained: u64,
-    /// Longest time without a leader that the log need not announce.
+    /// Longest leaderless period that the log need not announce as a gap.
     pub silence: u64,
 }
 
@@ -198,7 +202,7 @@ pub fn judge(history: &History, bounds: Bounds) -> BTreeMap<Invariant, Verdict> 
     all.map(|invariant| (invariant, verdict(invariant, history, &log, bounds))).collect()
 }
 
-/// Judges one invariant in a run that goes on.
+/// Evaluates one invariant for an unfinished run.
 pub fn judge_so_far(invariant: Invariant, history: &History, bounds: Bounds) -> Verdict {
     let log = Log::of(history);
     let changes = match invariant {

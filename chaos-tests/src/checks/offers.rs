@@ -1,5 +1,5 @@
-//! I3: no offer exceeds an agent's capacity. I11: no offer begins, and none ends by the clock,
-//! where the rules forbid it.
+//! I3: no offer exceeds an agent's capacity. I11: no offer starts or times out in violation of the
+//! routing rules.
 
 use acd::channel::{Channel, Medium};
 use acd::command::{Command, ContactCommand};
@@ -81,14 +81,13 @@ pub(super) fn allowed(history: &History, log: &Log, bounds: Bounds) -> Verdict {
     findings.verdict()
 }
 
-/// The part of `passed`, the log time between two entries, in which no node could lead. It must not
-/// count against time limits.
+/// Returns the part of `passed`, the log time between two entries, during which no node could lead.
+/// That time must not count towards timeouts.
 ///
-/// Entries are stamped when they are written, so the silence is looked for between the two writes;
-/// the time and node of the commit do not matter. Log time may be slower than real time, as with a
-/// slow clock, or stand still, as while the whole cluster rests. A silence counts for as much log
-/// time as passed in it. Log time is never faster for long: where it leaps, it was set, and the
-/// leap is a gap.
+/// Entries are stamped when written, so the interval lies between the two writes, regardless of
+/// when or where they commit. Log time may run slower than real time (a slow clock) or stop (the
+/// whole cluster is down), so the result is scaled to the log time that passed. Log time never runs
+/// faster for long: a jump means that it was set, and counts as a gap.
 fn silence(history: &History, (before, after): (u64, u64), passed: u64) -> u64 {
     let written = |index| history.written_at.get(&index).copied();
     let (Some(began), Some(ended)) = (written(before), written(after)) else { return 0 };
@@ -156,7 +155,7 @@ fn offered(
     if fits(ledger, contact, agent, site, reason) { Ok(()) } else { refuse("they do not fit") }
 }
 
-/// Whether the agent may take the contact in the step that the offer names.
+/// Returns whether the agent is eligible for the contact at the routing step that the offer names.
 fn fits(
     ledger: &Ledger,
     contact: &Contact,
@@ -181,7 +180,7 @@ fn fits(
         && (!local || contact.spilled || contact.site == *site)
 }
 
-/// Checks that an end by the clock was due.
+/// Checks that a timeout did not fire early.
 fn ended(
     ledger: &Ledger,
     entry: &AppliedEntry,
@@ -224,8 +223,8 @@ fn ended(
     Ok(())
 }
 
-/// Whether a front end says that a customer talks with somebody, though the offer ended before anybody heard of it. Then nobody
-/// else is to have them.
+/// Returns whether an ingress claims that the customer is in a conversation although the offer
+/// ended before the bridge was reported. Such a contact must not be offered again.
 fn is_said_to_talk(contact: &Contact, entry: &AppliedEntry, id: &ContactId) -> bool {
     use OfferEnd::{AgentLost, BridgeTimeout, IngressLost};
     let claims = entry.submissions.iter().filter_map(|submission| match &submission.command {

@@ -1,5 +1,5 @@
-//! I4: contacts of one demand are offered in the order of their places. A place is the announced
-//! one, and only a step changes it.
+//! I4: contacts with the same demand are offered in queue order. A contact keeps its announced
+//! queue position unless a routing step changes it.
 
 use acd::command::{Command, WorkCommand};
 use acd::config::{QueueConfig, SitePolicy};
@@ -32,12 +32,12 @@ pub(super) fn in_order(log: &Log) -> Verdict {
     findings.verdict()
 }
 
-/// Checks that no contact of the same demand has an earlier place.
+/// Checks that no contact with the same demand has an earlier queue position.
 ///
-/// Contacts whose earlier place does not mean an earlier turn are left out: those requested for one
-/// agent, and those that a free agent is in a cool-down from. Such an agent may bring up a later
-/// contact, which then goes to the best agent for it. A cool-down that ends within the entry
-/// counts, because deadlines fire in the order of time.
+/// Contacts that may legitimately be overtaken are ignored: those that request a specific agent,
+/// and those for which an available agent is in cool-down. Such an agent may trigger matching for a
+/// later contact, which then goes to its best agent. A cool-down that ends within the entry still
+/// counts, because deadlines fire in time order.
 fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), String> {
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     let Some(config) = ledger.queues.get(&contact.queue) else { return Ok(()) };
@@ -60,12 +60,13 @@ fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), Stri
     Ok(())
 }
 
-/// Whether the contact's site is returning. Its agents then take this contact, but not those of other sites.
+/// Returns whether the contact's site is returning. That site's agents take this contact, but not
+/// those of other sites.
 fn is_at_returning_site(ledger: &Ledger, contact: &Contact) -> bool {
     matches!(ledger.sites.get(&contact.site), Some(SiteState::Returning { .. }))
 }
 
-/// Whether an agent with room for one more such contact is in a cool-down from this one.
+/// Returns whether an agent with spare capacity is in cool-down for this contact.
 fn is_shunned_by_somebody_free(ledger: &Ledger, contact: &Contact) -> bool {
     let excluded = contact.past.iter().filter(|past| ledger.previous < past.excluded_until);
     let mut agents = excluded.filter_map(|past| ledger.agents.get(&past.with.agent));
@@ -85,8 +86,8 @@ fn same_demand(config: &QueueConfig, a: &Contact, b: &Contact) -> bool {
         && (!local || (&a.site, a.spilled) == (&b.site, b.spilled))
 }
 
-/// Checks the place of a new contact: its arrival less its head start. A consultation has the place
-/// of its customer.
+/// Checks a new contact's queue position: its arrival time minus its head start. A consultation
+/// inherits its customer's position.
 fn placed(
     ledger: &Ledger,
     entry: &AppliedEntry,
@@ -112,7 +113,7 @@ fn placed(
     Ok(())
 }
 
-/// Checks a step, which moves a contact ahead of its old place by the step's own head start.
+/// Checks that a routing step advances a contact by exactly that step's head start.
 fn moved(ledger: &Ledger, id: &ContactId, from: i64, to: i64, step: u8) -> Result<(), String> {
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     if contact.effective != from {

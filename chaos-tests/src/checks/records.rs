@@ -1,8 +1,7 @@
-//! Records of closed contacts, of agents' states and of administration, as they are on each node's
-//! disk at the end.
+//! Checks the contact, agent-state and audit records on each node's disk at the end of a run.
 //!
-//! I1 judges their content: the place of a closed contact is its record, unless the customer was
-//! erased. I5 judges that none is missing: they cover all that the log no longer has.
+//! I1 covers their content: every closed contact has its record, unless the customer was erased. I5
+//! covers completeness: the records span everything purged from the log.
 
 use std::collections::BTreeMap;
 
@@ -16,14 +15,14 @@ use super::erased::Erased;
 use super::{Findings, Verdict, ledger};
 use crate::history::{FinalNode, FinalRecords, History, Log};
 
-/// The entry that made a record, and the record's order in it.
+/// Index of the entry that produced a record, and the record's ordinal within it.
 pub(super) type Position = (u64, u32);
 
-/// Encoded records by position. Only the code and words of a refusal are written.
+/// Encoded records by position. Encoding keeps only the code and message of a rejection.
 type Records = BTreeMap<Position, (LogTime, Vec<u8>)>;
 
-/// I1: each closed contact and each act of administration, up to the end of a node's segments, has
-/// exactly one record, and there are no others. Erased customers have none.
+/// I1: up to the end of a node's segments, each closed contact and each audited action has exactly
+/// one record, and there are no others. Erased customers have none.
 pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
     let (made, whom) = made(log);
     let erased = whom.records();
@@ -37,7 +36,8 @@ pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
             if seen.insert(key, ()).is_some() {
                 findings.at(|| format!("record {ordinal} of entry {index} is there twice"), place);
             }
-            // Tallies and passages have no event of their own. They are the same at each node.
+            // Interval statistics and history chunks have no event of their own, so compare them
+            // across nodes.
             let passage_of = record.passage().map(|(contact, _)| contact);
             if passage_of.is_some() || matches!(record, Record::Tally(_)) {
                 let this = (*stamp, encode_record(record));
@@ -72,7 +72,7 @@ pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
                 Some(_) => {}
             }
         }
-        // Missing and damaged segments are judged by I5.
+        // I5 covers missing and damaged segments.
         let is_readable = |index: u64| {
             kept.damaged.is_none() && !kept.missing.iter().any(|range| range.contains(&index))
         };
@@ -85,7 +85,7 @@ pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
     }
 }
 
-/// I5: a node's segments have no gaps, reach at least as far as its log is purged, and can be read.
+/// I5: a node's segments are readable, have no gaps, and cover everything purged from its log.
 pub(super) fn cover_what_is_purged(history: &History, findings: &mut Findings) {
     for (node, kept) in kept(history) {
         let place = || format!("the records of node {} in the end", node.node);
@@ -102,7 +102,7 @@ pub(super) fn cover_what_is_purged(history: &History, findings: &mut Findings) {
     }
 }
 
-/// Whether records were to be judged, but none were written.
+/// Returns an unknown verdict if nodes keep records but none were written.
 pub(super) fn are_unknown(history: &History) -> Option<Verdict> {
     let mut all = kept(history).map(|(_, kept)| kept).peekable();
     let some = all.peek().is_some();
@@ -115,7 +115,7 @@ fn kept(history: &History) -> impl Iterator<Item = (&FinalNode, &FinalRecords)> 
     nodes.filter_map(|node| Some((node, node.records.as_ref()?)))
 }
 
-/// The records that the events of the log should make, and what the log says of erased customers.
+/// Returns the records that the log's events should produce, and the log's customer erasures.
 fn made(log: &Log) -> (Records, Erased) {
     let mut made = Records::new();
     let mut erased = Erased::in_log(log);

@@ -1,5 +1,5 @@
-//! I7: a watch delivers entries in the order of the log, each once and whole, with no gap that it
-//! does not report. It keeps up until it is closed.
+//! I7: a watch delivers entries in log order, exactly once and atomically, with no unreported gaps.
+//! It keeps up until it is closed.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,8 @@ use super::ledger::{self, Ledger};
 use super::{Findings, Verdict, contacts};
 use crate::history::{Contacts, History, Log, ResumeToken, Told, Watched};
 
-/// Time limit for a healthy cluster to commit an entry and deliver it to all watches, in ms.
+/// Time limit for a healthy cluster to commit an entry and deliver it to all watches, in
+/// milliseconds.
 const TELLING_MS_MAX: u64 = 1_000;
 
 /// Checks I7.
@@ -35,21 +36,21 @@ pub(super) fn complete(history: &History, log: &Log) -> Verdict {
 
 /// The position of a watch.
 enum Cursor {
-    /// It needs a list first.
+    /// The watch must list before it can receive entries.
     Nowhere,
-    /// It has everything up to here.
+    /// The watch has received everything up to this token.
     At(ResumeToken),
 }
 
-/// The end of a watch.
+/// The final state of a watch.
 struct Followed {
     cursor: Cursor,
     told_anything: bool,
-    /// Whether its user closed it.
+    /// Whether the client closed the watch.
     is_closed: bool,
 }
 
-/// The last entry with events that every watch had time to deliver.
+/// Returns the index of the last entry with events that every watch had time to deliver.
 fn due_in_the_end(history: &History, log: &Log) -> Option<u64> {
     let noted = history.ending.as_ref()?.noted;
     let in_time = |index: &u64| {
@@ -111,7 +112,7 @@ fn follow(name: &str, watched: &Watched, log: &Log, findings: &mut Findings) -> 
     Followed { cursor, told_anything, is_closed }
 }
 
-/// Checks that each list shows the state at its index.
+/// Checks that each list matches the state at its index.
 fn lists(history: &History, log: &Log, findings: &mut Findings) {
     let mut lists: BTreeMap<u64, Vec<(&str, &Contacts)>> = BTreeMap::new();
     for (name, watched) in &history.watches {

@@ -10,12 +10,12 @@ use node::storage::SnapshotStore;
 
 use crate::sim::{Host, SimDisk, SimIslands, SimKeeper, SimLog, World};
 
-/// The machine of a node: everything that outlives its process.
+/// A node's machine: everything that outlives its process.
 pub(super) struct Machine {
     pub(super) disk: SimDisk,
     pub(super) log: SimLog,
     pub(super) keeper: Arc<SimKeeper>,
-    /// None: its node keeps no islands.
+    /// Island storage, or `None` if the node does not support islands.
     pub(super) islands: Option<Arc<SimIslands>>,
 }
 
@@ -25,7 +25,7 @@ impl Machine {
         Self { disk, log, keeper: Arc::default(), islands: None }
     }
 
-    /// The members in the end of its log, or otherwise in the latest snapshot.
+    /// Returns the latest membership in the log, or else that of the latest snapshot.
     pub(super) fn stored_members(&self) -> Option<BTreeMap<u64, Member>> {
         let entries = self.log.entries();
         let logged = entries.iter().rev().find_map(|entry| match &entry.payload {
@@ -41,7 +41,7 @@ impl Machine {
         Some(membership.nodes().map(|(node, member)| (*node, member.clone())).collect())
     }
 
-    /// The last log time in its log.
+    /// Returns the last log time in the log.
     pub(super) fn last_stamp(&self) -> LogTime {
         let entries = self.log.entries();
         let stamp = entries.iter().rev().find_map(|entry| match &entry.payload {

@@ -1,4 +1,4 @@
-//! A hash of a history, which must be the same for two runs of one seed.
+//! History hash, which must be identical across runs of the same seed.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Write};
@@ -9,11 +9,12 @@ use xxhash_rust::xxh3::Xxh3;
 
 use super::{History, ReplicaAct, Told};
 
-/// Hashes what is written to it.
+/// A hasher that accepts formatted text.
 #[derive(Default)]
 struct Hasher {
     state: Xxh3,
-    /// Hashes of what several replicas or watches share, by its address. Otherwise a dozen watches would write the same.
+    /// Cached hashes of values shared by replicas or watches, keyed by address, so that each is
+    /// hashed only once.
     shared: BTreeMap<usize, u128>,
 }
 
@@ -25,21 +26,21 @@ impl Write for Hasher {
 }
 
 impl Hasher {
-    /// Hashes one item, separated from its neighbours. The values print without addresses, and maps
-    /// print in the order of their keys.
+    /// Hashes an item's `Debug` output and a separator. The output is deterministic: it contains no
+    /// addresses, and maps are ordered by key.
     fn item(&mut self, what: &dyn fmt::Debug) {
         // Writing to a hasher cannot fail.
         let _ = write!(self, "{what:?}\0");
     }
 
     fn submission(&mut self, submission: &acd::command::Submission) {
-        // Encoded, because attributes do not print.
+        // Hash the encoded form, because `Debug` omits attributes.
         let bytes = codec::encode_submission(submission);
         self.state.update(&(bytes.len() as u64).to_le_bytes());
         self.state.update(&bytes);
     }
 
-    /// Hashes what others may share, once.
+    /// Hashes a shared value, reusing the cached hash if there is one.
     fn once<T>(&mut self, what: &Arc<T>, write: impl FnOnce(&mut Self, &T)) {
         let hash = self.shared.entry(Arc::as_ptr(what) as usize).or_insert_with(|| {
             let mut own = Self::default();

@@ -10,47 +10,47 @@ use acd::record::ContactRecord;
 
 use super::{AppliedEntry, History, ReplicaAct};
 
-/// A conflict between two replicas, or between two runs of one.
+/// A conflict between two replicas, or between two runs of the same replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Conflict {
-    /// They applied different entries at one index.
+    /// The replicas applied different entries at the same index.
     Content {
         index: u64,
         /// The replica that differs from an earlier one.
         node: u64,
     },
-    /// One skipped an entry that another applied.
+    /// A replica skipped an entry that another applied.
     Skipped { index: u64, node: u64 },
-    /// They applied the same entry with different results.
+    /// The replicas applied the same entry with different results.
     Effect {
         index: u64,
         /// The replica that differs from an earlier one.
         node: u64,
-        /// The difference: answers, events, or state hash.
+        /// What differs: replies, events or state hash.
         what: &'static str,
     },
-    /// A snapshot differs from the state that others had at its index.
+    /// A restored snapshot differs from other replicas' state at its index.
     Restore { index: u64, node: u64 },
     /// A replica applied entries out of order.
     Disorder {
-        /// The index that came too late.
+        /// The index that was applied late.
         index: u64,
         node: u64,
     },
 }
 
 impl Conflict {
-    /// Whether the logs differ, not only the results.
+    /// Returns whether the logs themselves differ, rather than only their results.
     pub fn is_of_log(&self) -> bool {
         matches!(self, Self::Content { .. } | Self::Skipped { .. } | Self::Disorder { .. })
     }
 }
 
-/// The state from which a log goes on.
+/// The initial state of a log.
 #[derive(Clone)]
 pub struct Before {
     pub centre: Centre,
-    /// Contacts that were closed by then. The state remembers them, but not their records.
+    /// Contacts that were already closed. The state remembers their IDs but not their records.
     pub closed: BTreeMap<ContactId, Box<ContactRecord>>,
 }
 
@@ -63,10 +63,11 @@ impl fmt::Debug for Before {
 /// The log that replicas agree on, and their conflicts.
 #[derive(Clone, Debug, Default)]
 pub struct Log {
-    /// None: it begins with the cluster. That of an island goes on from the state of its cluster.
+    /// The initial state, or `None` if the log starts at bootstrap. An island's log starts from its
+    /// cluster's state.
     pub before: Option<Before>,
-    /// Entries by index. In a conflict, the version that most replicas applied; if equally many
-    /// did, the one recorded last.
+    /// Entries by index. On conflict, the version that most replicas applied; ties go to the last
+    /// one recorded.
     pub entries: BTreeMap<u64, Arc<AppliedEntry>>,
     pub conflicts: Vec<Conflict>,
 }
@@ -80,12 +81,12 @@ impl Log {
         log
     }
 
-    /// Index of the last entry.
+    /// Returns the index of the last entry.
     pub fn last(&self) -> u64 {
         self.entries.last_key_value().map_or(0, |(index, _)| *index)
     }
 
-    /// The state hash at an index: that of the last entry up to it, if it was worked out.
+    /// Returns the state hash of the last entry at or before `index`, if it was computed.
     pub fn hash_at(&self, index: u64) -> Option<u128> {
         self.entries.range(..=index).next_back()?.1.hash
     }
@@ -138,7 +139,7 @@ impl Log {
     }
 }
 
-/// The version of each entry that most replicas applied.
+/// Returns the version of each entry that most replicas applied.
 fn chosen(history: &History) -> BTreeMap<u64, Arc<AppliedEntry>> {
     let mut votes: BTreeMap<u64, Vec<(usize, Arc<AppliedEntry>)>> = BTreeMap::new();
     for run in &history.runs {

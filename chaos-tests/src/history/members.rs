@@ -1,11 +1,11 @@
-//! Recorded changes of members.
+//! Recorded membership changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Raft's members and voters, from an entry on.
+/// A Raft membership, effective from its log entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Membership {
-    /// The sets of voters: two during a joint membership.
+    /// The voter sets. A joint configuration has two.
     pub configs: Vec<BTreeSet<u64>>,
     /// All members, including learners, each with the incarnation of its disk.
     pub incarnations: BTreeMap<u64, u128>,
@@ -13,19 +13,19 @@ pub struct Membership {
     pub reached: BTreeMap<u64, u64>,
 }
 
-/// The recorded changes of members.
+/// Recorded membership changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Members {
     /// Memberships by the index of their entry, as replicas applied them.
     pub applied: BTreeMap<u64, Membership>,
     /// Indexes at which two replicas applied different memberships.
     pub conflicts: Vec<u64>,
-    /// Nodes that ended because they learned that they are no longer members, with the time.
+    /// Nodes that exited on learning of their removal, with the time.
     pub dismissed: Vec<(u64, u64)>,
-    /// Nodes that lost their disks and started again under the same number, with the time.
+    /// Nodes that lost their disk and restarted with the same ID, with the time.
     pub wiped: Vec<(u64, u64)>,
-    /// Nodes that ran at the end.
+    /// Nodes that were running at the end.
     pub running: BTreeSet<u64>,
-    /// Time after the faults at which all members were as intended. None: never.
+    /// Time after the faults at which the membership matched the intent, or `None` if it never did.
     pub settled: Option<u64>,
 }

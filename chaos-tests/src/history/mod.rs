@@ -1,20 +1,20 @@
-//! The recorded history of a run: answers to clients, entries applied by replicas, events of
-//! watches, and the state after healing. The checks judge nothing else.
+//! The recorded history of a run: client replies, entries applied by replicas, watch events, and
+//! the state after healing. It is the only input to the checks.
 //!
-//! Times are milliseconds of virtual time since the history began; log time at that moment is
+//! Times are milliseconds of virtual time since the history began; the log time at that moment is
 //! [`History::began`].
 //!
 //! ```text
-//! Recorder::on(began)            one for all; clones write the same history
-//!   called, returned             called by the clients (crate::workload)
-//!   started → run                each start of a replica, before it applies anything
-//!   restored(run, index, hash)   it installed a snapshot
-//!   applied(run, entry)          it applied an entry with commands; entries of Raft's own are left out
-//!   written(index, at)           an entry first appeared in any log then
-//!   leaderless(from, to)         the faults let no node lead
-//!   slow_disks(from, to)         all disks were slow, and nothing else was wrong
-//!   members_change               members come and go: membership, dismissed, wiped, settled are recorded
-//!   healed, ended(nodes)         the last fault has ended; the state at rest
+//! Recorder::on(began)            one per run; clones write to the same history
+//!   called, returned             client operations (crate::workload)
+//!   started → run                a replica started, before applying anything
+//!   restored(run, index, hash)   the replica installed a snapshot
+//!   applied(run, entry)          the replica applied a command entry; Raft's own entries are omitted
+//!   written(index, at)           an entry first appeared in any log
+//!   leaderless(from, to)         faults prevented every node from leading
+//!   slow_disks(from, to)         all disks were slow, with no other fault
+//!   members_change               enables recording of membership, dismissed, wiped and settled
+//!   healed, ended(nodes)         the last fault ended; the final state
 //! ```
 
 mod hash;
@@ -41,31 +41,31 @@ pub use log::{Before, Conflict, Log};
 pub use members::{Members, Membership};
 pub use recorder::Recorder;
 
-/// The outcome of an operation, as the client learned it.
+/// The outcome of an operation, as observed by the client.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
-    /// The command is in the log and was carried out.
+    /// The command is in the log and was executed.
     Committed {
-        /// The index of its entry.
+        /// Index of the command's entry.
         index: u64,
         reply: Reply,
     },
-    /// The command is in the log and was refused.
+    /// The command is in the log and was rejected.
     Refused {
-        /// The index of its entry.
+        /// Index of the command's entry.
         index: u64,
         code: String,
         message: String,
     },
-    /// The command is certainly not in the log: there was no connection, or the node itself refused
-    /// it.
+    /// The command is definitely not in the log: there was no connection, or the node rejected it
+    /// locally.
     Unavailable,
-    /// The command may have been carried out, or may still be.
+    /// The command may have been executed, or may be executed later.
     Unknown,
 }
 
 impl Outcome {
-    /// The outcome for an answer of the state machine.
+    /// Converts a state machine result into an outcome.
     pub fn of(index: u64, answer: &Answer) -> Self {
         match answer {
             Ok(reply) => Self::Committed { index, reply: reply.clone() },
@@ -77,11 +77,11 @@ impl Outcome {
         }
     }
 
-    /// The outcome that a node's answer means for a client.
+    /// Converts a node's response into an outcome.
     pub fn told(answer: submit::Answer) -> Self {
         match answer {
             submit::Answer::Committed { index, reply } => Self::Committed { index, reply },
-            // Refused by the node alone.
+            // Rejected locally by the node.
             submit::Answer::Refused { index: 0, .. } => Self::Unavailable,
             submit::Answer::Refused { index, code, message, .. } => {
                 Self::Refused { index, code, message }
@@ -91,7 +91,7 @@ impl Outcome {
         }
     }
 
-    /// The index of its entry, if the client learned it.
+    /// Returns the index of the command's entry, if the client learned it.
     pub fn index(&self) -> Option<u64> {
         match self {
             Self::Committed { index, .. } | Self::Refused { index, .. } => Some(*index),
@@ -100,41 +100,43 @@ impl Outcome {
     }
 }
 
-/// One call of a client.
+/// A client operation.
 #[derive(Clone, Debug)]
 pub struct Operation {
     pub client: String,
-    /// The node it was sent to.
+    /// The node to which the operation was sent.
     pub node: u64,
-    /// Time of the call.
+    /// Invocation time.
     pub called: u64,
-    /// Time of the return. None: it never returned.
+    /// Completion time, or `None` if the operation never returned.
     pub returned: Option<u64>,
     pub submission: Submission,
-    /// The outcome, as the client learned it.
+    /// The outcome that the client observed.
     pub outcome: Outcome,
 }
 
 /// The result of a command.
 pub type Answer = Result<Reply, Rejection>;
 
-/// The state hash after every eighth entry. After each one, it took two fifths of a simulation, and replicas that differ
-/// once differ until the end.
+/// Returns the state hash for every eighth entry, and `None` otherwise.
+///
+/// Hashing after every entry would take about 40% of the simulation time, and replicas that diverge
+/// stay diverged.
 pub fn hash_after(index: u64, centre: &Centre) -> Option<u128> {
     index.is_multiple_of(8).then(|| centre.state_hash())
 }
 
-/// One entry as a replica applied it.
+/// An entry as applied by a replica.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AppliedEntry {
-    /// Its index in Raft's log.
+    /// Raft log index.
     pub index: u64,
     pub stamp: LogTime,
     pub submissions: Vec<Submission>,
-    /// Their answers, in the same order.
+    /// Results of the submissions, in the same order.
     pub answers: Vec<Answer>,
     pub events: Vec<Event>,
-    /// The state hash after this entry. None: it was not worked out.
+    /// The state hash after this entry, or `None` if it was not computed.
     pub hash: Option<u128>,
 }
 
@@ -143,17 +145,17 @@ pub enum ReplicaAct {
     Restored {
         /// Index of the snapshot.
         index: u64,
-        /// The state hash of the restored state.
+        /// Hash of the restored state.
         hash: u128,
     },
     Applied(Arc<AppliedEntry>),
 }
 
-/// The acts of a replica between two starts. The first may be a restore.
+/// What a replica did between two starts. The first action may be a restore.
 #[derive(Clone, Debug)]
 pub struct Run {
     pub node: u64,
-    /// The number of the start, from 0.
+    /// Ordinal of this start, from 0.
     pub run: u32,
     pub started: u64,
     pub acts: Vec<ReplicaAct>,
@@ -162,30 +164,30 @@ pub struct Run {
 /// The position from which a watch resumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResumeToken {
-    /// The epoch of the history; it changes when the whole cluster is restored.
+    /// The cluster epoch, which changes when the whole cluster is restored.
     pub epoch: u64,
-    /// The last entry that was seen.
+    /// Index of the last entry seen.
     pub index: u64,
 }
 
-/// The place of a live contact.
+/// Where a live contact currently is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ContactPlace {
     /// A callback that is not due yet.
     Scheduled,
     Queued,
-    /// Stranded: its ingress is lost.
+    /// The contact's ingress is lost.
     Stranded,
-    /// With an agent: offered, being connected, in conversation, on hold, or in wrap-up.
+    /// Assigned to an agent: offered, connecting, connected, on hold or in wrap-up.
     WithAgent {
         agent: AgentId,
         token: OfferToken,
-        /// The stage, as [`Stage::word`] names it.
+        /// The stage, as named by [`Stage::word`].
         stage: &'static str,
     },
 }
 
-/// All live contacts with their places.
+/// All live contacts and where they are.
 pub type Contacts = BTreeMap<ContactId, ContactPlace>;
 
 pub fn contacts_of(centre: &Centre) -> Contacts {
@@ -207,16 +209,16 @@ pub fn contacts_of(centre: &Centre) -> Contacts {
     tables.contacts().map(|contact| (contact.id.clone(), place(&contact.stage))).collect()
 }
 
-/// One message to a watch, or one request by it.
+/// A message received, or a request made, by a watch.
 #[derive(Clone, Debug)]
 pub enum Told {
-    /// It asked a node, from the beginning or from its last position.
+    /// The watch subscribed at a node.
     Asked {
         node: u64,
-        /// The position to resume from. None: it asks for a list.
+        /// The position to resume from, or `None` to request a list.
         from: Option<ResumeToken>,
     },
-    /// The whole list, as of this index.
+    /// The complete list as of the token's index.
     Listed {
         /// The position to resume from.
         token: ResumeToken,
@@ -228,18 +230,18 @@ pub enum Told {
         token: ResumeToken,
         events: Arc<Vec<Event>>,
     },
-    /// The node no longer has its position: it must ask for a list.
+    /// The node has compacted the watch's position, so the watch must list again.
     Compacted,
-    /// The connection is lost.
+    /// The connection was lost.
     Ended,
-    /// The user closed the watch.
+    /// The client closed the watch.
     Closed,
 }
 
 /// All messages of one watch in order, with their times.
 pub type Watched = Vec<(u64, Told)>;
 
-/// A node after healing.
+/// A node's state after healing.
 #[derive(Clone, Debug)]
 pub struct FinalNode {
     pub node: u64,
@@ -250,22 +252,22 @@ pub struct FinalNode {
     pub hash: u128,
     /// The live contacts at that index.
     pub contacts: Contacts,
-    /// The last entry purged from its log. None: the log is complete.
+    /// Index of the last entry purged from the log, or `None` if the log is complete.
     pub purged: Option<u64>,
-    /// The records on its disk. None: it keeps no records.
+    /// The records on disk, or `None` if the node keeps no records.
     pub records: Option<FinalRecords>,
 }
 
 /// The records on a node's disk after healing.
 #[derive(Clone, Debug, Default)]
 pub struct FinalRecords {
-    /// The last entry that its segments cover. None: there are no segments.
+    /// Index of the last entry that the segments cover, or `None` if there are no segments.
     pub covered_to: Option<u64>,
-    /// Entries up to that one which no segment covers.
+    /// Index ranges up to `covered_to` that no segment covers.
     pub missing: Vec<RangeInclusive<u64>>,
-    /// The error that keeps the records from being read.
+    /// The error that prevented reading the records, if any.
     pub damaged: Option<String>,
-    /// Whether all customers are erased whom the node's state has as erased.
+    /// Whether every erasure in the node's state has been applied to the records.
     pub has_erased: bool,
     pub records: Vec<LoggedRecord>,
 }
@@ -277,36 +279,36 @@ pub struct Ending {
     pub healed: u64,
     /// Time at which this was recorded.
     pub noted: u64,
-    /// All nodes that should run.
+    /// All nodes that should be running.
     pub nodes: Vec<FinalNode>,
 }
 
-/// The whole recorded history.
+/// The complete history of a run.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// Log time, about, when virtual time was 0.
+    /// Approximate log time at virtual time 0.
     pub began: LogTime,
-    /// Operations of clients, in the order of their calls.
+    /// Client operations, in invocation order.
     pub operations: Vec<Operation>,
-    /// Runs of replicas, in the order of their starts.
+    /// Replica runs, in start order.
     pub runs: Vec<Run>,
-    /// Messages to watches, by the name of the watch.
+    /// Watch messages, by watch name.
     pub watches: BTreeMap<String, Watched>,
-    /// Intervals in which the faults let no node lead, in virtual time.
+    /// Intervals of virtual time in which faults prevented every node from leading.
     pub leaderless: Vec<(u64, u64)>,
-    /// Intervals in which slow disks were the only fault, in virtual time.
+    /// Intervals of virtual time in which slow disks were the only fault.
     pub slow_disks: Vec<(u64, u64)>,
-    /// Virtual time at which each entry first appeared in any log. Its stamp is from that moment,
-    /// even if the commit took long.
+    /// Virtual time at which each entry first appeared in any log. The entry is stamped at that
+    /// moment, however long the commit takes.
     pub written_at: BTreeMap<u64, u64>,
-    /// Changes of members. None: members did not change.
+    /// Membership changes, or `None` if the membership was static.
     pub members: Option<Members>,
-    /// The state at the end. None: it was never recorded.
+    /// The final state, or `None` if it was never recorded.
     pub ending: Option<Ending>,
 }
 
 impl History {
-    /// The number of operations that were carried out and acknowledged.
+    /// Returns the number of operations that were executed and acknowledged.
     pub fn acknowledged(&self) -> usize {
         self.operations
             .iter()
@@ -314,7 +316,7 @@ impl History {
             .count()
     }
 
-    /// A hash of the whole history, the same on any machine.
+    /// Returns a machine-independent hash of the whole history.
     pub fn hash(&self) -> u128 {
         hash::of(self)
     }

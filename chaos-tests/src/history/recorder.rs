@@ -14,7 +14,7 @@ use super::{
     ReplicaAct, ResumeToken, Run, Told,
 };
 
-/// Records a history during a run. Clones record the same one.
+/// Records a history during a run. Clones share the same history.
 #[derive(Clone)]
 pub struct Recorder {
     clock: Arc<dyn Fn() -> u64 + Send + Sync>,
@@ -24,9 +24,9 @@ pub struct Recorder {
 #[derive(Default)]
 struct Inner {
     history: History,
-    /// Applied entries, so that replicas that agree share one copy.
+    /// Applied entries, interned so that agreeing replicas share one copy.
     known: BTreeMap<u64, Arc<AppliedEntry>>,
-    /// Events of watches, so that watches that agree share one copy.
+    /// Watch events, interned so that agreeing watches share one copy.
     told: BTreeMap<u64, Arc<Vec<Event>>>,
     healed: u64,
 }
@@ -38,7 +38,8 @@ impl fmt::Debug for Recorder {
 }
 
 impl Recorder {
-    /// A recorder on the clock of a runtime. `began` is the approximate log time now.
+    /// Creates a recorder that uses the runtime's clock. `began` is the approximate current log
+    /// time.
     pub fn on<RT: AsyncRuntime>(began: LogTime) -> Self {
         let start = <RT::Instant as Instant>::now();
         Self::with_clock(began, move || {
@@ -47,23 +48,23 @@ impl Recorder {
         })
     }
 
-    /// A recorder on any clock, in milliseconds.
+    /// Creates a recorder that uses `clock`, which returns milliseconds.
     pub fn with_clock(began: LogTime, clock: impl Fn() -> u64 + Send + Sync + 'static) -> Self {
         let inner = Inner { history: History { began, ..History::default() }, ..Inner::default() };
         Self { clock: Arc::new(clock), inner: Arc::new(Mutex::new(inner)) }
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        // A panic during a record has failed the test already.
+        // Ignore poisoning: a panic while recording has already failed the test.
         self.inner.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
     }
 
-    /// Virtual time, in ms.
+    /// Returns the virtual time in milliseconds.
     pub fn now(&self) -> u64 {
         (self.clock)()
     }
 
-    /// Approximate log time now.
+    /// Returns the approximate current log time.
     pub fn log_time(&self) -> LogTime {
         let began = self.inner().history.began;
         began.plus(Millis(self.now()))
@@ -71,7 +72,8 @@ impl Recorder {
 
     // -- Clients ----------------------------------------------------------------------------------
 
-    /// Records a call. Its number is for [`Self::returned`]; until then the outcome is unknown.
+    /// Records an invocation and returns its ID for [`Self::returned`]. Until then, its outcome is
+    /// unknown.
     pub fn called(&self, client: &str, node: u64, submission: Submission) -> usize {
         let called = self.now();
         let (client, outcome) = (client.to_owned(), Outcome::Unknown);
@@ -91,7 +93,7 @@ impl Recorder {
 
     // -- Replicas ---------------------------------------------------------------------------------
 
-    /// Records the start of a replica without state. Returns the number of the run.
+    /// Records that a replica started with empty state, and returns the ID of the run.
     pub fn started(&self, node: u64) -> usize {
         let started = self.now();
         let mut inner = self.inner();
@@ -106,7 +108,7 @@ impl Recorder {
         self.inner().history.runs[run].acts.push(ReplicaAct::Restored { index, hash });
     }
 
-    /// Records when an entry first appeared in any log. By default that is when it was first
+    /// Records when an entry first appeared in any log. Defaults to the time at which it was first
     /// applied.
     pub fn written(&self, index: u64, at: u64) {
         self.inner().history.written_at.entry(index).or_insert(at);
@@ -133,7 +135,7 @@ impl Recorder {
 
     // -- Members ----------------------------------------------------------------------------------
 
-    /// Records that members may come and go from now on.
+    /// Enables recording of membership changes.
     pub fn members_change(&self) {
         self.inner().history.members.get_or_insert_default();
     }
@@ -155,22 +157,22 @@ impl Recorder {
         });
     }
 
-    /// Records that a node ended because others told it that it is no longer a member.
+    /// Records that a node exited after its peers reported its removal.
     pub fn dismissed(&self, node: u64) {
         self.members(|members, now| members.dismissed.push((node, now)));
     }
 
-    /// Records that a node lost its disk and starts again under the same number.
+    /// Records that a node lost its disk and restarts with the same ID.
     pub fn wiped(&self, node: u64) {
         self.members(|members, now| members.wiped.push((node, now)));
     }
 
-    /// Records that all members are as intended.
+    /// Records that the membership matches the intent.
     pub fn settled(&self) {
         self.members(|members, now| members.settled = Some(now));
     }
 
-    /// Records the nodes that run at the end.
+    /// Records the nodes that are running at the end.
     pub fn running(&self, nodes: impl IntoIterator<Item = u64>) {
         self.members(|members, _| members.running = nodes.into_iter().collect());
     }
@@ -184,7 +186,7 @@ impl Recorder {
         watches.entry(watch.to_owned()).or_default().push((now, told));
     }
 
-    /// Records that a watch asked a node.
+    /// Records that a watch subscribed at a node.
     pub fn watch_asked(&self, watch: &str, node: u64, from: Option<ResumeToken>) {
         self.told(watch, Told::Asked { node, from });
     }
@@ -204,29 +206,29 @@ impl Recorder {
         self.told(watch, Told::Entry { token, events });
     }
 
-    /// Records that a watch must ask for a list again.
+    /// Records that a watch's position was compacted, so it must list again.
     pub fn watch_compacted(&self, watch: &str) {
         self.told(watch, Told::Compacted);
     }
 
-    /// Records that a watch lost its node.
+    /// Records that a watch lost its connection.
     pub fn watch_ended(&self, watch: &str) {
         self.told(watch, Told::Ended);
     }
 
-    /// Records that the user closed a watch.
+    /// Records that the client closed a watch.
     pub fn watch_closed(&self, watch: &str) {
         self.told(watch, Told::Closed);
     }
 
     // -- Faults -----------------------------------------------------------------------------------
 
-    /// Records that the faults let no node lead between these times, in virtual time.
+    /// Records an interval of virtual time in which faults prevented every node from leading.
     pub fn leaderless(&self, from: u64, to: u64) {
         self.inner().history.leaderless.push((from, to));
     }
 
-    /// Records that slow disks were the only fault between these times, in virtual time.
+    /// Records an interval of virtual time in which slow disks were the only fault.
     pub fn slow_disks(&self, from: u64, to: u64) {
         self.inner().history.slow_disks.push((from, to));
     }

@@ -1,4 +1,4 @@
-//! The state of the nodes at the end of a run, for the checks.
+//! Collects the final state of the nodes for the checks.
 
 use node::storage::records::{Forgotten, Unrecorded};
 
@@ -6,7 +6,8 @@ use crate::cluster::Cluster;
 use crate::history::{FinalNode, FinalRecords, contacts_of};
 use crate::sim::faults::Subject;
 
-/// Whether all nodes follow one leader, have applied the same entries, and have all records.
+/// Returns whether all members follow the same leader, have applied the same entries, and have all
+/// records.
 pub(super) fn agree(cluster: &Cluster) -> bool {
     let Some(leader) = cluster.leader() else { return false };
     let applied = |node| cluster.node(node).map(|n| n.state().last_applied());
@@ -34,8 +35,10 @@ pub(super) fn look_at(cluster: &Cluster, number: u64) -> FinalNode {
     }
 }
 
-/// The records on a node's disk, not in the node's memory. The node looks once a minute whom it has to
-/// erase, so what is left of that is done here, wherever a crash has interrupted it.
+/// Reads the records from a node's disk rather than its memory.
+///
+/// Nodes process erasures only once a minute, so this first completes any that are pending or were
+/// interrupted by a crash.
 fn records_of(
     cluster: &Cluster,
     number: u64,

@@ -1,17 +1,18 @@
-//! A former leader that is heard late: its last request tells what a later leader has committed.
+//! Scenario: a delayed append from a former leader carries the commit index of a later term.
 //!
 //! ```text
-//! term  leads
-//!   1   the former leader, cut off: it writes entries that nobody else gets
-//!   2   another node, which overwrites them
-//!   3   the former leader again, which commits others. Then a request of term 1 reaches a follower that has heard
-//!       of nothing since: with the entries of then, and the commit of now
+//! term  leader
+//!   1   the former leader, partitioned: it appends entries that no other node receives
+//!   2   another node, which overwrites those entries
+//!   3   the former leader again, which commits other entries. A term-1 request then reaches a follower that has been
+//!       isolated throughout, carrying the old entries and the current commit index
 //! ```
 //!
-//! openraft 0.10.0-alpha.37 can send this (<https://github.com/databendlabs/openraft/issues/2245>). The task that sends
-//! entries looks whether its leader has changed, and then which entry is committed
-//! (`replication/stream_state.rs`). Its thread may stand still between the two while others go on. Here all tasks share
-//! one thread, which does not stop there, so the request is put together as that task would have done it.
+//! openraft 0.10.0-alpha.37 can send such a request
+//! (<https://github.com/databendlabs/openraft/issues/2245>). Its replication task first checks
+//! whether the leader has changed and then reads the commit index (`replication/stream_state.rs`),
+//! and its thread may stall in between. The single-threaded simulation cannot stall there, so this
+//! module builds the request as that task would.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,13 +32,15 @@ use crate::cluster::{ADMIN, Cluster};
 use crate::sim::faults::Subject;
 use crate::sim::{Host, Network, NodeRuntime, World};
 
-/// Time limit for each step. Without a fault it takes a second or two.
+/// Time limit for each step. Without faults, a step takes a second or two.
 const STEP: Duration = Duration::from_secs(20);
-/// Number of entries that are overwritten: a new leader writes as many.
+/// Number of entries to overwrite, equal to the number that a new leader writes.
 const OVERWRITTEN: usize = 2;
 
-/// Has a follower hear a former leader late. Returns whether it took the request. The cluster needs five nodes: three elect
-/// a leader without these two.
+/// Delivers a former leader's delayed request to a follower, and returns whether the follower
+/// accepted it.
+///
+/// Requires five nodes, so that the other three can elect a leader.
 pub(super) async fn is_heard_late(
     world: &World,
     network: &Network,
@@ -56,7 +59,7 @@ pub(super) async fn is_heard_late(
     let previous = cluster.log(late).durable_state().0;
     for number in 0..OVERWRITTEN {
         let (node, put) = (cluster.node(former).expect("it leads"), put_skill(number));
-        // Nobody waits for the answer.
+        // Do not wait for the reply.
         drop(world.spawn_on(at_former[0], async move { node.call(&put).await }));
         wait_until(world, STEP, || after(cluster, former, previous).len() > number).await;
     }
@@ -84,7 +87,7 @@ pub(super) async fn is_heard_late(
         entries: entries.iter().map(to_wire).collect(),
         committed: applied().as_ref().map(log_id_to_stored),
     };
-    // It was on its way for all that time, and needs no line that is there now.
+    // The request was in flight all along, so it bypasses the current partition.
     let (peers, member) = cluster.peers_of(former, late, Host::Outside);
     let answer = async {
         let answers = peers.urgent(late, &member).append(stream::iter([request])).await.ok()?;
@@ -98,7 +101,7 @@ pub(super) async fn is_heard_late(
     matches!(answer, Ok(Some(Appended::Matched(_))))
 }
 
-/// The entries of a node's log after this one.
+/// Returns the entries in a node's log after `previous`.
 fn after(cluster: &Cluster, node: u64, previous: Option<LogId>) -> Vec<Entry> {
     let mut entries = cluster.log(node).entries();
     entries.retain(|entry| Some(entry.log_id) > previous);

@@ -1,15 +1,16 @@
-//! Layer 1: real nodes in one thread on virtual time, a busy contact centre, and every fault.
+//! Layer 1: deterministic simulation of real nodes in one thread and virtual time, with a busy
+//! contact centre and every kind of fault.
 //!
 //! ```text
-//!  0 s   three or five nodes in three cities found a cluster; it is configured
-//!        with five, one hears a former leader late ([`former_leader`])
-//!        all clients start; faults begin, and end
-//!        all disks are slow, and nothing else
-//!        all is healed; all contacts are served; nodes must agree
+//!  0 s   three or five nodes at three sites bootstrap a cluster, which is then configured
+//!        with five nodes, a follower receives a delayed request from a former leader ([`former_leader`])
+//!        all clients start; faults are injected and healed
+//!        all disks are slow, with no other fault
+//!        all faults heal; all contacts are served; the nodes must agree
 //! ```
 //!
-//! With [`Mode::Members`], members also come and go ([`crate::members`]). Cities that are cut off and serve their own callers have
-//! a simulation of their own ([`islands`]).
+//! With [`Mode::Members`], the membership also changes ([`crate::members`]). Island mode has a
+//! separate simulation ([`islands`]).
 
 mod ending;
 mod former_leader;
@@ -38,25 +39,25 @@ use crate::mutation::Mutation;
 use crate::report::Report;
 use crate::sim::{Host, NodeRuntime, World, run};
 
-/// Interval at which a run that ends with the catch of a bug is judged.
+/// Interval between checks in a run that stops as soon as its bug is detected.
 const JUDGED_EVERY: Duration = Duration::from_secs(5);
 
-/// The recorder of a run, as soon as it has begun.
+/// A run's recorder, set when the run starts.
 type SharedRecorder = Arc<OnceLock<Recorder>>;
 
 /// The result of a seed.
 pub struct Outcome {
-    /// The report, for people and scripts.
+    /// The human- and machine-readable report.
     pub report: Report,
     pub verdicts: BTreeMap<Invariant, Verdict>,
-    /// The whole recorded history.
+    /// The complete recorded history.
     pub history: History,
 }
 
-/// Whether members come and go.
+/// Whether the membership changes during a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Mode {
-    /// The founders are the members.
+    /// The membership stays as bootstrapped.
     #[default]
     Founders,
     /// Nodes join, are promoted, demoted, retired, and lose their disks.
@@ -64,8 +65,10 @@ pub enum Mode {
 }
 
 impl Mode {
-    /// Virtual time up to which a second run of a seed is compared with the first. By then faults are under way, all
-    /// clients are at work, and members have come; later there is only more of the same.
+    /// Returns the virtual time up to which a repeated run is compared with the first.
+    ///
+    /// By then faults are being injected, all clients are active and nodes have joined; the rest of
+    /// the run adds nothing new.
     fn repeated(self) -> Duration {
         match self {
             Self::Founders => Duration::from_secs(10),
@@ -78,16 +81,16 @@ pub fn run_seed(seed: u64) -> Outcome {
     run_mutated(seed, Mode::Founders, None)
 }
 
-/// Runs a seed, and beside that its beginning once more.
+/// Runs a seed, and repeats its beginning in parallel to check determinism.
 ///
 /// # Panics
 ///
-/// If the two begin differently.
+/// Panics if the two histories differ.
 pub fn run_repeated(seed: u64, mode: Mode) -> Outcome {
     let again = thread::spawn(move || {
         let (recorder, hash) = (SharedRecorder::default(), Arc::default());
         let noted = note_hash(recorder.clone(), mode.repeated(), Arc::clone(&hash), true);
-        // A panic ends it, as it should.
+        // This run ends with a deliberate panic.
         drop(simulated(seed, mode, None, &recorder, Some(noted.boxed())));
         beginning(&recorder, &hash)
     });
@@ -99,20 +102,22 @@ pub fn run_repeated(seed: u64, mode: Mode) -> Outcome {
     outcome
 }
 
-/// Runs a seed on a program with a bug. A panic ends the run and fails it, also that of a node that
-/// does not start again. The history up to then is still judged.
+/// Runs a seed with an injected bug.
+///
+/// Any panic, including that of a node that fails to restart, ends and fails the run. The history
+/// up to that point is still checked.
 pub fn run_mutated(seed: u64, mode: Mode, mutation: Option<Mutation>) -> Outcome {
     play(seed, mode, mutation, &SharedRecorder::default(), None)
 }
 
-/// Like [`run_mutated`], but the run ends as soon as its history shows the bug.
+/// Like [`run_mutated`], but stops as soon as the history shows the bug.
 pub fn run_until_caught(seed: u64, mode: Mode, mutation: Mutation) -> Outcome {
     let recorder = SharedRecorder::default();
     let watched = end_when_caught(recorder.clone(), mutation, bounds(seed));
     play(seed, mode, Some(mutation), &recorder, Some(watched.boxed()))
 }
 
-/// Runs a seed and judges its history.
+/// Runs a seed and checks its history.
 fn play(
     seed: u64,
     mode: Mode,
@@ -131,8 +136,8 @@ fn play(
     Outcome { report, verdicts, history }
 }
 
-/// Runs a seed, with a task `beside` the cluster. Returns the number of injected faults by name, or the panic that
-/// ended the run.
+/// Runs a seed, with the task `beside` running next to the cluster. Returns the fault counts by
+/// name, or the panic that ended the run.
 fn simulated(
     seed: u64,
     mode: Mode,
@@ -147,11 +152,12 @@ fn simulated(
         }
         simulate(world, seed, mode, mutation, recorder).await
     };
-    // Safe after a panic: only the recorder is used again, and each of its writes adds one item.
+    // Safe after a panic: only the recorder is reused, and each of its writes appends a single
+    // item.
     catch_unwind(AssertUnwindSafe(|| run(seed, test)))
 }
 
-/// Notes the hash of the history after this time, and may end the run with that.
+/// Stores the history's hash once `after` has elapsed, then ends the run if `ends` is set.
 async fn note_hash(
     recorder: SharedRecorder,
     after: Duration,
@@ -164,13 +170,13 @@ async fn note_hash(
     assert!(!ends, "this was enough of a second run");
 }
 
-/// The noted hash of a history, or that of all of it if the run ended before.
+/// Returns the stored hash, or that of the whole history if the run ended earlier.
 fn beginning(recorder: &SharedRecorder, noted: &OnceLock<u128>) -> u128 {
     let whole = || recorder.get().map(Recorder::history).unwrap_or_default().hash();
     noted.get().copied().unwrap_or_else(whole)
 }
 
-/// Ends the run by a panic when its history shows the bug.
+/// Ends the run with a panic once its history shows the bug.
 async fn end_when_caught(recorder: SharedRecorder, mutation: Mutation, bounds: Bounds) {
     loop {
         NodeRuntime::sleep(JUDGED_EVERY).await;
@@ -179,20 +185,20 @@ async fn end_when_caught(recorder: SharedRecorder, mutation: Mutation, bounds: B
     }
 }
 
-/// Time limits for the cluster of a seed.
+/// Returns the time limits for a seed's cluster.
 ///
-/// A leader that is unheard for at most the longest election timeout, and then leads on, need not
-/// announce it: no other node would have been elected in that time. All longer silences are in the
-/// log, to the millisecond of the stamping clock. Two margins are added: the delay with which the
-/// simulation may notice the end of a silence, and as much again between the stamp of an entry and
-/// its place in the log.
+/// A leader that is unreachable for at most the maximum election timeout and then continues need
+/// not announce a gap, since no other node could have been elected in that time. All longer gaps
+/// are in the log, exact to the millisecond of the stamping clock. Two margins are added: the
+/// simulation's delay in noticing the end of a gap, and the same again between stamping an entry
+/// and appending it.
 fn bounds(seed: u64) -> Bounds {
     let (_, election_max) = profile(seed).timing().election_ms;
     let late = 2 * LOOKS_EVERY.as_millis() as u64;
     Bounds { silence: election_max + late, ..Bounds::default() }
 }
 
-/// The message of a panic.
+/// Extracts the message from a panic payload.
 fn words(payload: &(dyn Any + Send)) -> String {
     let said = payload.downcast_ref::<String>().map(String::as_str);
     said.or(payload.downcast_ref::<&str>().copied()).unwrap_or("no words").to_owned()
@@ -205,7 +211,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn runs_that_ended_early_are_the_same_only_if_the_same_had_happened() {
+    fn short_runs_are_compared_by_whole_history() {
         let ended_after = |starts: u64| {
             let recorder = Recorder::with_clock(LogTime(0), || 0);
             for node in 1..=starts {

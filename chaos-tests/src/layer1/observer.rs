@@ -10,12 +10,12 @@ use crate::mutation::Mutation;
 use crate::sim::Host;
 use crate::sim::log::Appends;
 
-/// Records the acts of a replica after one start.
+/// Records what a replica does during one run.
 pub(super) struct Records {
     pub(super) recorder: Recorder,
     pub(super) run: usize,
     pub(super) appends: Appends,
-    /// The bug, and the number of the node.
+    /// The injected bug and the node ID.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub(super) mutation: Option<(Mutation, u64)>,
 }

@@ -1,4 +1,4 @@
-//! The plan of a seed: cities, timing profile and faults.
+//! The plan of a seed: sites, timing profile and faults.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,17 +9,17 @@ use super::Mode;
 use crate::mutation::Mutation;
 use crate::sim::faults::{AtAppend, Fault, Planned, counts, plan, plan_disk_back};
 
-/// Cities of the nodes; every fourth seed has all five, the others the first three.
+/// Sites of the nodes. Every fourth seed uses all five, the others the first three.
 const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "kyiv", "lviv"];
-/// Length of the time with faults.
+/// Duration of the fault phase.
 pub(super) const FAULTS: Duration = Duration::from_secs(40);
 
-/// Even seeds have a cluster in one region, odd ones in one city.
+/// Returns the metro profile for even seeds and the city profile for odd ones.
 pub(super) fn profile(seed: u64) -> Profile {
     if seed.is_multiple_of(2) { Profile::Metro } else { Profile::City }
 }
 
-/// The faults of a run.
+/// Returns the faults for a run.
 pub(super) fn faults(
     seed: u64,
     mode: Mode,
@@ -31,16 +31,16 @@ pub(super) fn faults(
         return lost_disks(nodes);
     }
     let mut faults = plan(seed, busy, nodes);
-    // While a disk goes back, there is no other fault, and all other bugs show by these alone. While members come and go, more
-    // nodes are missing than the faults know of.
+    // A disk rollback excludes all other faults, and the injected bugs are detected without it.
+    // With membership changes, more nodes are missing than the fault plan accounts for.
     if mutation.is_none() && mode == Mode::Founders {
         faults.extend(plan_disk_back(seed, busy, nodes));
     }
     faults
 }
 
-/// First the disk of one node goes back, which loses nothing, as the others have what it had. Then all nodes lose power at
-/// once: what only their memories had is gone.
+/// Plans a disk rollback on one node, which loses nothing because its peers have the data, followed
+/// by cluster-wide power cuts, which lose everything not yet synced.
 fn lost_disks(nodes: &[u64]) -> Vec<Planned> {
     let fault = Fault::DiskBack { node: nodes[0] };
     let back = Planned { at: Duration::ZERO, lasts: Duration::from_millis(500), fault };
@@ -52,13 +52,13 @@ fn lost_disks(nodes: &[u64]) -> Vec<Planned> {
     [back].into_iter().chain([8, 16, 24].map(cut)).collect()
 }
 
-/// The number of planned faults of each name, without changes of members.
+/// Returns the number of planned faults by name, for a run without membership changes.
 pub fn planned(seed: u64) -> BTreeMap<&'static str, usize> {
     let nodes: Vec<u64> = (1..).take(founders(seed).len()).collect();
     counts(&plan(seed, FAULTS, &nodes))
 }
 
-/// Cities of the nodes that found the cluster of a seed.
+/// Returns the sites of a seed's initial nodes.
 pub(super) fn founders(seed: u64) -> &'static [&'static str] {
     if seed % 4 == 3 { &SITES } else { &SITES[..3] }
 }

@@ -28,29 +28,31 @@ use crate::sim::{Host, Link, Network, NodeRuntime, Rate, World};
 use crate::transport::SimTransport;
 use crate::workload::{Floor, Plan};
 
-/// Time limit for founding and configuring, without faults.
+/// Time limit for bootstrap and configuration, without faults.
 const BEGIN: Duration = Duration::from_secs(20);
 /// Time limit for serving all contacts after healing.
 const FINISH: Duration = Duration::from_secs(45);
-/// Time limit for the nodes to agree after that.
+/// Additional time for the nodes to agree.
 const SETTLE: Duration = Duration::from_secs(10);
 
-/// Time a new leader gets before all disks become slow.
+/// Time for a new leader to settle before all disks become slow.
 const SETTLED: Duration = Duration::from_secs(1);
-/// Time for earlier commands to go through once all disks are slow: they prove nothing.
+/// Time for in-flight commands to finish once the disks are slow. Those commands do not count as
+/// progress.
 const UNDER_WAY: Duration = Duration::from_secs(2);
 /// Duration of an fsync on slow disks: longer than a heartbeat, shorter than any election timeout.
-/// Even slower disks are tested for safety only. They keep no leader, because an election takes an
-/// fsync on each side.
+///
+/// Slower disks are tested for safety only. They cannot sustain a leader, because an election needs
+/// an fsync on each side.
 const FSYNC_OF_BUSY_DISKS: Range<Duration> = Duration::from_millis(40)..Duration::from_millis(90);
-/// Length of the time with slow disks after that.
+/// Duration of the measured slow-disk phase.
 const SLOW_DISKS: Duration = Duration::from_secs(8);
 
-/// Time limit after the faults for all members to become as intended: a failed step is repeated
-/// after at most a minute.
+/// Time limit after the faults for the membership to converge. A failed step is retried within a
+/// minute.
 const MEMBERS_SETTLE: Duration = Duration::from_secs(120);
 
-/// Interval at which it is checked whether a node leads.
+/// Interval at which the simulation checks for a leader.
 pub(super) const LOOKS_EVERY: Duration = Duration::from_millis(20);
 
 const _: () = assert!(
@@ -58,8 +60,8 @@ const _: () = assert!(
     "a run that takes too long must be seen to"
 );
 
-/// Runs the whole simulation. Returns the number of injected faults by name. The recorder is stored
-/// where the caller finds it after a panic.
+/// Runs the simulation and returns the fault counts by name. The recorder is stored in `shared`, so
+/// that it survives a panic.
 pub(super) async fn simulate(
     world: World,
     seed: u64,
@@ -68,7 +70,7 @@ pub(super) async fn simulate(
     shared: Arc<OnceLock<Recorder>>,
 ) -> BTreeMap<String, u64> {
     let recorder = shared.get_or_init(|| {
-        // Virtual time, because the clocks of nodes drift.
+        // Use virtual time, because node clocks drift.
         let world = world.clone();
         Recorder::with_clock(LogTime(START_MS), move || world.now().as_millis() as u64)
     });
@@ -171,7 +173,7 @@ pub(super) async fn simulate(
     injected.chain(is_heard_late.then(|| ("former_leader".to_owned(), 1))).collect()
 }
 
-/// Puts the joining nodes behind slow lines, so that they lack many entries when they join.
+/// Puts the joining nodes behind slow links, so that they lag by many entries when they join.
 fn slow_down(network: &Network, bytes_per_second: u64, founders: u64, more: u64) {
     let rate = Rate { bytes_per_second, queue: Duration::from_millis(450) };
     for newcomer in founders + 1..=founders + more {
@@ -182,8 +184,8 @@ fn slow_down(network: &Network, bytes_per_second: u64, founders: u64, more: u64)
     }
 }
 
-/// Makes all disks slow for a while after all faults, as the only fault. A leader must keep its
-/// term, and has time to commit new writes.
+/// Makes all disks slow for a while, as the only fault. The leader must keep its term and commit
+/// new writes.
 async fn slow_all_disks(cluster: &Arc<Cluster>, world: &World, recorder: &Recorder) {
     let follow_one = || {
         let leader = cluster.leader();
@@ -192,7 +194,7 @@ async fn slow_all_disks(cluster: &Arc<Cluster>, world: &World, recorder: &Record
     wait_until(world, SETTLE, follow_one).await;
     NodeRuntime::sleep(SETTLED).await;
     if !follow_one() {
-        return; // For I10 to say, if it lasts.
+        return; // I10 reports this if it persists.
     }
     let nodes = cluster.nodes();
     set_fsync(&**cluster, &nodes, FSYNC_OF_BUSY_DISKS);
@@ -203,9 +205,11 @@ async fn slow_all_disks(cluster: &Arc<Cluster>, world: &World, recorder: &Record
     set_fsync(&**cluster, &nodes, FSYNC);
 }
 
-/// Ends the run when a replica halts, which no fault excuses. Otherwise its watch would ask it
-/// again and again for the rest of the run. A replica that halts because it was removed ends as its
-/// process would; the checks judge whether it was removed.
+/// Ends the run when a replica halts, which no fault justifies. Otherwise its watch would retry for
+/// the rest of the run.
+///
+/// A replica that halts because it was removed exits as its process would; the checks verify that
+/// it really was removed.
 async fn end_with_a_halt(cluster: Arc<Cluster>, recorder: Recorder) {
     loop {
         for number in cluster.nodes() {
@@ -225,10 +229,11 @@ async fn end_with_a_halt(cluster: Arc<Cluster>, recorder: Recorder) {
     }
 }
 
-/// Records the times in which no node sees itself as leader, and nothing that the last leader sent
-/// still arrives. Other times do not count: a leader that is cut off writes what it hears into its
-/// log, and may be heard again; and no node can tell a lost leader from one whose messages are
-/// late.
+/// Records the intervals in which no node considers itself leader and none of the last leader's
+/// messages are still arriving.
+///
+/// Other intervals do not count: a partitioned leader keeps appending to its log and may become
+/// reachable again, and no node can distinguish a lost leader from a delayed one.
 async fn note_leaderless(
     cluster: &Cluster,
     network: &Network,
@@ -263,8 +268,8 @@ async fn note_leaderless(
     }
 }
 
-/// Checks every 50 ms until `done`. After the time limit it gives up, and the checks find the
-/// reason.
+/// Polls `done` every 50 ms. Gives up silently after `at_most`, leaving the checks to report the
+/// cause.
 pub(super) async fn wait_until(world: &World, at_most: Duration, mut done: impl FnMut() -> bool) {
     let until = world.now() + at_most;
     while !done() && world.now() < until {

@@ -1,4 +1,4 @@
-//! Assembles a history for the checks from outside observations and the nodes' disks.
+//! Assembles a history for the checks from external observations and the nodes' disks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +12,12 @@ use super::net::nodes;
 use super::{Trouble, silence_margin};
 use crate::history::{History, Log, ReplicaAct, Told};
 
-/// Neighbouring entries, to either side, used to date an entry. They span some seconds, in which
-/// stamps are off by some hundredths at most.
+/// Number of neighbouring entries on each side used to date an entry. They span a few seconds, over
+/// which stamps drift by at most a few hundredths of a second.
 const NEAR: usize = 64;
 
-/// Adds the logs and records of the stopped nodes to a history, up to where the nodes were last
-/// looked at. Then derives when entries were written, and when no node led.
+/// Adds the stopped nodes' logs and records to `history`, up to the last observed index. Then
+/// derives the write times of entries and the leaderless intervals.
 pub(super) async fn complete(
     history: &mut History,
     cluster: &Cluster,
@@ -46,8 +46,7 @@ pub(super) async fn complete(
     Ok(())
 }
 
-/// Drops later events: watches continue while the nodes are looked at for the last time and
-/// stopped.
+/// Drops events after index `upto`. Watches keep running while the nodes are inspected and stopped.
 fn leave_out_what_came_later(history: &mut History, upto: u64) {
     for told in history.watches.values_mut() {
         let is_later = |(_, told): &(u64, Told)| match told {
@@ -66,20 +65,21 @@ fn leave_out_what_came_later(history: &mut History, upto: u64) {
     }
 }
 
-/// Estimates when each entry first appeared in any log, which cannot be seen from outside. Watches
-/// and clients learn of an entry later: usually by its commit, or after an election if the leader
-/// was lost meanwhile. But between two entries of one leader, the real time and the difference of
-/// their stamps agree to 1 %. So each entry gets the delay after its stamp of the neighbour that
-/// was reported soonest.
+/// Estimates when each entry first appeared in any log, which is not observable externally.
 ///
-/// Log time alone is not enough: it stands still while there is no majority.
+/// Watches and clients see an entry later: usually at commit, or after an election if the leader
+/// was lost. However, between two entries of the same leader, real time and the stamp difference
+/// agree to within 1%. Each entry is therefore assigned the smallest stamp-to-report delay among
+/// its neighbours.
+///
+/// Log time alone is insufficient, because it stops while there is no quorum.
 fn date_entries(history: &mut History) {
     let log = Log::of(history);
     let told = |index: &u64, stamp: LogTime| {
         let at = i64::try_from(*history.written_at.get(index)?).ok()?;
         at.checked_sub_unsigned(stamp.0)
     };
-    // Log time runs evenly within a stretch: between starts of terms, and between leaps.
+    // Log time advances steadily within a stretch, which ends at a new term or a clock jump.
     let mut stretches: Vec<Vec<(u64, LogTime, Option<i64>)>> = Vec::new();
     for (index, entry) in &log.entries {
         let is_new = entry
@@ -105,8 +105,8 @@ fn date_entries(history: &mut History) {
     history.written_at = written_at;
 }
 
-/// Times without a leader: from when the leader was stopped and its last messages had arrived,
-/// until the next one began its term. The log shows who led.
+/// Returns the leaderless intervals: from the arrival of a stopped leader's last messages until the
+/// next leader starts its term. The log identifies the leaders.
 fn leaderless(history: &History, silences: &[Silence], rtt_ms: u64) -> Vec<(u64, u64)> {
     let terms: Vec<(u64, u64)> = Log::of(history)
         .entries
@@ -157,8 +157,8 @@ mod tests {
         }))
     }
 
-    /// Node 1 leads and is killed at 3,000. Node 2 begins its term at 8,000, with log time having
-    /// stood still. It commits entry 4 of node 1.
+    /// Returns a history in which leader 1 is killed at 3,000. Node 2 starts its term at 8,000,
+    /// with log time having stopped, and commits node 1's entry 4.
     fn history() -> History {
         let acts = vec![
             entry(1, 1_000, Some(1)),
@@ -179,14 +179,14 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_was_written_as_long_after_its_stamp_as_its_neighbours() {
+    fn entry_write_time_is_estimated_from_neighbours() {
         let written: Vec<_> = history().written_at.into_iter().collect();
         let expected = [(1, 1_020), (2, 2_020), (3, 2_520), (4, 2_920), (5, 8_010), (6, 8_510)];
         assert_eq!(written, expected);
     }
 
     #[test]
-    fn nobody_leads_from_the_end_of_a_leader_to_the_term_of_the_next() {
+    fn leaderless_interval_runs_from_leader_loss_to_next_term() {
         let silence = |node, from, until| Silence { nodes: vec![node], from, until };
         let lead = |silence| leaderless(&history(), &[silence], 20);
         let from = 3_000 + 10 + silence_margin();
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn what_came_after_the_last_look_is_left_out() {
+    fn events_after_final_inspection_are_dropped() {
         let mut history = history();
         let token = |index| crate::history::ResumeToken { epoch: 1, index };
         let told = |index| Told::Entry { token: token(index), events: Arc::default() };

@@ -1,5 +1,5 @@
-//! Wrong wall clocks for single processes, without root: a small library (`clock.c`), loaded before
-//! the C library, and a file per node with the offset of its clock.
+//! Per-process wall clock skew without root, using a small preloaded library (`clock.c`) and a file
+//! per node that holds its clock offset.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
@@ -8,18 +8,19 @@ use std::process::Command;
 
 const SOURCE: &str = include_str!("clock.c");
 
-/// Clocks that can be set. Needs a C compiler.
+/// Adjustable wall clocks. Requires a C compiler.
 pub struct Clocks {
     folder: PathBuf,
     library: Option<PathBuf>,
 }
 
 impl Clocks {
-    /// Builds the library, and writes files with an offset of 0.
+    /// Builds the library and writes an offset of 0 for each node.
     ///
     /// # Errors
     ///
-    /// If files cannot be written. Without a compiler, clocks cannot be set, which is no error.
+    /// Returns an error if the files cannot be written. A missing compiler is not an error; the
+    /// clocks are then not adjustable.
     pub fn new(folder: &Path, nodes: impl Iterator<Item = u64>) -> io::Result<Self> {
         let source = folder.join("clock.c");
         let library = folder.join("clock.so");
@@ -43,7 +44,7 @@ impl Clocks {
         self.folder.join(format!("clock-{node}"))
     }
 
-    /// Gives a process a clock that can be set.
+    /// Configures `command` to use the node's adjustable clock.
     pub fn give(&self, node: u64, command: &mut Command) {
         if let Some(library) = &self.library {
             command.env("LD_PRELOAD", library).env("WRONG_CLOCK", self.file(node));
@@ -54,10 +55,10 @@ impl Clocks {
     ///
     /// # Errors
     ///
-    /// If the file cannot be written.
+    /// Returns an error if the file cannot be written.
     pub fn set(&self, node: u64, off_by_ms: i64) -> io::Result<()> {
         let mut open = OpenOptions::new();
-        // Overwritten but never truncated, because the process has the file mapped.
+        // Overwrite without truncating, because the process has the file mapped.
         let mut file = open.write(true).create(true).truncate(false).open(self.file(node))?;
         file.write_all(&off_by_ms.to_ne_bytes())
     }

@@ -1,4 +1,4 @@
-//! The end of a run: makes all nodes write their records to disk, where the checks read them.
+//! Ends a run by making every node write its records to disk, where the checks read them.
 
 use std::fs;
 use std::time::Duration;
@@ -19,10 +19,10 @@ use super::transport::admin;
 use crate::history::Outcome;
 use crate::workload::Transport;
 
-/// Calendars of 3,200 intervals, 50 KiB each. Together they exceed the log that nodes keep without
-/// a snapshot, and each snapshot writes the records of all entries before it.
+/// Number of calendars to write, each with 3,200 intervals (50 KiB). Together they exceed the
+/// snapshot threshold, and a snapshot writes the records of all earlier entries.
 const CALENDARS: u64 = 3;
-/// Time limit for a healthy cluster to do so.
+/// Time limit for a healthy cluster to write its records.
 const WITHIN: Duration = Duration::from_secs(30);
 const PATIENCE: Duration = Duration::from_secs(5);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -38,7 +38,7 @@ fn calendar(number: u64) -> Result<Calendar, Rejection> {
 }
 
 fn segments(injector: &Injector, node: u64) -> Vec<std::ffi::OsString> {
-    // The folder does not exist before the first records.
+    // The directory does not exist until the first records are written.
     let found = fs::read_dir(injector.cluster.data(node).join("records")).into_iter().flatten();
     let mut names: Vec<_> = found.flatten().map(|entry| entry.file_name()).collect();
     names.retain(|name| name.to_string_lossy().ends_with(".seg"));
@@ -46,7 +46,7 @@ fn segments(injector: &Injector, node: u64) -> Vec<std::ffi::OsString> {
     names
 }
 
-/// Writes into the log until every node has written records.
+/// Appends to the log until every node has written records.
 pub(super) async fn write_records(injector: &Injector) -> Result<(), Trouble> {
     let before: Vec<_> = nodes().map(|node| segments(injector, node)).collect();
     let until = Instant::now() + WITHIN;

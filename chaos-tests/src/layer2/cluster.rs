@@ -1,5 +1,5 @@
-//! A cluster of real daemons, as they are installed. They can be started, killed and stopped, get
-//! full disks and wrong clocks.
+//! A cluster of real daemon processes that can be started, killed, paused, and given full disks or
+//! skewed clocks.
 
 use std::fs::{self, OpenOptions};
 use std::io;
@@ -18,33 +18,33 @@ pub const ADMIN: &str = "admin";
 /// Time limit for a node to stop.
 const STOP_WITHIN: Duration = Duration::from_secs(30);
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// Lines of a node's log shown in errors.
+/// Number of node log lines included in errors.
 const LINES_SHOWN: usize = 8;
-/// Size limit of files on a full disk, in bytes: any log is larger.
+/// File size limit that simulates a full disk, in bytes. Smaller than any log.
 const FULL_BYTES: u32 = 4_096;
 
-/// The process of a node, and the thread that writes its output down.
+/// A node's process and the thread that copies its output to a file.
 struct Process {
     child: Child,
     scribe: JoinHandle<()>,
 }
 
-/// A cluster of processes. They are killed when it is dropped.
+/// A cluster of processes, which are killed on drop.
 pub struct Cluster {
     daemon: PathBuf,
     folder: PathBuf,
     clocks: Clocks,
-    /// By node, starting with node 1.
+    /// Processes in node order, starting with node 1.
     processes: Mutex<Vec<Option<Process>>>,
 }
 
 impl Cluster {
-    /// Founds a cluster of five nodes in three cities, and adds `settings` to each node.toml.
-    /// Starts no node.
+    /// Bootstraps a cluster of five nodes at three sites and adds `settings` to each `node.toml`.
+    /// Does not start the nodes.
     ///
     /// # Errors
     ///
-    /// If the daemon refuses, or files cannot be written.
+    /// Returns an error if the daemon fails or the files cannot be written.
     pub fn found(
         daemon: PathBuf,
         folder: &Path,
@@ -79,7 +79,7 @@ impl Cluster {
         for node in nodes() {
             let path = cluster.data(node).join("node.toml");
             let text = fs::read_to_string(&path)?;
-            // The proxy recognises the node by this address.
+            // The proxy identifies the node by its source address.
             let source = format!("source = \"{}\"\n", node_at(node).ip());
             fs::write(&path, format!("{source}{text}{settings}"))?;
         }
@@ -98,52 +98,51 @@ impl Cluster {
         self.folder.join(format!("node-{node}.log"))
     }
 
-    /// The output of a node over all its runs.
+    /// Returns a node's output from all of its runs.
     pub fn said(&self, node: u64) -> String {
         // The file may not exist yet.
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
 
-    /// The last lines of a node's output.
+    /// Returns the last lines of a node's output.
     pub fn last_words(&self, node: u64) -> String {
         let said = self.said(node);
         let lines: Vec<_> = said.lines().collect();
         lines[lines.len().saturating_sub(LINES_SHOWN)..].join("\n")
     }
 
-    /// Whether clocks can be set wrong.
+    /// Returns the nodes' adjustable clocks.
     pub fn clocks(&self) -> &Clocks {
         &self.clocks
     }
 
     fn processes(&self) -> MutexGuard<'_, Vec<Option<Process>>> {
-        // Consistent after every statement, so also after a panic.
+        // Ignore poisoning: the data is consistent after every statement.
         self.processes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Starts a node that does not run.
+    /// Starts a stopped node.
     ///
     /// # Errors
     ///
-    /// If it cannot be started.
+    /// Returns an error if the process cannot be spawned.
     pub fn start(&self, node: u64) -> Result<(), Trouble> {
         let mut command = Command::new("sh");
-        // With the signal ignored, growing a file beyond the limit is an error of the write, as on
-        // a full disk.
+        // With SIGXFSZ ignored, exceeding the file size limit fails the write, as on a full disk.
         command.args(["-c", "trap '' XFSZ; exec \"$0\" \"$@\""]).arg(&self.daemon);
         command.args(["run", "--stop-at-end-of-input", "--log-format", "json", "--data"]);
         command.arg(self.data(node));
         command.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
         self.clocks.give(node, &mut command);
-        // Not written straight into a file: output must get through while the node's files may not
-        // grow.
+        // Use a pipe rather than a file, so that output is not subject to the node's file size
+        // limit.
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut log = OpenOptions::new().create(true).append(true).open(self.log_path(node))?;
         let mut child = command.spawn()?;
         let words = child.stderr.take();
         let scribe = std::thread::spawn(move || {
             if let Some(mut words) = words {
-                // Output that cannot be written down is lost; the node continues.
+                // Output that cannot be written is dropped; the node continues.
                 let _ = io::copy(&mut words, &mut log);
             }
         });
@@ -151,18 +150,18 @@ impl Cluster {
         Ok(())
     }
 
-    /// Whether the process of a node runs.
+    /// Returns whether a node's process is running.
     pub fn is_running(&self, node: u64) -> bool {
         let mut processes = self.processes();
         let process = &mut processes[node as usize - 1];
         process.as_mut().is_some_and(|process| matches!(process.child.try_wait(), Ok(None)))
     }
 
-    /// Kills a node with SIGKILL, without a clean stop.
+    /// Kills a node with SIGKILL.
     pub fn kill(&self, node: u64) {
         let process = self.processes()[node as usize - 1].take();
         if let Some(mut process) = process {
-            // The process may have ended by itself.
+            // The process may already have exited.
             let _ = process.child.kill();
             let _ = process.child.wait();
             let _ = process.scribe.join();
@@ -175,7 +174,7 @@ impl Cluster {
         self.on_process(node, kill)
     }
 
-    /// Runs a program on a process, whose id is added as the last argument.
+    /// Runs `program` with the node's process ID as its last argument.
     fn on_process(&self, node: u64, mut program: Command) -> Result<(), Trouble> {
         let pid = match &self.processes()[node as usize - 1] {
             Some(process) => process.child.id().to_string(),
@@ -189,11 +188,11 @@ impl Cluster {
         Err(Trouble(format!("{program:?}: {said}")))
     }
 
-    /// Pauses a node with SIGSTOP. The node does not notice.
+    /// Pauses a node with SIGSTOP, which it cannot intercept.
     ///
     /// # Errors
     ///
-    /// If it does not run.
+    /// Returns an error if the node is not running.
     pub fn pause(&self, node: u64) -> Result<(), Trouble> {
         self.signal(node, "STOP")
     }
@@ -202,23 +201,23 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// If it does not run.
+    /// Returns an error if the node is not running.
     pub fn resume(&self, node: u64) -> Result<(), Trouble> {
         self.signal(node, "CONT")
     }
 
-    /// Fills a node's disk: none of its files may grow from now on.
+    /// Simulates a full disk by preventing the node's files from growing.
     ///
     /// # Errors
     ///
-    /// If it does not run, or this machine has no `prlimit` (of util-linux).
+    /// Returns an error if the node is not running or `prlimit` (util-linux) is not installed.
     pub fn fill_disk(&self, node: u64) -> Result<(), Trouble> {
         let mut limit = Command::new("prlimit");
         limit.arg(format!("--fsize={FULL_BYTES}:")).arg("--pid");
         self.on_process(node, limit)
     }
 
-    /// Waits for a process to end by itself, and returns its exit code. None: it still runs, or was
+    /// Waits for a node to exit and returns its exit code, or `None` if it is still running or was
     /// killed.
     pub async fn ended(&self, node: u64, within: Duration) -> Option<i32> {
         let until = Instant::now() + within;
@@ -229,7 +228,7 @@ impl Cluster {
                 process.child.try_wait().ok().flatten()
             };
             if let Some(status) = ended {
-                // This also waits until its last output is written down.
+                // This also waits for the remaining output to be written.
                 self.kill(node);
                 return status.code();
             }
@@ -240,11 +239,11 @@ impl Cluster {
         }
     }
 
-    /// Waits until all nodes have printed these words.
+    /// Waits until every node has printed `words`.
     ///
     /// # Errors
     ///
-    /// The node that has not, with its last output.
+    /// Returns an error that names the first node that did not, with its last output.
     pub async fn all_say(&self, words: &str, within: Duration) -> Result<(), Trouble> {
         let until = Instant::now() + within;
         for node in nodes() {
@@ -259,11 +258,11 @@ impl Cluster {
         Ok(())
     }
 
-    /// Stops all nodes cleanly.
+    /// Stops all nodes gracefully.
     ///
     /// # Errors
     ///
-    /// The node that did not stop.
+    /// Returns an error that names the first node that did not stop cleanly.
     pub async fn stop(&self) -> Result<(), Trouble> {
         for process in self.processes().iter_mut().flatten() {
             drop(process.child.stdin.take());

@@ -1,5 +1,5 @@
-//! The daemon: this program under the name `quorumcall-node`. So it exists and is up to date
-//! whenever the fault tests are built.
+//! Locates the daemon, which is this binary invoked as `quorumcall-node`. It therefore exists and
+//! is up to date whenever the fault tests are built.
 
 use std::env;
 use std::fs;
@@ -11,11 +11,11 @@ use node::program::ALONE;
 
 use super::Trouble;
 
-/// A path that starts the daemon.
+/// Returns a path that runs the daemon.
 ///
 /// # Errors
 ///
-/// If the program `chaos-tests` is not there, or no link to it can be made.
+/// Returns an error if the `chaos-tests` binary is missing or cannot be linked.
 pub fn daemon() -> Result<PathBuf, Trouble> {
     let myself = env::current_exe()?;
     // target/PROFILE/chaos-tests, or target/PROFILE/deps/processes-0123456789abcdef.
@@ -37,12 +37,12 @@ pub fn daemon() -> Result<PathBuf, Trouble> {
     }
 }
 
-/// A path in a folder that starts the daemon of another program: a `quorumcall`, or the
-/// `quorumcall-node` of an earlier release.
+/// Creates a link in `folder` that runs the daemon of `program`: a `quorumcall`, or an earlier
+/// release's `quorumcall-node`.
 ///
 /// # Errors
 ///
-/// If there is no such program, or no link to it can be made.
+/// Returns an error if `program` is missing or cannot be linked.
 pub(super) fn daemon_of(program: &Path, folder: &Path) -> Result<PathBuf, Trouble> {
     let found = program.canonicalize();
     let found = found.map_err(|error| Trouble(format!("{}: {error}", program.display())))?;

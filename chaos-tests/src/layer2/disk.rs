@@ -1,9 +1,9 @@
-//! Reads the files of stopped nodes: the log, which is applied again, and the records.
+//! Reads the log and records of stopped nodes, and replays the log.
 //!
-//! A running replica cannot be observed from outside. But the same log always gives the same
-//! results. So a node's answers, events and state hash at each index follow from its log. They are
-//! compared with the answers to clients, the events of watches, and the hashes that the node
-//! reported while it ran.
+//! A running replica cannot be observed externally, but replay is deterministic, so a node's
+//! replies, events and state hash at each index follow from its log. They are compared with the
+//! replies that clients received, the watch events, and the hashes that the node reported while
+//! running.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -22,20 +22,20 @@ use openraft_rt_tokio::TokioRuntime;
 use super::Trouble;
 use crate::history::{AppliedEntry, FinalRecords, ReplicaAct, Run};
 
-/// Entries that are read at a time.
+/// Number of entries per read.
 const READ_AT_ONCE: u64 = 1_024;
 
-/// Applied entries by index, so that nodes that agree share one copy.
+/// Applied entries by index, interned so that agreeing nodes share one copy.
 pub(super) type Known = BTreeMap<u64, Arc<AppliedEntry>>;
 
 pub(super) struct LogFile {
     log: FileLog<TokioRuntime>,
-    /// The last purged entry. The log begins after it.
+    /// Index of the last purged entry. The log starts after it.
     pub(super) purged: Option<u64>,
 }
 
 impl LogFile {
-    /// Opens the log of a node that does not run.
+    /// Opens the log of a stopped node.
     pub(super) async fn open(data: &Path) -> Result<Self, Trouble> {
         let trouble = |why: String| Trouble(format!("{}: {why}", data.display()));
         let log = FileLog::<TokioRuntime>::open(&RealDisk::new(data), LogSettings::default());
@@ -44,7 +44,7 @@ impl LogFile {
         Ok(Self { log, purged: state.last_purged_log_id.map(|id| id.index) })
     }
 
-    /// Replays the log up to an entry, as the node must have applied it.
+    /// Replays the log up to index `upto`, as the node must have applied it.
     pub(super) async fn replay(
         &mut self,
         node: u64,
@@ -91,14 +91,14 @@ fn apply(
         answers.push(centre.execute(submission, &mut events));
     }
     centre.end(&mut events);
-    // In the form that clients get: only the code and words of a refusal.
+    // Convert to the form that clients receive, in which a rejection has only its code and message.
     let told = events.iter().map(|event| event_from_stored(event_to_stored(event)));
     let events = told.collect::<Result<Vec<Event>, _>>()?;
     let hash = Some(centre.state_hash());
     Ok(AppliedEntry { index, stamp: entry.stamp, submissions, answers, events, hash })
 }
 
-/// The records on a node's disk, for entries up to this one.
+/// Returns the records on a node's disk for entries up to `upto`.
 pub(super) fn records(data: &Path, upto: u64) -> FinalRecords {
     let disk = Arc::new(RealDisk::new(data));
     let store = match RecordStore::open(disk, Box::new(MemoryIndex::default())) {

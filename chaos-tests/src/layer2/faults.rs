@@ -1,30 +1,29 @@
-//! The plan of a seed: the faults of layer 2 and their times.
+//! The layer 2 fault schedule of a seed.
 
 use std::time::Duration;
 
 use crate::workload::Dice;
 
-/// A temporary fault. All of them hit the node that leads at that time.
+/// A temporary fault that targets the current leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
-    /// All nodes of the leader's city are killed.
+    /// All nodes at the leader's site are killed.
     KillCity,
-    /// Nodes of another city are killed, too, so that the rest has no majority.
+    /// The nodes at the leader's site and one other site are killed, leaving no quorum.
     LoseQuorum,
-    /// The leader's city and the others cannot reach each other. Clients of the city still reach
-    /// its nodes.
+    /// The leader's site is partitioned in both directions. Its clients can still reach its nodes.
     BlackHole,
-    /// Nothing from the leader's city reaches the others, but the city hears them.
+    /// Outbound traffic from the leader's site is dropped.
     MuteCity,
-    /// Nothing from the others reaches the leader's city, but they hear it.
+    /// Inbound traffic to the leader's site is dropped.
     DeafCity,
     /// The leader's process is paused for longer than its lease.
     PauseLeader,
     /// The leader's disk is full.
     FullDisk,
-    /// The leader's wall clock jumps an hour.
+    /// The leader's wall clock jumps by an hour.
     ClockJump {
-        /// Whether it jumps ahead; otherwise back.
+        /// Whether the clock jumps forwards rather than backwards.
         ahead: bool,
     },
 }
@@ -41,7 +40,7 @@ impl Fault {
         Self::ClockJump { ahead: true },
     ];
 
-    /// The name in reports.
+    /// Returns the name used in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::KillCity => "kill_city",
@@ -58,15 +57,17 @@ impl Fault {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Planned {
-    /// Pause before it, from when the last fault has ended and a node leads again.
+    /// Delay before the fault, counted from when the previous fault has ended and there is a
+    /// leader.
     pub after: Duration,
     pub fault: Fault,
-    /// Length of the fault.
+    /// Duration of the fault.
     pub lasts: Duration,
 }
 
-/// The endless sequence of faults of a seed. Each round has every kind once, in a new order.
-/// `election_max` is the longest election timeout: lasting faults are longer than a lease and an
+/// Returns a seed's infinite fault sequence. Each round contains every kind once, in a new order.
+///
+/// `election_max` is the maximum election timeout. Faults last longer than a lease plus an
 /// election.
 pub fn plan(seed: u64, election_max: Duration) -> impl Iterator<Item = Planned> {
     let mut dice = Dice::new(seed, "faults");
@@ -95,14 +96,14 @@ mod tests {
     const ELECTION: Duration = Duration::from_millis(450);
 
     #[test]
-    fn a_seed_has_one_plan_and_others_have_others() {
+    fn plan_is_determined_by_seed() {
         let plan = |seed| plan(seed, ELECTION).take(40).collect::<Vec<_>>();
         assert_eq!(plan(7), plan(7));
         assert_ne!(plan(7), plan(8));
     }
 
     #[test]
-    fn every_kind_comes_in_every_round_and_lasts_longer_than_an_election() {
+    fn every_round_has_every_fault_and_outlasts_elections() {
         let planned: Vec<_> = plan(3, ELECTION).take(2 * Fault::ALL.len()).collect();
         for round in planned.chunks(Fault::ALL.len()) {
             let names: BTreeSet<_> = round.iter().map(|planned| planned.fault.name()).collect();

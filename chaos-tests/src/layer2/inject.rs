@@ -1,4 +1,4 @@
-//! Injects faults, and ends them.
+//! Fault injection and healing.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,10 +15,10 @@ use super::net::{CITIES, Net, city_of, nodes, nodes_of};
 use super::transport::ProcessTransport;
 use crate::history::Recorder;
 
-/// Time limit for all nodes of a healthy cluster to follow one leader. A failing cluster never
-/// does; a busy machine may need part of this.
+/// Time limit for all nodes of a healthy cluster to follow one leader. Generous, to allow for a
+/// busy machine.
 const RECOVERS_WITHIN: Duration = Duration::from_secs(60);
-/// Time limit for a node to notice a fault and log it.
+/// Time limit for a node to detect and log a fault.
 const SAYS_WITHIN: Duration = Duration::from_secs(20);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 const HOUR_MS: i64 = 3_600_000;
@@ -29,29 +29,30 @@ const FULL_DISK: &str = "E-NODE-ENDED";
 /// Log message of a node that was paused.
 const STOOD_STILL: &str = "this node stood still";
 const SILENT_CITY: &str = "no node of this site answers";
-/// Words that no node may log: the injected faults are not bugs.
+/// Text that no node may log, since injected faults are not bugs.
 const A_BUG: &str = "this is a bug";
 
-/// A time in which these nodes could do nothing. There was no leader if one of them led before.
+/// An interval in which `nodes` were down. The cluster was leaderless if one of them was the
+/// leader.
 #[derive(Clone, Debug)]
 pub(super) struct Silence {
     pub(super) nodes: Vec<u64>,
-    /// Ms since the history began.
+    /// Start, in milliseconds since the history began.
     pub(super) from: u64,
-    /// None: until another node leads.
+    /// End, or `None` if the interval lasts until another node leads.
     pub(super) until: Option<u64>,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Injected {
-    /// Their number, by the name of the fault.
+    /// Fault counts by name.
     pub(super) faults: BTreeMap<String, u64>,
     pub(super) silences: Vec<Silence>,
-    /// Their times, in ms since the history began, and the nodes that they hit.
+    /// Fault descriptions, with their times in milliseconds since the history began.
     pub(super) chronicle: Vec<(u64, String)>,
 }
 
-/// The means to inject faults.
+/// Injects faults into a cluster of processes.
 #[derive(Clone)]
 pub(super) struct Injector {
     pub(super) cluster: Arc<Cluster>,
@@ -61,13 +62,13 @@ pub(super) struct Injector {
 }
 
 impl Injector {
-    /// The state of all nodes that answer.
+    /// Returns the status of every node that responds.
     pub(super) async fn look(&self) -> Vec<Freshness> {
         let asked = join_all(nodes().map(|node| self.transport.status(node))).await;
         asked.into_iter().flatten().filter_map(|status| status.freshness).collect()
     }
 
-    /// The node that reports itself as leader in the highest term.
+    /// Returns the node that reports itself as leader in the highest term.
     pub(super) async fn leader(&self) -> Option<u64> {
         let looked = self.look().await;
         let leads = looked.iter().filter(|node| node.part() == Part::Leader);
@@ -96,7 +97,7 @@ impl Injector {
         }
     }
 
-    /// Carries out a plan until the time is over. All faults have ended by then.
+    /// Executes `plan` for the duration `within`. All faults are healed on return.
     pub(super) async fn carry_out(
         &self,
         plan: impl Iterator<Item = Planned>,
@@ -110,7 +111,7 @@ impl Injector {
             }
             sleep(after).await;
             let leader = self.one_leads().await?;
-            // Faults that would last beyond the end are left out.
+            // Stop before a fault that would outlast the run.
             if Instant::now() + lasts > until {
                 break;
             }
@@ -140,7 +141,7 @@ impl Injector {
                 self.start(nodes_of(city))?;
             }
             Fault::LoseQuorum => {
-                // The largest other city, so that the rest is no majority.
+                // Pick the largest other site, so that the remaining nodes have no quorum.
                 let others = (0..CITIES.len()).filter(|other| *other != city);
                 let other = others.max_by_key(|other| nodes_of(*other).len()).unwrap_or(city);
                 let all: Vec<_> = nodes_of(city).into_iter().chain(nodes_of(other)).collect();
@@ -221,7 +222,8 @@ impl Injector {
         all.into_iter().try_for_each(|node| self.cluster.start(node))
     }
 
-    /// Cuts wires of a city, until a node has logged that the city does not answer.
+    /// Cuts a site's links for at least `lasts`, and until a node has logged the site as
+    /// unreachable.
     async fn cut(
         &self,
         city: usize,
@@ -244,7 +246,7 @@ impl Injector {
         }
     }
 
-    /// Waits until a leader with a wrong clock logs that, and another node leads.
+    /// Waits until the leader has logged its clock skew and another node has taken over.
     async fn gives_lead_away_for_its_clock(&self, leader: u64) -> Result<(), Trouble> {
         let before = count(&self.cluster.said(leader), WRONG_CLOCK);
         let until = Instant::now() + SAYS_WITHIN;
@@ -266,7 +268,7 @@ impl Injector {
     }
 }
 
-/// Whether the condition becomes true within [`SAYS_WITHIN`].
+/// Returns whether the condition becomes true within [`SAYS_WITHIN`].
 async fn soon(is_so: impl Fn() -> bool) -> bool {
     let until = Instant::now() + SAYS_WITHIN;
     while !is_so() {

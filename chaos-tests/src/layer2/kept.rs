@@ -1,4 +1,4 @@
-//! Files kept from a run: the folders and logs of all nodes, and the history as text.
+//! Artefacts of a run: node directories, node logs, and the history as text.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -8,15 +8,16 @@ use std::path::{Path, PathBuf};
 use crate::checks::{Invariant, Verdict};
 use crate::history::{History, ReplicaAct};
 
-/// The folder of a run. It is removed with this value, unless it is kept.
+/// A run's directory, removed on drop unless it is kept.
 pub(super) struct Folder {
     kept: Option<PathBuf>,
-    /// None: the folder stays in any case.
+    /// The temporary directory, or `None` if the directory is always kept.
     temporary: Option<tempfile::TempDir>,
 }
 
 impl Folder {
-    /// Uses this path, which must be empty or not exist yet, or otherwise a new temporary folder.
+    /// Uses `path`, which must be empty or not yet exist, or creates a temporary directory if it is
+    /// `None`.
     pub(super) fn new(path: Option<&Path>) -> io::Result<Self> {
         let Some(path) = path else {
             let temporary = tempfile::Builder::new().prefix("quorumcall-layer2-").tempdir()?;
@@ -38,7 +39,7 @@ impl Folder {
         }
     }
 
-    /// Writes the history if the user asked for it, or if the run failed. Returns its path.
+    /// Writes the history if it was requested or the run failed, and returns its path.
     pub(super) fn keep(
         self,
         history: &History,

@@ -1,16 +1,16 @@
-//! Layer 2: real processes in three cities behind a proxy, a busy contact centre, and faults of
-//! machines and networks.
+//! Layer 2: real processes at three sites behind a proxy, with a busy contact centre and machine
+//! and network faults.
 //!
 //! ```text
-//!  0 s   five daemons found a cluster: two in kyiv, two in lviv, one in dnipro; it is configured
-//!        all clients start; faults begin, one after the other, and end
-//!        all is healed; all contacts are served; nodes must agree
-//!        the nodes are looked at, stopped, and their logs and records are read
+//!  0 s   five daemons bootstrap a cluster (two in kyiv, two in lviv, one in dnipro), which is then configured
+//!        all clients start; faults are injected and healed one at a time
+//!        all faults heal; all contacts are served; the nodes must agree
+//!        the nodes are inspected and stopped, and their logs and records are read
 //! ```
 //!
-//! The workload and checks are those of layer 1. The history comes from outside: answers to
-//! clients, a watch on each node, the hashes that nodes reported, and the disks of the stopped
-//! nodes. A seed decides the plan, but not the exact course, which also depends on the machine.
+//! The workload and checks are those of layer 1. The history is collected externally, from client
+//! replies, a watch on each node, the hashes that nodes report, and the disks of the stopped nodes.
+//! A seed determines the fault plan but not the exact execution, which also depends on the machine.
 
 mod assemble;
 mod clock;
@@ -53,29 +53,32 @@ use crate::workload::{Floor, Plan};
 pub use self::daemon::daemon;
 pub use self::faults::Fault;
 
-/// Time limit for five nodes to found their cluster on a busy machine.
+/// Time limit for five nodes to bootstrap on a busy machine.
 const FOUND_WITHIN: Duration = Duration::from_secs(60);
-/// Time limit from healing until all contacts are served and the nodes agree. Nine agents have four
-/// conversations a second at best, and more contacts wait than in the simulation, whose faults are
-/// shorter.
+/// Time limit from healing until all contacts are served and the nodes agree.
+///
+/// Nine agents handle at most four contacts per second, and the backlog is larger than in the
+/// simulation, whose faults are shorter.
 const DRAINED: Duration = Duration::from_secs(90);
-/// Time the run waits for that. With [`SETTLE`] it exceeds the limit, so that an overrun shows.
+/// How long the run waits for the queues to drain. Together with [`SETTLE`] this exceeds `DRAINED`,
+/// so that an overrun is visible.
 const FINISH: Duration = Duration::from_secs(90);
-/// Further time for the nodes to agree.
+/// Additional time for the nodes to agree.
 const SETTLE: Duration = Duration::from_secs(20);
-/// Time limit for tasks to end that are not waited for.
+/// Shutdown timeout for detached tasks.
 const END_WITHIN: Duration = Duration::from_secs(5);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// Settings for snapshots and records every few seconds. The whole log is kept, because it is read
-/// at the end.
+/// Node settings that trigger snapshots and record writes every few seconds. The whole log is
+/// retained, because it is replayed at the end.
 const SETTINGS: &str = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 1000000\n";
 
 const _: () = assert!(FINISH.as_millis() + SETTLE.as_millis() > DRAINED.as_millis());
 
-/// Time between two arrivals at a front end, in ms. For some twenty seconds of every minute no
-/// contact can be served, and each of the three commands of a conversation takes up to two round
-/// trips. At this pace all can still be served.
+/// Returns the interval between arrivals at an ingress, in milliseconds.
+///
+/// No contacts can be served for about twenty seconds of every minute, and each of a conversation's
+/// three commands takes up to two round trips. At this rate all contacts can still be served.
 fn pace(rtt_ms: u64) -> u64 {
     match profile(rtt_ms) {
         Profile::City => 1_000,
@@ -97,26 +100,27 @@ impl From<io::Error> for Trouble {
 
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Decides the plan.
+    /// Seed for the fault plan.
     pub seed: u64,
-    /// Length of the time with faults.
+    /// Duration of the fault phase.
     pub busy: Duration,
-    /// The round trip between cities in ms, at most 80. None: the seed chooses 0, 20 or 80.
+    /// Round-trip time between sites, in milliseconds, at most 80. If `None`, the seed chooses 0,
+    /// 20 or 80.
     pub rtt_ms: Option<u64>,
-    /// The folder for the history, kept in any case. None: the history is kept only if the run
-    /// fails, in the system's temporary folder.
+    /// Directory in which to keep the history. If `None`, the history is kept only on failure, in
+    /// the system's temporary directory.
     pub keep: Option<PathBuf>,
 }
 
 impl Settings {
-    /// The round trip between cities, in ms.
+    /// Returns the round-trip time between sites, in milliseconds.
     pub fn rtt_ms(&self) -> u64 {
         let of_seed = [0, 20, 80][(self.seed % 3) as usize];
         self.rtt_ms.unwrap_or(of_seed)
     }
 }
 
-/// The timing profile for a round trip.
+/// Returns the timing profile for a round-trip time.
 fn profile(rtt_ms: u64) -> Profile {
     match rtt_ms {
         0..=5 => Profile::City,
@@ -125,13 +129,16 @@ fn profile(rtt_ms: u64) -> Profile {
     }
 }
 
-/// Possible delay, in ms, between the recorded time of an act and its effect on a process.
+/// Returns the possible delay, in milliseconds, between the recorded time of an action and its
+/// effect on a process.
 fn silence_margin() -> u64 {
     50
 }
 
-/// The time limits of this run. The log may miss a silence of the longest election timeout, as in
-/// the simulation, plus the transit of an entry, plus a margin for a busy machine.
+/// Returns the time limits for a run.
+///
+/// The log may omit a gap as long as the maximum election timeout (as in the simulation), plus an
+/// entry's transit time, plus a margin for a busy machine.
 fn bounds(rtt_ms: u64) -> Bounds {
     let (_, election_max) = profile(rtt_ms).timing().election_ms;
     Bounds {
@@ -145,13 +152,14 @@ fn bounds(rtt_ms: u64) -> Bounds {
 ///
 /// # Errors
 ///
-/// If there is no daemon, or the cluster cannot be founded. Later failures are in the outcome.
+/// Returns an error if the daemon is missing or the cluster cannot be bootstrapped. Later failures
+/// are reported in the outcome.
 pub fn run(settings: &Settings) -> Result<Outcome, Trouble> {
     let folder = kept::Folder::new(settings.keep.as_deref())?;
     let daemon = daemon()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let ran = runtime.block_on(simulate(settings, daemon, folder.path()));
-    // Open watches would never end by themselves.
+    // Open watches never end on their own.
     runtime.shutdown_timeout(END_WITHIN);
     let Ran { history, faults, chronicle, stopped } = ran?;
     let verdicts = judge(&history, bounds(settings.rtt_ms()));
@@ -161,7 +169,7 @@ pub fn run(settings: &Settings) -> Result<Outcome, Trouble> {
     Ok(Outcome { report, verdicts, history })
 }
 
-/// A run, complete or not.
+/// The result of a complete or aborted run.
 struct Ran {
     history: History,
     faults: BTreeMap<String, u64>,
@@ -178,7 +186,7 @@ struct Scene {
 }
 
 impl Scene {
-    /// Founds and starts the cluster, with `settings` added to each node.toml.
+    /// Bootstraps and starts the cluster, with `settings` added to each `node.toml`.
     async fn set(
         rtt_ms: u64,
         daemon: PathBuf,
@@ -254,7 +262,7 @@ async fn simulate(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result
     Ok(Ran { history, faults, chronicle, stopped })
 }
 
-/// The state of all nodes, once they agree or the time limit has passed.
+/// Returns the state of all nodes once they agree or the time limit expires.
 async fn look(injector: &Injector) -> Vec<FinalNode> {
     let until = Instant::now() + SETTLE;
     loop {
@@ -269,14 +277,17 @@ async fn look(injector: &Injector) -> Vec<FinalNode> {
     }
 }
 
-/// Whether these nodes follow one leader, and have applied the same entries. On a busy machine, the leader may change
-/// just when they are looked at. Nothing is written then, so the entries alone say too little.
+/// Returns whether the nodes follow the same leader and have applied the same entries.
+///
+/// On a busy machine, the leader may change during the inspection. Nothing is written during an
+/// election, so comparing indexes alone is not enough.
 fn agree(all: &[FinalNode]) -> bool {
     let state = |node: &FinalNode| (node.leader, node.applied);
     all.iter().all(|node| node.leader.is_some() && state(node) == state(&all[0]))
 }
 
-/// The state of a node. None: it does not answer, or its state changed meanwhile.
+/// Returns a node's state, or `None` if the node does not respond or its state changes during the
+/// query.
 async fn look_at(node: u64, transport: &ProcessTransport) -> Option<FinalNode> {
     let (before, contacts) = transport.contacts(node).await?;
     let status = transport.status(node).await?;
@@ -297,7 +308,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nodes_do_not_agree_while_the_leader_changes() {
+    fn nodes_do_not_agree_during_leader_change() {
         let nodes = |leaders: [Option<u64>; 3]| {
             leaders.map(|leader| FinalNode {
                 node: 1,

@@ -1,12 +1,12 @@
-//! Loopback addresses of all hosts, and the wires between them.
+//! Loopback addresses of all hosts, and the links between them.
 //!
 //! ```text
-//! 127.a.b.N         node N: listens here, dials others from here
-//! 127.a.b.(50+N)    its front at the proxy: the address that all others use
-//! 127.a.b.(100+C)   the clients of city C dial from here
+//! 127.a.b.N         node N: its listen and source address
+//! 127.a.b.(50+N)    node N's proxy address, which all other hosts use
+//! 127.a.b.(100+C)   source address of the clients at site C
 //! ```
-//! `a.b` is derived from this program's process id, so that two runs at the same time do not
-//! collide.
+//!
+//! `a.b` is derived from the process ID, so that concurrent runs do not collide.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -15,10 +15,10 @@ use std::time::Duration;
 use crate::proxy::{Proxy, Wire};
 
 pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// The city of each node, starting with node 1. Two, two and one, so that no city has a majority,
-/// and any one may be lost.
+/// Site of each node, starting with node 1. With two, two and one nodes, no site holds a quorum and
+/// any one site may be lost.
 pub const NODES: [usize; 5] = [0, 1, 2, 0, 1];
-/// Port of the nodes and fronts.
+/// Port of the nodes and their proxy addresses.
 const PORT: u16 = 7400;
 
 pub fn nodes() -> std::ops::RangeInclusive<u64> {
@@ -35,21 +35,21 @@ pub fn nodes_of(city: usize) -> Vec<u64> {
 
 fn host(last: u64) -> IpAddr {
     let [_, _, high, low] = std::process::id().to_be_bytes();
-    // From 127.96 to 127.127. Other tests use addresses below.
+    // Use 127.96 to 127.127. Other tests use lower addresses.
     IpAddr::V4(Ipv4Addr::new(127, 96 | high & 31, low, last as u8))
 }
 
-/// A node's own address.
+/// Returns a node's listen address.
 pub fn node_at(node: u64) -> SocketAddr {
     SocketAddr::new(host(node), PORT)
 }
 
-/// A node's address at the proxy, which all others use.
+/// Returns a node's proxy address, which all other hosts use.
 pub fn front_of(node: u64) -> SocketAddr {
     SocketAddr::new(host(50 + node), PORT)
 }
 
-/// The address of a city's clients.
+/// Returns the source address of a site's clients.
 pub fn clients_of(city: usize) -> IpAddr {
     host(100 + city as u64)
 }
@@ -60,17 +60,17 @@ fn hosts_of(city: usize) -> Vec<IpAddr> {
     hosts
 }
 
-/// The wires between the cities.
+/// The links between the sites.
 pub struct Net {
     proxy: Proxy,
 }
 
 impl Net {
-    /// Opens all wires, with this round trip between any two cities.
+    /// Opens all links, with the given round-trip time between any two sites.
     ///
     /// # Errors
     ///
-    /// If an address is taken, or this machine has only one loopback address.
+    /// Returns an error if an address is in use or the machine has only one loopback address.
     pub async fn lay(round_trip: Duration) -> io::Result<Self> {
         let mut proxy = Proxy::new();
         for node in nodes() {
@@ -86,7 +86,7 @@ impl Net {
         Ok(net)
     }
 
-    /// Calls `each` for every pair of a host in the city and one in another.
+    /// Calls `each` for every pair of a host at `city` and a host at another site.
     fn each_wire(&self, city: usize, mut each: impl FnMut(IpAddr, IpAddr)) {
         for inside in hosts_of(city) {
             for other in (0..CITIES.len()).filter(|other| *other != city) {
@@ -97,27 +97,27 @@ impl Net {
         }
     }
 
-    /// Cuts the wires from the city to the others.
+    /// Drops a site's outbound traffic.
     pub fn mute(&self, city: usize) {
         self.each_wire(city, |inside, outside| {
             self.proxy.set(inside, outside, Wire::BlackHole);
         });
     }
 
-    /// Cuts the wires from the others to the city.
+    /// Drops a site's inbound traffic.
     pub fn deafen(&self, city: usize) {
         self.each_wire(city, |inside, outside| {
             self.proxy.set(outside, inside, Wire::BlackHole);
         });
     }
 
-    /// Cuts both directions.
+    /// Partitions a site in both directions.
     pub fn cut_off(&self, city: usize) {
         self.mute(city);
         self.deafen(city);
     }
 
-    /// Opens all wires again.
+    /// Restores all links.
     pub fn heal(&self) {
         self.proxy.heal();
     }

@@ -1,5 +1,5 @@
-//! Observes each node from outside during the faults: a watch that stays with the node delivers all
-//! its events, and its index and state hash are read at intervals.
+//! Observes each node externally during faults: a watch pinned to the node receives its events, and
+//! its index and state hash are polled.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +18,7 @@ const AGAIN_AFTER: Duration = Duration::from_millis(200);
 /// Interval at which a node's state hash is read.
 const HASH_EVERY: Duration = Duration::from_millis(500);
 
-/// Observes all nodes until it is dropped.
+/// Observes all nodes until the returned set is dropped.
 pub(super) fn observe(transport: &Arc<ProcessTransport>, recorder: &Recorder) -> JoinSet<()> {
     let mut observers = JoinSet::new();
     for node in nodes() {

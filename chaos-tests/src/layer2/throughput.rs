@@ -1,6 +1,7 @@
-//! Measures commands per second with a round trip between the cities. A front end in the leader's
-//! city keeps a fixed number of commands in flight at the leader. Every contact comes in and hangs
-//! up: two commands, both durable at a majority when they are answered.
+//! Measures throughput in commands per second for a given round-trip time between sites.
+//!
+//! An ingress at the leader's site keeps a fixed number of commands in flight at the leader. Each
+//! contact is enqueued and then hung up: two commands, each durable on a quorum when acknowledged.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -30,49 +31,50 @@ use super::{END_WITHIN, Scene, Trouble, daemon, kept, profile};
 use crate::history::{Outcome, Recorder};
 use crate::workload::Transport;
 
-/// Commands in flight on one stream: half of a node's limit.
+/// Commands in flight per stream: half of a node's limit.
 const PER_STREAM: u32 = 2_048;
-/// Load time before the measurement.
+/// Warm-up time before the measurement.
 const WARM_UP: Duration = Duration::from_secs(3);
-/// Time limit of a command.
+/// Timeout for a command.
 const PATIENCE: Duration = Duration::from_secs(30);
 const CONFIGURED_WITHIN: Duration = Duration::from_secs(30);
 const QUEUE: &str = "service";
 
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Length of the measurement, without the warm-up.
+    /// Duration of the measurement, excluding warm-up.
     pub lasts: Duration,
-    /// The round trip between cities, in ms, at most 80.
+    /// Round-trip time between sites, in milliseconds. At most 80.
     pub rtt_ms: u64,
     pub in_flight: u32,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Measured {
-    /// The round trip between cities, in ms.
+    /// Round-trip time between sites, in milliseconds.
     pub rtt_ms: u64,
-    /// The nodes' profile: city, metro or wan.
+    /// The nodes' timing profile: city, metro or wan.
     pub profile: &'static str,
     pub in_flight: u32,
-    /// Length of the measurement, in ms.
+    /// Duration of the measurement, in milliseconds.
     pub measured_ms: u64,
-    /// Commands that were carried out.
+    /// Number of committed commands.
     pub commands: u64,
     pub commands_per_second: u64,
-    /// Commands that were not put into the log, and were sent again.
+    /// Number of commands that were retried after an unavailable or unknown outcome.
     pub unavailable: u64,
-    /// Median time from a command to its answer, in ms.
+    /// Median command latency, in milliseconds.
     pub p50_ms: f64,
-    /// 99th percentile of that time, in ms.
+    /// 99th percentile of command latency, in milliseconds.
     pub p99_ms: f64,
 }
 
-/// Measures the throughput.
+/// Measures throughput.
 ///
 /// # Errors
 ///
-/// If there is no daemon, the cluster cannot be founded, or a command is refused or not answered.
+/// Returns an error if the daemon is missing, the cluster cannot be bootstrapped, or a command is
+/// rejected or times out.
 pub fn measure(settings: &Settings) -> Result<Measured, Trouble> {
     let folder = kept::Folder::new(None)?;
     let daemon = daemon()?;
@@ -83,7 +85,7 @@ pub fn measure(settings: &Settings) -> Result<Measured, Trouble> {
 }
 
 async fn run(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result<Measured, Trouble> {
-    // Default settings for logs and snapshots.
+    // Use the default log and snapshot settings.
     let Scene { cluster, net, transport } = Scene::set(settings.rtt_ms, daemon, folder, "").await?;
     let recorder = Recorder::with_clock(Default::default(), || 0);
     let injector = Injector { cluster, net, transport: transport.clone(), recorder };
@@ -135,7 +137,7 @@ async fn run(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result<Meas
     })
 }
 
-/// Configures a queue without agents, and a front end.
+/// Configures an ingress and a queue without agents.
 async fn configure(
     transport: &ProcessTransport,
     front_end: &PrincipalId,
@@ -182,12 +184,12 @@ struct Stream {
     ends: Instant,
 }
 
-/// One of the commands in flight. Its tag is the slot's number.
+/// State of one in-flight command. The command's tag is the slot index.
 struct Slot {
     sent: Instant,
-    /// Number of contacts that this slot has put in.
+    /// Number of contacts that this slot has completed.
     contacts: u64,
-    /// Whether the last of them is still in, and hangs up next.
+    /// Whether the current contact is enqueued, so that the next command is a hang-up.
     is_in: bool,
 }
 
@@ -223,7 +225,7 @@ impl Stream {
         let first = slots.iter().enumerate().map(|(tag, slot)| self.command(tag as u64, slot));
         let first = first.collect::<Result<Vec<_>, _>>();
         let first = first.map_err(|rejection| trouble(rejection.to_string()))?;
-        // The limit of commands in a message.
+        // Respect the limit on commands per message.
         for commands in first.chunks(1_000) {
             let request = SubmitRequest { commands: commands.to_vec() };
             requests.send(request).await.map_err(|error| trouble(error.to_string()))?;
@@ -245,7 +247,7 @@ impl Stream {
         Ok(counted)
     }
 
-    /// The next commands after these answers.
+    /// Processes a batch of replies and returns the next commands.
     fn next(
         &self,
         response: SubmitResponse,
@@ -267,7 +269,7 @@ impl Stream {
                     slot.contacts += u64::from(slot.is_in);
                     slot.is_in = !slot.is_in;
                 }
-                // Sent again unchanged: ids make repeats harmless.
+                // Resend unchanged: contact IDs make retries idempotent.
                 Answer::Unavailable { .. } | Answer::Unknown { .. } => counted.unavailable += 1,
                 Answer::Refused { code, message, .. } => {
                     return Err(Trouble(format!("{code}: {message}")));

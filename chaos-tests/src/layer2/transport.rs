@@ -1,5 +1,5 @@
-//! Client connections to real nodes: TCP from the client's city, through the proxy, TLS with
-//! identities of the cluster's authority, gRPC.
+//! Client connections to real nodes: gRPC over TLS with identities from the cluster CA, dialled
+//! from the client's site through the proxy.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -37,37 +37,37 @@ use crate::workload::{Seen, Transport, Watch};
 pub type Connection = Channel<TokioRuntime>;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Silence after which a connection is pinged, and the time limit for the answer.
+/// Idle time before a keep-alive ping, and the timeout for its reply.
 const KEEP_ALIVE: Duration = Duration::from_secs(2);
-/// Time limit for a node to report its state.
+/// Timeout for a node's status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(700);
-/// Contacts on a page: more than the workload ever has at the same time.
+/// Page size for listing contacts. Exceeds the workload's maximum number of live contacts.
 const PAGE: u32 = 1_000;
 const YEAR_MS: u64 = 365 * 86_400_000;
-/// Limit of a message to a client, in bytes.
+/// Maximum size of a message to a client, in bytes.
 const MESSAGE_BYTES_MAX: usize = 32 << 20;
 
-/// Makes calls for any principal to any node.
+/// A transport that calls any node as any principal.
 pub struct ProcessTransport {
     operator: Identity,
     authority: Authority,
-    /// The folder for identities of desktops.
+    /// Directory for desktop identity files.
     folder: PathBuf,
     timer: Timer<TokioRuntime>,
     connections: Mutex<BTreeMap<(PrincipalId, u64), Connection>>,
 }
 
-/// The origin of calls. The server's identity is in its certificate, not here.
+/// Returns the origin URI for calls. The server is identified by its certificate, not by this URI.
 pub fn origin() -> Uri {
     Uri::from_static("https://quorumcall")
 }
 
 impl ProcessTransport {
-    /// Uses the authority that `found` left in the cluster's folder.
+    /// Creates a transport that uses the CA that `found` wrote to the cluster's directory.
     ///
     /// # Errors
     ///
-    /// If its files cannot be read.
+    /// Returns an error if the CA or the operator's identity cannot be read.
     pub fn new(cluster: &Cluster) -> Result<Self, Trouble> {
         let operator = Identity::load(&cluster.founded().join("operator.identity"));
         let authority = Authority::load(&cluster.founded().join("ca.pem"));
@@ -80,14 +80,16 @@ impl ProcessTransport {
         })
     }
 
-    /// The connection of a principal to a node. A principal named after a city dials from there.
-    /// The administrator and gateways have an address in every city.
+    /// Returns the shared connection from `principal` to `node`.
+    ///
+    /// A principal named after a site dials from that site. The administrator and gateways dial
+    /// from the node's own site.
     ///
     /// # Errors
     ///
-    /// If no certificate can be issued.
+    /// Returns an error if a certificate cannot be issued.
     pub fn connection(&self, principal: &PrincipalId, node: u64) -> Result<Connection, Trouble> {
-        // Consistent after every statement, so also after a panic.
+        // Ignore poisoning: the data is consistent after every statement.
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(connection) = connections.get(&(principal.clone(), node)) {
             return Ok(connection.clone());
@@ -97,11 +99,11 @@ impl ProcessTransport {
         Ok(connection)
     }
 
-    /// A new connection that is not shared.
+    /// Creates a dedicated connection.
     ///
     /// # Errors
     ///
-    /// If no certificate can be issued.
+    /// Returns an error if a certificate cannot be issued.
     pub fn dial(&self, principal: &PrincipalId, node: u64) -> Result<Connection, Trouble> {
         let issued;
         let identity = if principal == self.operator.principal() {
@@ -133,11 +135,11 @@ impl ProcessTransport {
         issued.map_err(|error| Trouble(error.to_string()))
     }
 
-    /// These nodes, as the desktop of an agent in a city connects to them.
+    /// Returns endpoints for `nodes`, as used by an agent's desktop at `city`.
     ///
     /// # Errors
     ///
-    /// If no certificate can be issued or written.
+    /// Returns an error if a certificate cannot be issued or written.
     pub fn endpoints(
         &self,
         agent: &PrincipalId,
@@ -162,14 +164,14 @@ impl ProcessTransport {
         self.connection(self.operator.principal(), node).ok()
     }
 
-    /// The state that a node reports. None: it does not answer.
+    /// Returns a node's status, or `None` if it does not respond.
     pub async fn status(&self, node: u64) -> Option<api::GetClusterResponse> {
         let mut reads = ReadsClient::with_origin(self.admin(node)?, origin());
         let asked = reads.get_cluster(api::GetClusterRequest { linearizable: false });
         Some(timeout(STATUS_TIMEOUT, asked).await.ok()?.ok()?.into_inner())
     }
 
-    /// Whether a node accepts sessions and streams.
+    /// Returns whether a node accepts sessions and streams.
     pub async fn serves(&self, node: u64) -> bool {
         let Some(connection) = self.admin(node) else { return false };
         let mut health = HealthClient::with_origin(connection, origin());
@@ -180,8 +182,8 @@ impl ProcessTransport {
         })
     }
 
-    /// The live contacts of a node, with their freshness. None: it does not answer, or the contacts
-    /// do not fit on a page.
+    /// Returns a node's live contacts and their freshness, or `None` if the node does not respond
+    /// or the contacts exceed one page.
     pub async fn contacts(&self, node: u64) -> Option<(api::Freshness, Contacts)> {
         let mut reads = ReadsClient::with_origin(self.admin(node)?, origin())
             .max_decoding_message_size(MESSAGE_BYTES_MAX);
@@ -208,7 +210,7 @@ fn contact(status: api::ContactStatus) -> Option<(ContactId, ContactPlace)> {
     Some((ContactId::new(&status.id).ok()?, place))
 }
 
-/// The constant of this program for a stage.
+/// Maps a stage name to its static string.
 fn word(stage: &str) -> Option<&'static str> {
     ["offered", "accepted", "connected", "held", "wrap-up"].into_iter().find(|word| *word == stage)
 }
@@ -260,7 +262,7 @@ fn ours(token: api::Token) -> ResumeToken {
 pub struct ProcessWatch {
     told: tonic::Streaming<api::WatchResponse>,
     listed: Option<Seen>,
-    /// Events so far of an entry that comes in several messages.
+    /// Events received so far for an entry that spans several messages.
     entry: Vec<Event>,
 }
 
@@ -276,7 +278,7 @@ impl Watch for ProcessWatch {
                 (Some(News::Started(_)), _) => {}
                 (Some(News::Entry(entry)), Some(token)) => {
                     for event in entry.events {
-                        // Nodes of this version send no events that this program cannot read.
+                        // Nodes of the same version send only events that this binary can decode.
                         let Ok(event) = event_from_stored(event) else { return Seen::Ended };
                         self.entry.push(event);
                     }

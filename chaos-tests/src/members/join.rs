@@ -1,5 +1,5 @@
-//! Joins a machine through the production code, over the simulated network. The secrets that it
-//! draws before it asks are in real files, which outlive its simulated crashes.
+//! Joins a node using the production code over the simulated network. The secrets generated before
+//! the request are stored in real files, which survive simulated crashes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,24 +12,23 @@ use openraft_rt::AsyncRuntime;
 use crate::cluster::{Cluster, PORT, Setup};
 use crate::sim::{Host, NodeRuntime, SimWallClock};
 
-/// Time until a machine that lost power is up again.
+/// Reboot time after a power loss.
 const UP_AFTER: Duration = Duration::from_millis(700);
-/// An Ed25519 key in PKCS #8 (RFC 8410, section 7); its 32 bytes follow.
+/// PKCS #8 prefix of an Ed25519 key (RFC 8410, section 7). The 32 key bytes follow it.
 const ED25519: [u8; 16] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
 
-/// A key derived from the seed. Its hash gets into the log, so a random key would change the
-/// history.
+/// Derives a key from the seed. The key's hash enters the log, so a random key would make the
+/// history non-deterministic.
 fn key_from(random: u128) -> NewKey {
     let bytes = [&ED25519[..], &random.to_be_bytes(), &random.to_le_bytes()].concat();
     NewKey::parse(&bytes).expect("any 32 bytes are a key")
 }
 
-/// Joins, in as many tries as it takes, and expects this node number. Returns the node's
-/// configuration.
+/// Joins the cluster as node `number`, retrying as needed, and returns the node's configuration.
 ///
 /// # Panics
 ///
-/// If the cluster refuses it, or gives it another number.
+/// Panics if the cluster rejects the node or assigns a different ID.
 pub(super) async fn join(
     cluster: &Arc<Cluster>,
     token: Token,
@@ -51,7 +50,8 @@ pub(super) async fn join(
             let (token, address) = (token.clone(), address.clone());
             let network = cluster.network().clone();
             world.spawn_on(host, async move {
-                // As the program does: the others look whether they can reach it.
+                // Listen as the real binary does, since the cluster checks that the node is
+                // reachable.
                 let listener = network.listen(host, PORT).expect("no node runs here yet");
                 let asked = ask::<NodeRuntime>(connector, clock, &token, &pending, &address).await;
                 drop(listener);
@@ -65,7 +65,7 @@ pub(super) async fn join(
                 continue;
             }
             Ok((Err(error), _)) => panic!("node {number} may not join: {error}"),
-            // The machine lost power. It asks again with the same secrets.
+            // The machine lost power. Retry with the same secrets.
             Err(_) => {
                 NodeRuntime::sleep(UP_AFTER).await;
                 continue;

@@ -1,15 +1,15 @@
-//! Changes of members during faults.
+//! Membership changes under faults.
 //!
 //! ```text
-//! 1, 2, 3 found the cluster in three cities
-//! 4 joins a fourth city by a token, 5 a fifth one as a learner, which is promoted
-//! a founder is retired, as often as not the leader; 6 takes its place in its city
-//! another one loses its disk, comes back as if it were the same, and is retired
-//! the third one is demoted: in the end 4, 5 and 6 vote, and it learns
+//! 1, 2 and 3 bootstrap the cluster at three sites
+//! 4 joins at a fourth site with a token; 5 joins at a fifth as a learner and is promoted
+//! one initial node is retired (the leader about half the time); 6 replaces it at its site
+//! another loses its disk, restarts under the same ID, and is retired
+//! the third is demoted, leaving 4, 5 and 6 as voters and itself as a learner
 //! ```
 //!
-//! An administrator only states the intended members, and waits for nothing. The leader brings them
-//! about, during all faults. Nodes join through the production code ([`join`]).
+//! The administrator only declares the intended membership and does not wait. The leader reconciles
+//! it while faults are injected. Nodes join through the production code ([`join`]).
 
 mod join;
 
@@ -31,19 +31,19 @@ use crate::sim::faults::Subject;
 use crate::sim::{Host, NodeRuntime};
 use crate::workload::{Administrator, Dice, Transport};
 
-/// The cities of the founders.
+/// Sites of the initial nodes.
 pub(crate) const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Number of nodes that join them.
+/// Number of nodes that join later.
 pub(crate) const JOIN: u64 = 3;
-/// A city that is configured for agents and front ends before it has a node.
+/// A site that is configured for agents and ingresses before it has a node.
 const KNOWN_SITE: &str = "odesa";
-/// A city that is added with its first node.
+/// A site that is created along with its first node.
 const NEW_SITE: &str = "kharkiv";
 
 /// Validity of join tokens.
 const TOKEN_TTL: Millis = Millis::hours(1);
 
-/// The administrator who changes the members.
+/// The administrator who changes the membership.
 pub(crate) struct Story<T: Transport> {
     cluster: Arc<Cluster>,
     recorder: Recorder,
@@ -62,15 +62,17 @@ impl<T: Transport> Story<T> {
         Self { cluster, recorder, administrator, dice: Dice::new(seed, "members") }
     }
 
-    /// The nodes that clients may call, with the cities that the workload assumes. The workload
-    /// does not know the city of the last but one, so its people have their home elsewhere.
+    /// Returns the nodes that clients may call, with the sites that the workload assumes.
+    ///
+    /// The workload does not know the fifth node's site, so that node's users have their home site
+    /// elsewhere.
     pub(crate) fn nodes() -> Vec<(NodeId, SiteId)> {
         let sites = SITES.into_iter().chain([KNOWN_SITE, SITES[0], SITES[0]]);
         let site = |site| SiteId::new(site).expect("a proper site");
         (1..).map(NodeId).zip(sites.map(site)).collect()
     }
 
-    /// Makes all changes. Ends when all of them are requested.
+    /// Requests all membership changes, and returns without waiting for them to complete.
     pub(crate) async fn happen(mut self) {
         self.pause(500, 3_000).await;
         self.join(4, KNOWN_SITE, NodeRole::Voter).await;
@@ -107,7 +109,8 @@ impl<T: Transport> Story<T> {
         u128::from(self.dice.next()) << 64 | u128::from(self.dice.next())
     }
 
-    /// Picks one of these: in at least half of the cases the leader, if it is among them.
+    /// Removes and returns a node from `among`. If the leader is among them, it is chosen at least
+    /// half the time.
     fn choose(&mut self, among: &mut Vec<u64>) -> u64 {
         let any = self.dice.below(among.len() as u64) as usize;
         let leader = self.cluster.leader().filter(|_| self.dice.percent(50));
@@ -115,13 +118,14 @@ impl<T: Transport> Story<T> {
         among.remove(leads.unwrap_or(any))
     }
 
-    /// Repeats a command until it is carried out. It has no rival administrator, so a refusal is a bug.
+    /// Retries a command until it commits. There is no competing administrator, so a rejection is a
+    /// bug.
     async fn must(&mut self, command: SiteCommand) {
         loop {
             match self.administrator.act::<NodeRuntime>(command.clone()).await {
                 Some(Outcome::Committed { .. }) => return,
                 Some(refused) => panic!("{command:?}: {refused:?}"),
-                None => {} // Nobody could be reached for long.
+                None => {} // No node was reachable for a long time.
             }
         }
     }
@@ -136,7 +140,7 @@ impl<T: Transport> Story<T> {
         self.must(SiteCommand::RetireNode { node, fewer: true, expected: None }).await;
     }
 
-    /// Lets a node join, and starts it after a random pause.
+    /// Joins a node and starts it after a random pause.
     async fn join(&mut self, number: u64, site: &str, role: NodeRole) {
         let mut secret = [0; 32];
         secret[..16].copy_from_slice(&self.random().to_be_bytes());
@@ -155,15 +159,15 @@ impl<T: Transport> Story<T> {
         };
         let (key, incarnation) = (self.random(), self.random());
         let setup = join::join(&self.cluster, token, number, key, incarnation).await;
-        // In production a new node may also be started later.
+        // In production, too, a new node may be started some time after joining.
         self.pause(0, 5_000).await;
         self.cluster.install(number, setup, incarnation);
         self.cluster.start(number).await;
     }
 }
 
-/// Whether Raft's membership is the one that the leader's state intends, and no former member still
-/// runs.
+/// Returns whether the Raft membership matches the intent in the leader's state and no removed node
+/// is still running.
 pub(crate) fn is_as_meant(cluster: &Cluster) -> bool {
     let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
         return false;

@@ -1,25 +1,28 @@
-//! The wires between the hosts of a cluster of real processes: a TCP relay in user space that can
-//! delay, swallow or refuse, separately in each direction.
+//! A user-space TCP proxy between real processes that can delay, drop or refuse traffic in each
+//! direction independently.
 //!
 //! ```text
-//!            front of B, the address that others know
-//!  A ── dials ──▶ ┌───────┐   wire A→B: bytes leave `delay` after they came    ┌───┐
+//!             B's front: the address that other hosts use
+//!  A ── dials ──▶ ┌───────┐   wire A→B: bytes are forwarded after `delay`      ┌───┐
 //!  (127.x.y.1)    │ relay │ ─────────────────────────────────────────────────▶ │ B │
 //!                 └───────┘ ◀───────────────────────────────────────────────── └───┘
 //!                             wire B→A
 //! ```
-//! A host is an IP address. Each host has a [front](Proxy::front). The proxy recognises a caller by
-//! the source address of its connection (`source` in `node.toml`), so no host needs to know about
-//! the proxy. Between two hosts there are two wires, shared by all connections, whichever side
-//! opened them.
+//!
+//! A host is an IP address, and each host has a [front](Proxy::front). The proxy identifies the
+//! caller by the connection's source address (`source` in `node.toml`), so hosts need not be aware
+//! of the proxy. Each pair of hosts has one wire per direction, shared by all connections
+//! regardless of which side opened them.
 //!
 //! Differences from a real network:
-//! - Order is kept; bandwidth is not limited; the bytes in flight are ([`BYTES_MAX`]).
-//! - Opening a connection takes a round trip. Delays are rounded up to the millisecond of tokio's
-//!   clock.
-//! - A [black hole](Wire::BlackHole) swallows bytes and closes; neither side notices. Real TCP
-//!   would resend lost bytes after the hole is gone. Here a connection that lost bytes stays silent
-//!   in that direction, because its stream has a gap. Its user must notice that and open a new one.
+//!
+//! - Order is preserved and bandwidth is unlimited, but the bytes in flight are bounded
+//!   ([`BYTES_MAX`]).
+//! - Opening a connection takes one round trip. Delays are rounded up to tokio's millisecond
+//!   resolution.
+//! - A [black hole](Wire::BlackHole) silently drops data and closes. Real TCP would retransmit once
+//!   the link heals; here a connection that has lost data stays silent in that direction, because
+//!   its stream has a gap. The application must detect this and reconnect.
 
 mod relay;
 
@@ -36,26 +39,26 @@ use tokio::time::{Instant, sleep};
 
 use relay::{relay, swallow};
 
-/// Limit of bytes in flight in one direction of one connection, including the cost of keeping them:
-/// at a delay of 40 ms that is 400 MB/s. Beyond it the sender waits.
+/// Maximum bytes in flight per direction of a connection, including overhead. Beyond it, the sender
+/// gets backpressure. At a delay of 40 ms this allows 400 MB/s.
 pub const BYTES_MAX: u32 = 16 << 20;
-/// Connections to one front at the same time. A node has three to each of four others, a client
-/// one.
+/// Maximum concurrent connections per front. A node has three to each of its four peers; a client
+/// has one.
 const CONNECTIONS_MAX: usize = 4_096;
-/// Pause after a connection could not be accepted for lack of file descriptors.
+/// Back-off after `accept` fails for lack of file descriptors.
 const ACCEPT_AGAIN: Duration = Duration::from_millis(50);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wire {
     Open,
-    /// Bytes and closes are swallowed.
+    /// Data and closes are silently dropped.
     BlackHole,
-    /// Bytes arrive, but new connections are refused.
+    /// Data is delivered, but new connections are refused.
     Refusing,
 }
 
-/// The state of a wire, packed so that each piece of bytes can read it without a lock: the delay in
-/// microseconds, and the kind in the two lowest bits.
+/// A wire's state, packed for lock-free reads: the kind in the two lowest bits and the delay in
+/// microseconds above them.
 #[derive(Debug, Default)]
 struct State(AtomicU64);
 
@@ -84,22 +87,22 @@ impl State {
     }
 }
 
-/// Wires by their ends: from, to.
+/// Wires, keyed by source and destination.
 type ByEnds = BTreeMap<(IpAddr, IpAddr), Arc<State>>;
 
-/// The wires between all hosts. Clones share them.
+/// Shared handle to the wires between all hosts.
 #[derive(Clone, Debug, Default)]
 struct Wires(Arc<Mutex<ByEnds>>);
 
 impl Wires {
     fn between(&self, from: IpAddr, to: IpAddr) -> Arc<State> {
-        // Consistent after every statement, so also after a panic.
+        // Ignore poisoning: the data is consistent after every statement.
         let mut wires = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         wires.entry((from, to)).or_default().clone()
     }
 }
 
-/// A proxy. Dropping it closes all its connections.
+/// A fault-injecting TCP proxy. Dropping it closes all its connections.
 #[derive(Debug, Default)]
 pub struct Proxy {
     wires: Wires,
@@ -107,23 +110,23 @@ pub struct Proxy {
 }
 
 impl Proxy {
-    /// A proxy without a front; all wires are open and without delay.
+    /// Creates a proxy with no fronts. All wires are open and have no delay.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Accepts connections at `front` for the host that listens at `host`.
+    /// Forwards connections accepted at `front` to `host`.
     ///
     /// # Errors
     ///
-    /// If the address cannot be used.
+    /// Returns an error if `front` cannot be bound.
     pub async fn front(&mut self, front: SocketAddr, host: SocketAddr) -> io::Result<()> {
         let listener = TcpListener::bind(front).await?;
         self.fronts.push(tokio::spawn(serve(listener, host, self.wires.clone())));
         Ok(())
     }
 
-    /// Sets the delay from one host to another. Later bytes do not overtake earlier ones.
+    /// Sets the delay from one host to another. Byte order is preserved across changes.
     pub fn delay(&self, from: IpAddr, to: IpAddr, delay: Duration) {
         let state = self.wires.between(from, to);
         state.store((state.wire(), delay));
@@ -135,7 +138,7 @@ impl Proxy {
         state.store((wire, state.delay()));
     }
 
-    /// Opens all wires again. Delays stay.
+    /// Reopens all wires, keeping their delays.
     pub fn heal(&self) {
         let wires = self.wires.0.lock().unwrap_or_else(PoisonError::into_inner);
         for state in wires.values() {
@@ -152,9 +155,9 @@ impl Drop for Proxy {
     }
 }
 
-/// Accepts connections until the task ends.
+/// Accepts connections until the task is aborted.
 async fn serve(listener: TcpListener, host: SocketAddr, wires: Wires) {
-    // The connections end with this task.
+    // Dropping the set closes the connections along with this task.
     let mut connections = JoinSet::new();
     loop {
         while connections.try_join_next().is_some() {}
@@ -172,7 +175,7 @@ async fn serve(listener: TcpListener, host: SocketAddr, wires: Wires) {
     }
 }
 
-/// Connects to the host, as the state of the wires allows, and relays.
+/// Connects to the host, if the wires allow it, and relays the connection.
 async fn connect(
     dialler: TcpStream,
     from: IpAddr,
@@ -191,21 +194,21 @@ async fn connect(
         tokio::time::sleep_until(opened).await;
         return refuse(dialler);
     };
-    // Only the set delay should count. An error here only makes the relay slower.
+    // Only the configured delay should apply. A failure here merely slows the relay.
     let _ = dialler.set_nodelay(true);
     let _ = stream.set_nodelay(true);
     relay(dialler, stream, there, back, opened).await;
 }
 
-/// Dials a host from the caller's own address, so that the host sees its real peer.
+/// Dials `host` from the caller's own address, so that the host sees its real peer.
 async fn dial(from: IpAddr, host: SocketAddr) -> io::Result<TcpStream> {
     let socket = if from.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
     socket.bind(SocketAddr::new(from, 0))?;
     socket.connect(host).await
 }
 
-/// Closes a connection with a reset, as a port without a listener does.
+/// Resets a connection, as a port without a listener does.
 fn refuse(stream: TcpStream) {
-    // Without this, the connection closes normally, which is good enough.
+    // If this fails, the connection closes normally, which is good enough.
     let _ = stream.set_zero_linger();
 }

@@ -1,4 +1,4 @@
-//! One connection through the proxy.
+//! Relays a single proxied connection.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,20 +12,21 @@ use tokio::time::{Instant, sleep_until};
 
 use super::{BYTES_MAX, State, Wire};
 
-/// Bytes read at a time.
+/// Size of the read buffer.
 const PIECE_BYTES: usize = 64 << 10;
-/// Approximate cost in bytes of keeping a piece, besides its content.
+/// Approximate per-piece memory overhead, in bytes.
 const PIECE_COST: u32 = 256;
 
-/// A piece in flight: bytes or the end of them, with the time of arrival.
+/// Data or end-of-stream in flight, with its delivery time.
 struct Piece {
     due: Instant,
     bytes: Option<Bytes>,
-    /// Its share of [`BYTES_MAX`], released when this is dropped.
+    /// The piece's share of [`BYTES_MAX`], released on drop.
     _room: Option<OwnedSemaphorePermit>,
 }
 
-/// Relays bytes both ways until both ends have closed. Nothing arrives before `opened`.
+/// Relays data in both directions until both ends have closed. Nothing is delivered before
+/// `opened`.
 pub(super) async fn relay(
     a: TcpStream,
     b: TcpStream,
@@ -35,18 +36,18 @@ pub(super) async fn relay(
 ) {
     let (from_a, to_a) = a.into_split();
     let (from_b, to_b) = b.into_split();
-    // Both halves are kept until the end, because dropping one would close its connection.
+    // Keep both write halves until the end, since dropping one would close its connection.
     let _held = tokio::join!(carry(from_a, to_b, there, opened), carry(from_b, to_a, back, opened));
 }
 
-/// Reads and discards bytes until the other end closes: a connection into a black hole.
+/// Discards data until the peer closes, simulating a connection into a black hole.
 pub(super) async fn swallow(mut stream: TcpStream) {
     let mut buffer = vec![0; PIECE_BYTES];
     while let Ok(1..) = stream.read(&mut buffer).await {}
 }
 
-/// Relays bytes one way until the sender closes. Returns the half to the receiver, which is still
-/// open if the close was swallowed.
+/// Relays data in one direction until the sender closes. Returns the receiver's write half, which
+/// is still open if the close was dropped.
 async fn carry(
     from: OwnedReadHalf,
     to: OwnedWriteHalf,
@@ -62,7 +63,7 @@ async fn carry(
     to
 }
 
-/// Reads bytes from the sender, and sets the time of their arrival.
+/// Reads data from the sender and schedules its delivery.
 async fn take(
     mut from: OwnedReadHalf,
     pieces: mpsc::UnboundedSender<Piece>,
@@ -74,13 +75,13 @@ async fn take(
     let mut buffer = vec![0; PIECE_BYTES];
     let mut due = opened;
     loop {
-        // A killed sender resets the connection, which counts as a normal end.
+        // A killed sender resets the connection; treat that as end-of-stream.
         let read = from.read(&mut buffer).await.unwrap_or(0);
         let (kind, delay) = wire.load();
         if kind == Wire::BlackHole {
             mute.store(true, Ordering::Relaxed);
         }
-        // Keeps the order when the delay shrinks.
+        // Preserve order when the delay shrinks.
         due = due.max(Instant::now() + delay).max(opened + delay);
         let (bytes, _room) = if read == 0 {
             (None, None)
@@ -98,8 +99,8 @@ async fn take(
     }
 }
 
-/// Writes pieces when they are due. The sender does not learn here that the receiver is gone; the
-/// other direction shows that.
+/// Writes pieces when they are due. A lost receiver is not reported to the sender here, but through
+/// the opposite direction.
 async fn deliver(
     mut under_way: mpsc::UnboundedReceiver<Piece>,
     mut to: OwnedWriteHalf,

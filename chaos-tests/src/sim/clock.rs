@@ -4,11 +4,11 @@ use node::seams::WallClock;
 
 use super::{Host, World};
 
-/// The date at the start of every run: 2026-01-05T08:00:00Z, a Monday.
+/// Wall-clock time at the start of every run: 2026-01-05T08:00:00Z, a Monday.
 pub const START_MS: u64 = 1_767_600_000_000;
 
-/// A host's wall clock: the start of the run, plus the time on the host's drifting clock, plus its
-/// jumps ([`World::jump_wall_ms`]).
+/// A host's wall clock: the start time, plus the time elapsed on the host's drifting clock, plus
+/// any jumps ([`World::jump_wall_ms`]).
 #[derive(Clone, Debug)]
 pub struct SimWallClock {
     world: World,

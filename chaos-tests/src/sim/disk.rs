@@ -1,13 +1,13 @@
-//! Simulated files, with synced and unsynced writes.
+//! Simulated file system that distinguishes synced from unsynced writes.
 //!
-//! After a power cut a file has its synced bytes and a prefix of the later writes, the last of them
-//! perhaps in part. A folder has its synced names and a prefix of the later creations, renames and
-//! removals. The seed chooses the prefix. Creating a file over another empties the other, and the
-//! emptying may last even if later writes do not. A killed process loses nothing, because the
-//! machine keeps its writes.
+//! After a power cut, a file keeps its synced bytes and a prefix of the later writes, the last of
+//! which may be torn. A directory keeps its synced entries and a prefix of the later creations,
+//! renames and removals. The seed chooses the prefixes. Creating a file over an existing one
+//! truncates it, and the truncation may persist even if later writes do not. Killing a process
+//! loses nothing, because the machine keeps its writes.
 //!
-//! Unlike on some file systems, syncing a file does not make its name durable, and folders
-//! themselves are never lost.
+//! Unlike on some file systems, syncing a file does not make its directory entry durable.
+//! Directories themselves are never lost.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -24,10 +24,10 @@ use super::{Crash, Host, Life, World, lock};
 /// Default duration of an fsync.
 pub const FSYNC: Range<Duration> = Duration::from_micros(150)..Duration::from_micros(600);
 
-/// Space of every disk: half a tebibyte of one is free.
+/// Space reported by every disk: 1 TiB, half of it free.
 const ROOM: Room = Room { free: 1 << 39, size: 1 << 40 };
 
-/// A host's data folder. A cheap handle; it outlives the host's crashes.
+/// A host's data directory. Cheap to clone, and outlives the host's crashes.
 #[derive(Clone)]
 pub struct SimDisk {
     state: Arc<Mutex<State>>,
@@ -35,7 +35,7 @@ pub struct SimDisk {
     host: Host,
 }
 
-/// The files of a disk at an earlier time.
+/// A point-in-time copy of a disk's files.
 pub struct DiskCopy(BTreeMap<String, Vec<u8>>);
 
 type Inode = u64;
@@ -46,7 +46,7 @@ struct State {
     files: BTreeMap<Inode, File>,
     names: BTreeMap<String, Inode>,
     durable_names: BTreeMap<String, Inode>,
-    /// Changes of names since the last sync of their folder, in order.
+    /// Directory changes that have not been synced yet, in order.
     name_changes: Vec<NameChange>,
     fsync: Range<Duration>,
     capacity: u64,
@@ -60,7 +60,7 @@ struct State {
 struct File {
     bytes: Vec<u8>,
     durable: Vec<u8>,
-    /// Changes of the bytes since the last sync, in order.
+    /// Content changes since the last sync, in order.
     changes: Vec<Change>,
 }
 
@@ -141,30 +141,31 @@ impl SimDisk {
         Self { state, world: world.clone(), host }
     }
 
-    /// Sets the duration of an fsync, which only blocking work waits for
-    /// ([`spawn_blocking`](openraft_rt::AsyncRuntime::spawn_blocking)).
+    /// Sets the duration of an fsync. Only blocking work
+    /// ([`spawn_blocking`](openraft_rt::AsyncRuntime::spawn_blocking)) waits for it.
     pub fn set_fsync(&self, takes: Range<Duration>) {
         self.state().fsync = takes;
     }
 
-    /// Makes every write, sync, creation, rename and removal fail. None ends that.
+    /// Makes every write, sync, creation, rename and removal fail with `with`. `None` clears the
+    /// fault.
     pub fn fail_writes(&self, with: Option<io::ErrorKind>) {
         self.state().write_error = with;
     }
 
-    /// Sets the capacity of the disk, in bytes over all files.
+    /// Sets the total capacity of the disk, in bytes.
     pub fn set_capacity(&self, bytes: u64) {
         self.state().capacity = bytes;
     }
 
-    /// Cuts the host's power right after the `nth` change from now, where 1 is the next: writes,
-    /// syncs, creations, renames and removals. An earlier crash of the host cancels this.
+    /// Cuts the host's power right after the `nth` change (write, sync, creation, rename or
+    /// removal) from now, counting from 1. An earlier crash cancels this.
     pub fn crash_at_change(&self, nth: u64) {
         let mut state = self.state();
         state.crash_at_change = Some(state.changes + nth);
     }
 
-    /// Replaces the disk by an empty one. Its host should have crashed.
+    /// Replaces the disk with an empty one. The host should have crashed first.
     pub fn wipe(&self) {
         let mut state = self.state();
         state.files.clear();
@@ -173,7 +174,8 @@ impl SimDisk {
         state.name_changes.clear();
     }
 
-    /// What a power cut would leave now, if it took everything unsynced.
+    /// Returns a copy of the durable state: what a power cut would leave if it lost everything
+    /// unsynced.
     pub fn copy(&self) -> DiskCopy {
         let state = self.state();
         let file = |inode| Some(state.files.get(inode)?.durable.clone());
@@ -184,7 +186,7 @@ impl SimDisk {
         DiskCopy(files.collect())
     }
 
-    /// Puts back an older copy. Its host should have crashed.
+    /// Rolls the disk back to an earlier copy. The host should have crashed first.
     pub fn put_back(&self, DiskCopy(files): DiskCopy) {
         self.wipe();
         let mut state = self.state();
@@ -202,7 +204,7 @@ impl SimDisk {
         lock(&self.state)
     }
 
-    /// The state, for changes by code whose life has not ended.
+    /// Locks the state for writing. Fails if `life` has ended or a write error is injected.
     fn writable(&self, life: Life) -> io::Result<MutexGuard<'_, State>> {
         self.check_alive(life)?;
         let state = self.state();
@@ -220,7 +222,7 @@ impl SimDisk {
         }
     }
 
-    /// Counts a change, and crashes the host if this change was chosen.
+    /// Counts a change, and crashes the host if a crash is scheduled for it.
     fn changed(&self) -> io::Result<()> {
         let crashes = {
             let mut state = self.state();
@@ -255,7 +257,7 @@ impl SimDisk {
 
 impl State {
     fn file(&mut self, inode: Inode) -> io::Result<&mut File> {
-        // If the file is missing, a power cut took its name, which was not durable.
+        // A missing file lost its unsynced directory entry in a power cut.
         self.files.get_mut(&inode).ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
@@ -270,7 +272,7 @@ impl State {
 
     fn lose_power(&mut self) {
         let changes = std::mem::take(&mut self.name_changes);
-        // Folders are written back independently of each other.
+        // Directories are written back independently of each other.
         let mut kept: BTreeMap<String, usize> = BTreeMap::new();
         for change in &changes {
             *kept.entry(change.folder().to_owned()).or_default() += 1;
@@ -389,7 +391,7 @@ impl Disk for SimDisk {
         self.changed()
     }
 
-    /// Constant, whatever is written: nodes only report it.
+    /// Returns a constant, since nodes only report this value.
     fn room(&self) -> io::Result<Room> {
         Ok(ROOM)
     }
@@ -398,7 +400,7 @@ impl Disk for SimDisk {
 struct SimFile {
     disk: SimDisk,
     inode: Inode,
-    /// A file opened before a crash cannot be used after it.
+    /// The life that opened the file. Handles are invalid after a crash.
     life: Life,
     writable: bool,
 }

@@ -1,8 +1,9 @@
-//! Faults of the simulation: their kinds, their schedule, and their injection.
+//! Simulated faults: their kinds, scheduling and injection.
 //!
-//! [`plan`] draws a schedule from a seed; [`inject`] carries it out on a cluster ([`Subject`]).
-//! Every fault ends within the window of the plan, but for a disk that goes back by more than that. Then all nodes are up,
-//! links whole and clocks right, and the cluster must be healthy.
+//! [`plan`] derives a schedule from a seed, and [`inject`] executes it on a cluster ([`Subject`]).
+//! Every fault ends within the plan's window, except for a disk rollback that is longer than the
+//! window. Afterwards all nodes are up, all links and clocks are restored, and the cluster must be
+//! healthy.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -19,61 +20,61 @@ use rand::{RngExt, SeedableRng};
 use super::disk::FSYNC;
 use super::{Host, Link, Network, NodeRuntime, Rate, SimDisk, SimLog, World, lock, mix};
 
-/// Time between the beginnings of two faults.
+/// Time between the starts of consecutive faults.
 const GAP: Range<Duration> = Duration::from_millis(300)..Duration::from_millis(3_000);
-/// Shortest useful fault.
+/// Minimum useful duration of a fault.
 const SHORTEST: Duration = Duration::from_millis(100);
 
-/// The time in which nodes have heard each other after other faults.
+/// Time for the nodes to re-establish contact after other faults.
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
-/// Duration of an fsync while all disks are slow: longer than the lease of the profile `city`, and
-/// about as long as that of `metro` or longer.
+/// Duration of an fsync while all disks are slow: longer than the `city` profile's lease, and at
+/// least about as long as the `metro` lease.
 const FSYNC_OF_SLOW_DISKS: Range<Duration> = Duration::from_millis(400)..Duration::from_millis(800);
 
-/// Bandwidths of a narrow line, in bytes per second: 1 to 4 Mbit/s, where 200 agents need 2.
+/// Bandwidth range of a narrow link, in bytes per second: 1 to 4 Mbit/s, of which 200 agents
+/// need 2.
 const BANDWIDTHS: Range<u64> = 125_000..500_000;
-/// Length of the router's queue in front of it.
+/// Length of the router queue in front of a narrow link.
 const QUEUE: Duration = Duration::from_millis(450);
 
 /// A temporary fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fault {
-    /// A node loses power and starts again.
+    /// A node loses power and restarts.
     Crash { node: u64 },
-    /// A node loses power right after one of its next appends to the log, before the fsync, and at
-    /// the latest at the end of the fault. Random times would hardly ever fall between an append
-    /// and its fsync.
+    /// A node loses power between an upcoming log append and its fsync, or at the end of the fault
+    /// at the latest. Random timing would rarely hit that window.
     CrashAtAppend {
         node: u64,
-        /// Number of the append from now: 1 is the next.
+        /// Which append from now, counting from 1.
         nth: u64,
     },
-    /// A node's process is killed and started again.
+    /// A node's process is killed and restarted.
     Kill { node: u64 },
     /// Several nodes lose power at once.
     PowerCut {
         nodes: Vec<u64>,
-        /// The exact moment. None: at once.
+        /// The append at which the power fails, or `None` to cut it immediately.
         at_append: Option<AtAppend>,
     },
-    /// A node stops, and continues later without noticing.
+    /// A node freezes and later resumes.
     Pause { node: u64 },
-    /// These nodes and the others cannot reach each other.
+    /// These nodes are partitioned from the rest.
     Partition { nodes: Vec<u64> },
-    /// One node's segments do not reach another node, but the other's reach it.
+    /// Traffic from one node to another is dropped; the reverse direction works.
     OneWayCut {
         from: u64,
-        /// The node that they do not reach.
+        /// The node that cannot be reached.
         to: u64,
     },
-    /// A node receives nothing, but the others hear it.
+    /// A node's inbound traffic is dropped.
     Deaf { node: u64 },
-    /// No node hears this one, but it hears the others.
+    /// A node's outbound traffic is dropped.
     Mute { node: u64 },
-    /// Segments from one node to another are slow.
+    /// Traffic from one node to another is delayed.
     SlowLink { from: u64, to: u64, delay: Duration },
-    /// All connections between a node and the others share a line with this bandwidth.
+    /// All connections between a node and its peers share a link with this bandwidth.
     NarrowLine { node: u64, bytes_per_second: u64 },
     /// All links lose segments.
     Loss {
@@ -86,33 +87,35 @@ pub enum Fault {
         /// Drift in parts per million; negative if slow.
         ppm: i64,
     },
-    /// A node's wall clock jumps, and back at the end.
+    /// A node's wall clock jumps, and jumps back when the fault ends.
     WallJump {
         node: u64,
-        /// Size of the jump; negative if back.
+        /// Size of the jump; negative for a jump backwards.
         by_ms: i64,
     },
-    /// A node's disk takes long to sync.
+    /// A node's disk is slow to sync.
     SlowFsync { node: u64, takes: Duration },
-    /// All disks are slow to sync: an fsync takes longer than a leader may go unheard.
+    /// All disks are slow: an fsync takes longer than the leader's lease.
     SlowDisks,
-    /// Leadership is handed to a node.
+    /// Leadership is transferred to a node.
     TransferLeader { to: u64 },
     /// A node takes a snapshot and purges its log.
     Snapshot { node: u64 },
-    /// A node's disk goes back by the length of this fault, as that of a restored machine: the node has
-    /// forgotten what it acknowledged and whom it voted for. It counts as failed until it has caught up, so
-    /// all other faults end before, and none begins. Only for clusters of whole nodes, which notice it.
+    /// A node's disk is rolled back by the duration of the fault, as on a restored machine, so the
+    /// node forgets acknowledged entries and its vote.
+    ///
+    /// The node counts as failed until it has caught up, so no other fault overlaps this one. Only
+    /// for clusters of complete nodes, which detect the rollback.
     DiskBack { node: u64 },
 }
 
-/// A moment at which nodes have many unsynced entries.
+/// A crash point at which nodes have many unsynced entries.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct AtAppend {
-    /// Right after this append of the first node, counted from now; 1 is the next.
+    /// Which append of the first node triggers the crash, counting from 1.
     pub nth: u64,
-    /// Duration of an fsync until then. With fast disks, hardly any client would have an answer yet
-    /// about the lost entries.
+    /// Duration of an fsync until the crash. With fast disks, hardly any client would have a reply
+    /// for the lost entries yet.
     pub fsync: Duration,
 }
 
@@ -138,7 +141,7 @@ impl Fault {
         "snapshot",
     ];
 
-    /// The name of the fault, one of [`Fault::NAMES`].
+    /// Returns the fault's name, as listed in [`Fault::NAMES`].
     pub fn name(&self) -> &'static str {
         match self {
             Self::Crash { .. } => "crash",
@@ -163,7 +166,7 @@ impl Fault {
         }
     }
 
-    /// The nodes whose life this fault ends.
+    /// Returns the nodes that this fault crashes or kills.
     fn ends(&self) -> Vec<u64> {
         match self {
             Self::Crash { node } | Self::CrashAtAppend { node, .. } | Self::Kill { node } => {
@@ -224,21 +227,21 @@ impl Fault {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Planned {
-    /// Beginning, from the start of the window.
+    /// Start time, relative to the start of the window.
     pub at: Duration,
-    /// Length. A crashed node is down for this time. A momentary fault, such as a transfer, ignores
-    /// it.
+    /// Duration, for which a crashed node stays down. Ignored by instantaneous faults such as a
+    /// leadership transfer.
     pub lasts: Duration,
     pub fault: Fault,
 }
 
-/// The faults in a window of time, in order. Each ends before the window does. They may overlap,
-/// and each kind is equally likely.
+/// Plans the faults for a time window, in order. Faults may overlap and all end within the window.
+/// Every kind is equally likely.
 pub fn plan(seed: u64, window: Duration, nodes: &[u64]) -> Vec<Planned> {
     plan_of(&Fault::NAMES, seed, window, nodes)
 }
 
-/// As [`plan`], with only these kinds of faults.
+/// Like [`plan`], restricted to the given kinds of fault.
 pub fn plan_of(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Vec<Planned> {
     assert!(!nodes.is_empty() && !names.is_empty(), "nothing to break, or no way to");
     let mut rng = SmallRng::seed_from_u64(mix(seed, 0xfa17));
@@ -256,21 +259,22 @@ pub fn plan_of(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Ve
         let lasts = match fault {
             // Long enough for several commits.
             Fault::SlowDisks => one.max(other),
-            // Favours short faults, because little can happen during long ones.
+            // Favour short faults, because little can happen during long ones.
             _ => one.min(other),
         };
         plan.push(Planned { at, lasts, fault });
     }
 }
 
-/// A disk that goes back by up to this much, once in a window: a restored machine. Others have heard since of
-/// what the node had.
+/// Range of a long disk rollback, as on a restored machine. Occurs once per window, after the peers
+/// have learned what the node had.
 const BACK: Range<Duration> = Duration::from_secs(1)..Duration::from_secs(60);
-/// A disk that loses its last writes in a power cut, under half of the seeds. Others only know what they have
-/// themselves.
+/// Range of a short rollback, in which a power cut loses the disk's last writes. Used for half of
+/// the seeds. The peers then know only their own state.
 const BACK_SHORTLY: Range<Duration> = Duration::from_millis(50)..Duration::from_millis(900);
 
-/// Plans that a disk goes back, in the window or, if it goes back by more than that, after it.
+/// Plans a disk rollback. It occurs within the window, or after it if the rollback is longer than
+/// the window.
 pub fn plan_disk_back(seed: u64, window: Duration, nodes: &[u64]) -> Option<Planned> {
     let mut rng = SmallRng::seed_from_u64(mix(seed, 0xbac4));
     let latest = (window / 2).checked_sub(BACK.start)?;
@@ -281,7 +285,7 @@ pub fn plan_disk_back(seed: u64, window: Duration, nodes: &[u64]) -> Option<Plan
     Some(Planned { at, lasts, fault: Fault::DiskBack { node } })
 }
 
-/// The number of faults of each name in a plan.
+/// Counts the faults in a plan by name.
 pub fn counts(plan: &[Planned]) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
     for planned in plan {
@@ -290,16 +294,16 @@ pub fn counts(plan: &[Planned]) -> BTreeMap<&'static str, usize> {
     counts
 }
 
-/// A cluster that faults are injected into. Node `n` runs on [`Host::Node`]`(n)`.
+/// A cluster into which faults can be injected. Node `n` runs on [`Host::Node`]`(n)`.
 pub trait Subject: Send + Sync + 'static {
-    /// Starts a node that is down, on its old disk and log.
+    /// Restarts a stopped node with its existing disk and log.
     fn start(&self, node: u64) -> impl Future<Output = ()> + Send;
-    /// Asks the leader to hand over to a node. This may fail.
+    /// Requests a leadership transfer to a node. The transfer may fail.
     fn transfer_leader(&self, to: u64) -> impl Future<Output = ()> + Send;
-    /// Asks a node for a snapshot and a purge of its log. This may fail.
+    /// Requests a snapshot and log purge on a node. The request may fail.
     fn snapshot(&self, node: u64) -> impl Future<Output = ()> + Send;
     fn log(&self, node: u64) -> SimLog;
-    /// A node's disk, if it has one.
+    /// Returns a node's disk, if it has one.
     fn disk(&self, node: u64) -> Option<SimDisk>;
 }
 
@@ -313,9 +317,10 @@ pub fn set_fsync<S: Subject>(subject: &S, nodes: &[u64], takes: Range<Duration>)
     }
 }
 
-/// Carries out a plan. Returns after its last fault, with the number of faults by name. A fault is
-/// left out if it would end the life of a node that is down, or is about to be. A power cut only
-/// spares such nodes.
+/// Executes a plan and returns the fault counts by name once the last fault has ended.
+///
+/// A fault is skipped if it would crash a node that is already down or about to be. A power cut
+/// just leaves out such nodes.
 pub async fn inject<S: Subject>(
     world: &World,
     network: &Network,
@@ -337,7 +342,7 @@ pub async fn inject<S: Subject>(
         world.spawn_on(Host::Outside, async move { injector.inject(planned).await })
     });
     let ended = join_all(faults.collect::<Vec<_>>()).await;
-    // The host of these tasks does not crash, and a panic fails the run anyway.
+    // These tasks run on a host that never crashes, and a panic fails the run anyway.
     drop(ended);
     lock(&injector.done).clone()
 }
@@ -347,17 +352,17 @@ struct Injector<S> {
     network: Network,
     nodes: Vec<u64>,
     subject: Arc<S>,
-    /// Nodes whose life is ended by a present fault.
+    /// Nodes taken down by an active fault.
     down: Mutex<BTreeSet<u64>>,
     going: Mutex<Going>,
     done: Mutex<BTreeMap<&'static str, usize>>,
 }
 
-/// The faults that go on.
+/// The active faults.
 #[derive(Default)]
 struct Going {
     faults: usize,
-    /// Whether a disk goes back, so that no other fault may begin.
+    /// Whether a disk rollback is in progress, which blocks new faults.
     is_closed: bool,
 }
 
@@ -377,7 +382,7 @@ impl<S: Subject> Injector<S> {
         lock(&self.going).faults -= 1;
     }
 
-    /// Takes a copy of a node's disk, and later puts it back.
+    /// Copies a node's disk and later rolls the disk back to that copy.
     async fn disk_back(&self, node: u64, by: Duration) {
         let Self { world, subject, .. } = self;
         let (log, disk) = (subject.log(node), subject.disk(node));
@@ -391,7 +396,7 @@ impl<S: Subject> Injector<S> {
         while lock(&self.going).faults > 0 {
             world.sleep(SHORTEST).await;
         }
-        // The nodes hear each other every second.
+        // Nodes contact each other every second.
         world.sleep(HEARD_WITHIN).await;
         if is_short {
             copies = copy();
@@ -589,16 +594,16 @@ mod tests {
 
     const WINDOW: Duration = Duration::from_secs(60);
 
-    /// Nodes that are no more than their logs.
+    /// Stub nodes that consist only of their logs.
     struct Logs {
         world: World,
         logs: BTreeMap<u64, SimLog>,
-        /// Nodes that have ended and not started again.
+        /// Nodes that are down.
         down: Arc<Mutex<BTreeSet<Host>>>,
     }
 
     impl Logs {
-        /// A node whose disk goes back takes this long to catch up.
+        /// Time for a node to catch up after a disk rollback.
         const CATCHES_UP: Duration = Duration::from_secs(9);
 
         fn new(world: &World, nodes: &[u64]) -> Self {
@@ -644,7 +649,7 @@ mod tests {
     }
 
     #[test]
-    fn no_other_node_is_hit_until_one_whose_disk_went_back_has_caught_up() {
+    fn faults_pause_until_rolled_back_node_catches_up() {
         for seed in 0..100 {
             let nodes: &[u64] = if seed % 4 == 3 { &[1, 2, 3, 4, 5] } else { &[1, 2, 3] };
             let done = run(seed, move |world| async move {
@@ -669,21 +674,21 @@ mod tests {
     }
 
     #[test]
-    fn the_same_seed_gives_the_same_plan() {
+    fn plan_is_determined_by_seed() {
         let nodes = [1, 2, 3, 4, 5];
         assert_eq!(plan(7, WINDOW, &nodes), plan(7, WINDOW, &nodes));
         assert_ne!(plan(7, WINDOW, &nodes), plan(8, WINDOW, &nodes));
     }
 
     #[test]
-    fn plans_of_some_seeds_have_every_fault() {
+    fn twenty_seeds_cover_every_fault() {
         let plans: Vec<_> = (0..20).flat_map(|seed| plan(seed, WINDOW, &[1, 2, 3])).collect();
         let counts = counts(&plans);
         assert!(Fault::NAMES.iter().all(|name| counts.get(name).is_some_and(|n| *n > 5)));
     }
 
     #[test]
-    fn a_disk_goes_back_by_a_moment_or_up_to_a_minute() {
+    fn disk_rollbacks_range_from_subsecond_to_one_minute() {
         let plans = (0..200).filter_map(|seed| plan_disk_back(seed, WINDOW, &[1, 2, 3]));
         let by: Vec<_> = plans.map(|planned| planned.lasts).collect();
         assert_eq!(by.len(), 200);
@@ -692,7 +697,7 @@ mod tests {
     }
 
     #[test]
-    fn a_partition_has_two_sides_and_a_power_cut_takes_a_majority() {
+    fn partitions_have_two_sides_and_power_cuts_hit_quorum() {
         for planned in (0..50).flat_map(|seed| plan(seed, WINDOW, &[1, 2, 3, 4, 5])) {
             match planned.fault {
                 Fault::Partition { nodes } => assert!((1..5).contains(&nodes.len())),

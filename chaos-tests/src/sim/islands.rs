@@ -1,4 +1,4 @@
-//! Folders of islands on a simulated machine.
+//! Island directories on a simulated machine.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -10,7 +10,7 @@ use node::{IslandFolder, IslandFolders};
 
 use super::{Host, SimDisk, SimLog, World, lock};
 
-/// The islands of a node. They outlive its crashes, as its own disk does.
+/// A node's island storage, which survives crashes like its main disk.
 pub struct SimIslands {
     world: World,
     host: Host,
@@ -20,9 +20,9 @@ pub struct SimIslands {
 
 #[derive(Default)]
 struct Folders {
-    /// The one that is being made.
+    /// The directory being created.
     new: Option<Folder>,
-    /// By epoch.
+    /// Committed directories, by epoch.
     named: BTreeMap<u64, Folder>,
 }
 
@@ -33,7 +33,7 @@ struct Folder {
 }
 
 impl SimIslands {
-    /// `observer`: that of all islands of this node.
+    /// Creates empty storage. `observer` observes all islands of the node.
     pub fn new(world: &World, host: Host, observer: Arc<dyn Observer>) -> Self {
         Self { world: world.clone(), host, observer, folders: Mutex::default() }
     }

@@ -1,12 +1,12 @@
-//! A node's secrets, kept in memory. They are not on the simulated disk, which can lose unsynced
-//! data, because no run depends on them.
+//! In-memory storage for a node's secrets. They are kept off the simulated disk, which can lose
+//! unsynced data, because no run depends on their durability.
 
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
 use node::identity::{Authority, Identity, IdentityError, Keeper};
 
-/// Keeps the authority's key, if the node has it.
+/// Stores the CA key, if the node has it.
 #[derive(Default)]
 pub struct SimKeeper {
     authority: Mutex<Option<String>>,
@@ -31,7 +31,7 @@ impl Keeper for SimKeeper {
     }
 
     fn keep_identity(&self, _identity: &Identity) -> Result<(), IdentityError> {
-        // Certificates are valid for longer than a run, and a restarted node gets the same one.
+        // Certificates outlive a run, and a restarted node gets the same one.
         Ok(())
     }
 }

@@ -1,9 +1,9 @@
-//! Raft's log in memory, with an fsync.
+//! In-memory Raft log with a simulated fsync.
 //!
-//! Writes can be read at once. They are durable after the end of an fsync that began after them;
-//! one fsync covers all waiting writes. A power cut keeps everything synced and a prefix of the
-//! later operations, chosen by the seed; the last append may be kept in part. `raft-log`, which
-//! this replaces, behaves the same way.
+//! Writes are readable immediately, and durable once an fsync that started after them has
+//! completed; one fsync covers all pending writes. A power cut keeps everything synced plus a
+//! seed-chosen prefix of the later operations, and the last append may be partial. This matches the
+//! behaviour of `raft-log`, which it replaces.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
@@ -27,14 +27,13 @@ mod appends;
 
 pub use appends::Appends;
 
-/// Raft over the simulated runtime.
+/// Raft type configuration for the simulated runtime.
 pub type SimTypes = Types<NodeRuntime>;
 
-/// Bytes of payload that one limited read returns, unless set otherwise.
+/// Default payload limit of a limited read, in bytes.
 pub const READ_LIMIT_BYTES: usize = 1 << 20;
 
-/// A host's log. A cheap handle, also its own reader. It outlives the host's crashes, so that a
-/// restarted node finds its log.
+/// A host's log, which is also its own reader. Cheap to clone, and outlives the host's crashes.
 #[derive(Clone)]
 pub struct SimLog {
     log: Arc<Mutex<Log>>,
@@ -44,24 +43,24 @@ pub struct SimLog {
     host: Host,
 }
 
-/// Deliberate bugs of the log, to test that the checks find them.
+/// Injectable log bugs that verify that the checks detect them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mutations {
-    /// Appends are reported durable before they are.
+    /// Appends are reported as durable before the fsync.
     pub reply_before_fsync: bool,
-    /// Votes are kept in memory, but never written.
+    /// Votes are kept in memory but never written.
     pub vote_not_persisted: bool,
 }
 
 struct Log {
     rng: SmallRng,
-    /// The content for readers.
+    /// The contents visible to readers.
     now: Contents,
-    /// The content that survives a power cut.
+    /// The contents that survive a power cut.
     durable: Contents,
-    /// The operations between the two, in order.
+    /// Operations applied to `now` but not yet to `durable`, in order.
     unsynced: VecDeque<Operation>,
-    /// Number of operations so far, which is also the number of the last one.
+    /// Number of operations so far, which is also the sequence number of the last one.
     written: u64,
     synced: u64,
     syncing: bool,
@@ -84,7 +83,7 @@ struct Contents {
     entries: BTreeMap<u64, Entry>,
 }
 
-/// The content of a log at an earlier time.
+/// A point-in-time copy of a log.
 pub struct LogCopy(Contents);
 
 enum Operation {
@@ -192,7 +191,7 @@ impl SimLog {
             if crashed == host
                 && let Some(log) = weak.upgrade()
             {
-                // Called only after the log is unlocked, because callbacks may call others.
+                // Drop the callbacks only after unlocking the log, because they may run other code.
                 let waiting = lock(&log).end_life(how);
                 drop(waiting);
             }
@@ -204,12 +203,12 @@ impl SimLog {
         self.log().fsync = takes;
     }
 
-    /// Sets the limit in bytes of payload for one limited read.
+    /// Sets the payload limit of a limited read, in bytes.
     pub fn set_read_limit(&self, bytes: usize) {
         self.log().read_limit_bytes = bytes;
     }
 
-    /// Sets the deliberate bugs.
+    /// Sets the injected bugs.
     pub fn set_mutations(&self, mutations: Mutations) {
         self.log().mutations = mutations;
     }
@@ -219,20 +218,21 @@ impl SimLog {
         self.log().noted = into;
     }
 
-    /// Makes every write fail. None ends that.
+    /// Makes every write fail with `with`. `None` clears the fault.
     pub fn fail_writes(&self, with: Option<io::ErrorKind>) {
         self.log().write_error = with;
     }
 
-    /// Begins or ends a stall of the disk. Meanwhile no fsync and no read of entries ends, and writes
-    /// are accepted. Raft's log in files behaves the same way if the stall falls on the beginning of
-    /// a file.
+    /// Starts or ends a disk stall.
+    ///
+    /// During a stall, writes are accepted but fsyncs and entry reads do not complete. The
+    /// file-based Raft log behaves the same way if it stalls while starting a new file.
     pub fn stall(&self, stalls: bool) {
         self.log().stalls = stalls;
         self.answers.notify_waiters();
     }
 
-    /// Waits for the end of a stall.
+    /// Waits until the disk is not stalled.
     async fn until_it_answers(&self) {
         loop {
             let answers = self.answers.notified();
@@ -243,19 +243,19 @@ impl SimLog {
         }
     }
 
-    /// Cuts the host's power right after the `nth` append from now, before its fsync, where 1 is
-    /// the next. An earlier crash of the host cancels this.
+    /// Cuts the host's power between the `nth` append from now, counting from 1, and its fsync. An
+    /// earlier crash cancels this.
     pub fn crash_at_append(&self, nth: u64) {
         let mut log = self.log();
         log.crash_at_append = Some(log.appends + nth);
     }
 
-    /// The number of appends so far.
+    /// Returns the number of appends so far.
     pub fn appends(&self) -> u64 {
         self.log().appends
     }
 
-    /// Replaces the log by an empty one. Its host should have crashed.
+    /// Replaces the log with an empty one. The host should have crashed first.
     pub fn wipe(&self) {
         let mut log = self.log();
         log.now = Contents::default();
@@ -264,12 +264,13 @@ impl SimLog {
         log.synced = log.written;
     }
 
-    /// What a power cut would leave now, if it took everything unsynced.
+    /// Returns a copy of the durable state: what a power cut would leave if it lost everything
+    /// unsynced.
     pub fn copy(&self) -> LogCopy {
         LogCopy(self.log().durable.clone())
     }
 
-    /// Puts back an older copy. Its host should have crashed.
+    /// Rolls the log back to an earlier copy. The host should have crashed first.
     pub fn put_back(&self, LogCopy(contents): LogCopy) {
         let mut log = self.log();
         (log.now, log.durable) = (contents.clone(), contents);
@@ -277,23 +278,23 @@ impl SimLog {
         log.synced = log.written;
     }
 
-    /// The last entry and the last purged one that survive a power cut.
+    /// Returns the last entry and the last purged entry of the durable state.
     pub fn durable_state(&self) -> (Option<LogId>, Option<LogId>) {
         let log = self.log();
         (log.durable.last(), log.durable.purged)
     }
 
-    /// The last purged entry, as readers see it.
+    /// Returns the last purged entry, as visible to readers.
     pub fn purged(&self) -> Option<LogId> {
         self.log().now.purged
     }
 
-    /// The vote that survives a power cut.
+    /// Returns the durable vote.
     pub fn durable_vote(&self) -> Option<Vote> {
         self.log().durable.vote
     }
 
-    /// The entries that readers see, in order.
+    /// Returns the entries visible to readers, in order.
     pub fn entries(&self) -> Vec<Entry> {
         self.log().now.entries.values().cloned().collect()
     }
@@ -316,7 +317,7 @@ impl SimLog {
         Ok(at)
     }
 
-    /// Starts an fsync unless one is running; a running one continues until all writes are durable.
+    /// Starts the fsync task unless it is running. The task continues until all writes are durable.
     fn start_sync(&self) {
         let mut log = self.log();
         if log.syncing {
@@ -344,7 +345,7 @@ impl SimLog {
                 for waiting in done {
                     match waiting {
                         Waiting::Append(callback) => callback.io_completed(Ok(())),
-                        // Raft may no longer wait for the answer.
+                        // Raft may have stopped waiting.
                         Waiting::Vote(done) => drop(done.send(())),
                     }
                 }
@@ -461,7 +462,7 @@ impl RaftLogStorage<SimTypes> for SimLog {
         }
         if crashes {
             self.world.crash(self.host);
-            // The host has crashed: the call never returns.
+            // The host has crashed, so the call never returns.
             pending::<()>().await;
         }
         Ok(())

@@ -1,21 +1,22 @@
-//! A cluster in one thread on virtual time, with faults that a seed decides.
+//! Deterministic simulation of a cluster in one thread and virtual time, with seed-driven faults.
 //!
-//! Everything that a node gets from outside is simulated: tasks, monotonic time and randomness
+//! Every external dependency of a node is simulated: tasks, monotonic time and randomness
 //! ([`NodeRuntime`]), wall time ([`SimWallClock`]), byte streams ([`Network`]), files ([`SimDisk`])
-//! and Raft's log ([`SimLog`]). A [`World`] holds the hosts with their lives and clocks, and
-//! crashes, pauses and resumes them. [`run`] makes a world from a seed and runs a test in it: the
-//! same seed gives the same run, event by event.
+//! and the Raft log ([`SimLog`]). A [`World`] owns the hosts with their lives and clocks, and can
+//! crash, pause and resume them. [`run`] creates a world from a seed and runs a test in it. The
+//! same seed produces the same run, event for event.
 //!
-//! Rules that make runs repeatable:
+//! The following rules keep runs deterministic:
 //!
-//! - One thread, tasks in the order they became runnable, timers in the order of their deadlines.
-//!   Interleavings come from seeded delays: of segments, of fsyncs, of blocking work.
-//! - No real time, no other runtime's timers or tasks, no `select!` without `biased`, no
+//! - There is one thread. Tasks run in the order in which they became runnable, and timers fire in
+//!   deadline order. Interleavings come from seeded delays of segments, fsyncs and blocking work.
+//! - Code must not use real time, another runtime's timers or tasks, `select!` without `biased`, or
 //!   `tokio::sync::watch` with several waiters.
-//! - [`run`] uses a fresh thread whose random bytes and clocks follow from the seed ([`system`]), so that
-//!   even `HashMap`s are walked in the same order, keys and signatures are the same, and no library sees how long
-//!   the run really takes.
-//! - A panic in any task fails the run. So does a task that is polled 100,000 times at one instant.
+//! - [`run`] uses a fresh thread whose entropy and clocks derive from the seed ([`system`]). Even
+//!   `HashMap` iteration order, keys and signatures are therefore reproducible, and no library can
+//!   observe real elapsed time.
+//! - A panic in any task fails the run, as does a task that is polled 100,000 times at the same
+//!   instant.
 //!
 //! ```
 //! use chaos_tests::sim::{Host, Network, NodeRuntime, run};
@@ -63,13 +64,13 @@ pub use runtime::{Crash, Host, Life, NodeInstant, NodeRuntime, World, run};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Locks a mutex of the simulation. Poisoning is ignored: there is one thread, and a panic under a
-/// lock has already failed the run, so the rest is only dropped.
+/// Locks a simulation mutex, ignoring poisoning. There is only one thread, so a panic under a lock
+/// has already failed the run and only destructors remain.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// SplitMix64: independent streams from one seed.
+/// Derives independent streams from one seed, using SplitMix64.
 pub(crate) fn mix(seed: u64, stream: u64) -> u64 {
     let z = (seed ^ stream.wrapping_mul(0x2545_f491_4f6c_dd1d)).wrapping_add(0x9e37_79b9_7f4a_7c15);
     let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

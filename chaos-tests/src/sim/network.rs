@@ -1,25 +1,24 @@
-//! TCP between hosts, as programs see it: streams of bytes that may be delayed, held back, refused
-//! or reset, but are never reordered and have no gaps.
+//! Simulated TCP between hosts, as applications see it: byte streams that may be delayed, stalled,
+//! refused or reset, but never reordered or gapped.
 //!
-//! - A write becomes one segment. It arrives after the link's delay and jitter, and never before
-//!   the segment written before it. A lost segment is sent again after [`RETRANSMIT_FIRST`], then
-//!   twice that, and so on; everything written after it waits.
-//! - A cut link passes nothing. Segments in flight are lost and sent again, at the times at which
-//!   TCP would have tried since the first transmission. After a long cut that may take as long
-//!   again. The other direction still delivers bytes, but their acknowledgements are lost, so its
-//!   sender continues until its window is full.
-//! - A connection attempt over a cut link waits. It is repeated after [`CONNECT_RETRY`], then twice
-//!   that, and so on. A port without a listener refuses connections.
-//! - When a host crashes, its peers see a reset, if it gets through. Otherwise they learn of the
-//!   crash when they write and their bytes reach a host without the connection.
-//! - A paused host still takes connections into its listeners' backlogs and bytes into its windows,
-//!   as its kernel would.
+//! - Each write becomes one segment. It arrives after the link's delay and jitter, and never before
+//!   the previous segment. A lost segment is retransmitted after [`RETRANSMIT_FIRST`] with
+//!   exponential back-off, and blocks everything written after it.
+//! - A cut link delivers nothing. Segments in flight are lost and retransmitted on TCP's schedule,
+//!   counted from the first transmission, so recovery from a long cut may take as long as the cut
+//!   itself. The reverse direction still delivers data, but its acknowledgements are lost, so its
+//!   sender stops when the window is full.
+//! - A connection attempt over a cut link hangs, retrying after [`CONNECT_RETRY`] with exponential
+//!   back-off. A port without a listener refuses connections.
+//! - When a host crashes, its peers receive a reset if the link allows it. Otherwise they detect
+//!   the crash when their next write reaches the host.
+//! - A paused host still accepts connections into its listen backlogs and data into its receive
+//!   windows, as its kernel would.
+//! - A link may have a [`Rate`]. A segment then queues behind all earlier segments from the same
+//!   host, whatever their destination, because a host's links share its site's uplink.
 //!
-//! - A link may have a [`Rate`]. Then a segment waits for those that left its host earlier,
-//!   whatever their destination: the links of a host share the line of its city.
-//!
-//! Unlike in TCP, a connection over a dead link never times out by itself, and acknowledgements
-//! take no extra time.
+//! Unlike in real TCP, a connection over a dead link never times out by itself, and
+//! acknowledgements take no extra time.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -36,53 +35,54 @@ mod ends;
 
 pub use ends::{SimConnector, SimListener};
 
-/// The first retransmission of a segment comes after this; each further wait is twice as long.
+/// Initial retransmission timeout, doubled after each attempt.
 pub const RETRANSMIT_FIRST: Duration = Duration::from_millis(200);
-/// The longest wait between two transmissions of a segment.
+/// Maximum retransmission timeout.
 pub const RETRANSMIT_MAX: Duration = Duration::from_secs(120);
-/// The second attempt to open a connection comes after this; each further wait is twice as long.
+/// Initial connection retry delay, doubled after each attempt.
 pub const CONNECT_RETRY: Duration = Duration::from_secs(1);
-/// Limit of bytes in flight or unread, in one direction of a connection.
+/// Maximum bytes in flight or unread, per direction of a connection.
 pub const WINDOW_BYTES: usize = 1 << 20;
-/// Limit of connections that a listener has not yet accepted.
+/// Maximum number of connections that a listener has not yet accepted.
 pub const BACKLOG: usize = 128;
-/// Bytes that can enter a full queue, because other senders leave room for a packet now and then.
+/// Maximum size of a segment that can enter a full queue, since other senders occasionally leave
+/// room for one packet.
 const PACKET_BYTES: usize = 1_500;
-/// Longest transit without a fault. Slower segments are recorded as late.
+/// Maximum transit time without faults. Slower segments are recorded as late.
 const LATE: Duration = Duration::from_millis(20);
 
 /// One direction of the link between two hosts.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Link {
-    /// The shortest transit of a segment.
+    /// Minimum transit time of a segment.
     pub delay: Duration,
-    /// The largest random addition to it.
+    /// Maximum random delay added to `delay`.
     pub jitter: Duration,
-    /// The probability that a transmission is lost, from 0.0 to below 1.0.
+    /// Probability that a transmission is lost: at least 0.0 and less than 1.0.
     pub loss: f64,
-    /// The bandwidth. None: unlimited.
+    /// The bandwidth limit, or `None` if unlimited.
     pub rate: Option<Rate>,
 }
 
 /// The bandwidth of a link, and the queue in front of it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Rate {
-    /// Bandwidth of all connections together.
+    /// Bandwidth shared by all connections.
     pub bytes_per_second: u64,
-    /// Length of the queue, as time. Bytes that do not fit wait at their sender, where they hold up
-    /// only their own connection.
+    /// Queue length, expressed as time. Data that does not fit waits at its sender and blocks only
+    /// its own connection.
     pub queue: Duration,
 }
 
 impl Default for Link {
-    /// The link between two machines in a city.
+    /// Returns a link between two machines at the same site.
     fn default() -> Self {
         let (delay, jitter) = (Duration::from_micros(300), Duration::from_micros(400));
         Self { delay, jitter, loss: 0.0, rate: None }
     }
 }
 
-/// The network between all hosts. A cheap handle.
+/// The network between all hosts. Cheap to clone.
 #[derive(Clone)]
 pub struct Network {
     net: Arc<Mutex<Net>>,
@@ -93,15 +93,15 @@ struct Net {
     rng: SmallRng,
     default_link: Link,
     links: BTreeMap<(Host, Host), Link>,
-    /// The time at which a host's line has carried all present segments of its links with a rate.
+    /// For each host, the time at which its uplink will have sent all queued rate-limited segments.
     busy_until: BTreeMap<Host, Duration>,
-    /// Number of cuts on a link. Without any, it passes segments.
+    /// Number of active cuts per link. A link delivers segments only if it has none.
     cuts: BTreeMap<(Host, Host), u32>,
     listeners: BTreeMap<String, Backlog>,
     connections: BTreeMap<u64, Connection>,
     next_connection: u64,
     next_port: u16,
-    /// Segments that were slow to arrive.
+    /// Segments that arrived late.
     late: Vec<Late>,
 }
 
@@ -118,7 +118,7 @@ struct Backlog {
     waker: Option<Waker>,
 }
 
-/// A connection during its handshake, with the time of its end.
+/// A connection whose handshake completes at `at`.
 struct Pending {
     at: Duration,
     connection: u64,
@@ -135,7 +135,7 @@ struct Connection {
 struct End {
     life: Life,
     gone: Option<Gone>,
-    /// The time at which this end learns that the connection is gone.
+    /// The time at which this end observes a reset.
     reset_at: Option<Duration>,
     read_waker: Option<Waker>,
     write_waker: Option<Waker>,
@@ -143,7 +143,7 @@ struct End {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Gone {
-    /// The program closed this end.
+    /// The application closed this end.
     Closed,
     Crashed,
 }
@@ -152,9 +152,9 @@ enum Gone {
 struct Pipe {
     segments: VecDeque<Segment>,
     bytes: usize,
-    /// The time at which a link with a rate has carried the last segment.
+    /// The time at which a rate-limited link will have sent the last segment.
     carried_at: Duration,
-    /// Bytes read while the way back was cut: the writer has no acknowledgement for them.
+    /// Bytes read while the reverse direction was cut, for which the writer has no acknowledgement.
     unacknowledged: usize,
     /// Whether the writer has closed the stream.
     finished: bool,
@@ -163,7 +163,7 @@ struct Pipe {
 }
 
 struct Segment {
-    /// None: the end of the stream.
+    /// The payload, or `None` for end-of-stream.
     bytes: Option<Vec<u8>>,
     read: usize,
     sent_at: Duration,
@@ -194,7 +194,7 @@ impl Net {
         loss > 0.0 && self.rng.random_bool(loss.min(0.95))
     }
 
-    /// The transit time of a segment, including retransmissions.
+    /// Returns the transit time of a segment, including retransmissions.
     fn transit(&mut self, from: Host, to: Host) -> Duration {
         let mut transit = self.delay(from, to);
         let mut wait = RETRANSMIT_FIRST;
@@ -205,8 +205,8 @@ impl Net {
         transit
     }
 
-    /// The time at which the link has carried a segment. `carried_at` is that of the connection's
-    /// last one.
+    /// Returns the time at which the link will have sent a segment. `carried_at` is that time for
+    /// the connection's previous segment.
     fn carry(
         &mut self,
         (from, to): (Host, Host),
@@ -252,7 +252,7 @@ impl Net {
         Some((ends[end].life.host, ends[1 - end].life.host))
     }
 
-    /// Sends a reset to an end whose bytes reach a peer that is gone.
+    /// Schedules a reset for any end whose data reaches a closed or crashed peer.
     fn answer_for_the_gone(&mut self, id: u64, now: Duration) -> Vec<Waker> {
         let mut wakers = Vec::new();
         for end in 0..2 {
@@ -279,7 +279,7 @@ impl Net {
         wakers
     }
 
-    /// Marks segments in flight over a link that was just cut: they must be sent again.
+    /// Marks the segments in flight on a newly cut link for retransmission.
     fn hold(&mut self, from: Host, to: Host, now: Duration) {
         for connection in self.connections.values_mut() {
             for end in 0..2 {
@@ -290,7 +290,7 @@ impl Net {
                 }
                 let segments = &mut connection.pipes[end].segments;
                 if connection.ends[end].gone == Some(Gone::Crashed) {
-                    // The crashed sender cannot send them again.
+                    // A crashed sender cannot retransmit.
                     segments.retain(|s| s.arrives_at.is_some_and(|at| at <= now));
                 }
                 for segment in segments {
@@ -298,7 +298,7 @@ impl Net {
                         segment.arrives_at = None;
                     }
                 }
-                // A reset in flight is lost for good.
+                // A reset in flight is never retransmitted.
                 let reader = &mut connection.ends[1 - end];
                 if reader.reset_at.is_some_and(|at| at > now) {
                     reader.reset_at = None;
@@ -307,7 +307,7 @@ impl Net {
         }
     }
 
-    /// Sends the held segments over a link that was just healed.
+    /// Retransmits the held segments on a newly healed link.
     fn release(&mut self, from: Host, to: Host, now: Duration) -> Vec<Waker> {
         let mut wakers = Vec::new();
         let ids: Vec<_> = self.connections.keys().copied().collect();
@@ -332,8 +332,8 @@ impl Net {
                         after = after.max(at);
                         continue;
                     }
-                    // The first segment is sent when its timer expires. The others follow after its
-                    // acknowledgement.
+                    // The first segment is sent when its timer expires; the rest follow once it is
+                    // acknowledged.
                     let again = if std::mem::take(&mut first) {
                         next_transmission(segment.sent_at, now)
                     } else {
@@ -367,7 +367,7 @@ impl End {
     }
 }
 
-/// The next retransmission, at `now` or later, of a segment first sent at `sent_at`.
+/// Returns the first retransmission time at or after `now` for a segment first sent at `sent_at`.
 fn next_transmission(sent_at: Duration, now: Duration) -> Duration {
     let (mut at, mut wait) = (sent_at, RETRANSMIT_FIRST);
     while at < now {

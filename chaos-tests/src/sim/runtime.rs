@@ -1,9 +1,9 @@
-//! Tasks and monotonic time of hosts that crash, pause and drift.
+//! Tasks and monotonic clocks for hosts that crash, pause and drift.
 //!
-//! [`NodeRuntime`] is the runtime type of simulated nodes. Each task belongs to a life of a host. A
-//! thread-local names the life whose task is being polled, and new tasks belong to the same life. A
-//! crash ends the life: its tasks are dropped at once, within that life, so that their destructors
-//! have no effect on the next one.
+//! [`NodeRuntime`] is the async runtime of simulated nodes. Each task belongs to one `Life` of a
+//! host. A thread-local holds the life of the task being polled, and spawned tasks inherit it. A
+//! crash ends the life and immediately drops its tasks in that life's context, so their destructors
+//! cannot affect the next life.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -33,19 +33,19 @@ pub use async_runtime::{
 pub use host::{Host, UnknownHost};
 use task::{BoxedTask, Shell, Task};
 
-/// Earliest start of a host's monotonic clock: late enough that code may subtract a timeout from
-/// now.
+/// Minimum initial value of a host's monotonic clock, large enough for code to subtract a timeout
+/// from the current instant.
 const CLOCK_START_NANOS: u64 = 86_400 * 1_000_000_000;
 
-/// Longest time that blocking work waits for a thread.
+/// Maximum time that blocking work waits for a thread.
 const BLOCKING_DELAY_MAX: Duration = Duration::from_micros(200);
 
-/// Stack size: all futures of a node are polled on one stack, and unoptimised.
+/// Stack size of the simulation thread, which polls all futures, possibly unoptimised.
 const STACK_BYTES: usize = 16 << 20;
 
 const PPM: i128 = 1_000_000;
 
-/// A life of a host, from a start to a crash.
+/// One lifetime of a host, from a start to a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Life {
     pub host: Host,
@@ -53,18 +53,18 @@ pub struct Life {
     pub generation: u64,
 }
 
-/// The way in which a life ended.
+/// How a life ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
-    /// The machine lost power: unsynced writes may be gone.
+    /// The machine lost power, so unsynced writes may be lost.
     Power,
-    /// The process was killed: the machine keeps its writes.
+    /// The process was killed, and the machine keeps its writes.
     Process,
 }
 
 type CrashHook = Arc<dyn Fn(Host, Crash) + Send + Sync>;
 
-/// The hosts of a run. A cheap handle.
+/// The hosts of a run. Cheap to clone.
 #[derive(Clone)]
 pub struct World {
     shared: Arc<Shared>,
@@ -78,16 +78,16 @@ struct Shared {
 struct State {
     hosts: BTreeMap<Host, HostState>,
     next_task: u64,
-    /// Wakes the test, which then fails because a task has panicked.
+    /// Wakes the main future so that the test fails when a task panics.
     main_waker: Option<Waker>,
     panics: Vec<String>,
     crash_hooks: Vec<CrashHook>,
     events: Option<Vec<String>>,
     fingerprint: u64,
-    /// Duration of the present blocking work, without its wait for a thread.
+    /// Simulated duration of the current blocking work, excluding its wait for a thread.
     blocking_cost: Duration,
     streams: u64,
-    /// Whether the run has ended, so that no task runs any more.
+    /// Whether the run has ended, after which no task is polled.
     over: bool,
 }
 
@@ -100,12 +100,12 @@ struct HostState {
     crash_waiters: Vec<Waker>,
 }
 
-/// A clock that started at `base_local` at virtual time `base_virtual`, and runs `ppm` fast.
+/// A clock that showed `base_local` at virtual time `base_virtual` and drifts by `ppm`.
 struct Clock {
     base_virtual: u64,
     base_local: u64,
     ppm: i64,
-    /// Number of changes of the rate. Sleeps compare it to compute their end again.
+    /// Incremented on each rate change, so that sleeps recompute their deadline.
     version: u64,
     wall_offset_ms: i64,
 }
@@ -113,11 +113,11 @@ struct Clock {
 impl Clock {
     fn local(&self, virtual_now: u64) -> u64 {
         let passed = i128::from(virtual_now.saturating_sub(self.base_virtual));
-        // Overflows only after 292 years; and a rate is never below -100 %.
+        // Overflows only after 292 years, and the drift is never below -100%.
         self.base_local + (passed * (PPM + i128::from(self.ppm)) / PPM) as u64
     }
 
-    /// The first virtual time at which this clock shows `local`.
+    /// Returns the first virtual time at which this clock shows `local`.
     fn virtual_at(&self, local: u64) -> u64 {
         let wanted = i128::from(local.saturating_sub(self.base_local));
         let rate = PPM + i128::from(self.ppm);
@@ -126,7 +126,7 @@ impl Clock {
     }
 }
 
-/// The world of a thread, and the life whose code is running.
+/// The thread's world and the life that is currently running.
 struct Current {
     world: World,
     life: Life,
@@ -136,7 +136,7 @@ thread_local! {
     static CURRENT: RefCell<Option<Current>> = const { RefCell::new(None) };
 }
 
-/// Sets the running life until it is dropped.
+/// Guard that sets the running life until dropped.
 struct Entered(Option<Current>);
 
 impl Entered {
@@ -157,7 +157,7 @@ impl Drop for Entered {
 
 fn virtual_nanos() -> u64 {
     SimInstant::try_now().map_or(0, |now| {
-        // A u64 holds 584 years.
+        // A `u64` of nanoseconds holds 584 years.
         now.elapsed_since_start().as_nanos() as u64
     })
 }
@@ -179,7 +179,11 @@ impl World {
         Self { shared: Arc::new(Shared { seed, state: Mutex::new(state) }) }
     }
 
-    /// The world of this thread. Panics outside [`NodeRuntime::block_on`].
+    /// Returns this thread's world.
+    ///
+    /// # Panics
+    ///
+    /// Panics if called outside [`NodeRuntime::block_on`].
     #[track_caller]
     pub fn current() -> Self {
         CURRENT
@@ -187,7 +191,11 @@ impl World {
             .expect("this must be called inside a simulation")
     }
 
-    /// The life whose code is running. Panics outside [`NodeRuntime::block_on`].
+    /// Returns the life that is currently running.
+    ///
+    /// # Panics
+    ///
+    /// Panics if called outside [`NodeRuntime::block_on`].
     #[track_caller]
     pub fn current_life() -> Life {
         CURRENT
@@ -199,42 +207,42 @@ impl World {
         self.shared.seed
     }
 
-    /// A new stream of random numbers. It depends on the order of the calls.
+    /// Returns a new random number generator, whose seed depends on the order of calls.
     pub fn rng(&self) -> SmallRng {
         let mut state = self.state();
         state.streams += 1;
         SmallRng::seed_from_u64(mix(mix(self.shared.seed, 3), state.streams))
     }
 
-    /// Virtual time since the start of the run, by a perfect clock.
+    /// Returns the virtual time since the start of the run, without drift.
     pub fn now(&self) -> Duration {
         Duration::from_nanos(virtual_nanos())
     }
 
-    /// Waits in virtual time, independently of the running host's clock.
+    /// Sleeps in virtual time, independently of the running host's clock.
     pub fn sleep(&self, duration: Duration) -> SimSleep {
         SimRuntime::sleep(duration)
     }
 
-    /// The present life of a host.
+    /// Returns a host's current life.
     pub fn life(&self, host: Host) -> Life {
         let generation = self.with_host(host, |h| h.generation);
         Life { host, generation }
     }
 
-    /// The life for an operation of a host: the running life if it is the host's, even if it ended
-    /// in this very poll; otherwise the host's present life.
+    /// Returns the life to which an operation on `host` belongs: the running life if it is that
+    /// host's, even if it ended during this poll, and otherwise the host's current life.
     pub(super) fn life_acting_for(&self, host: Host) -> Life {
         let running = CURRENT.with(|c| c.borrow().as_ref().map(|c| c.life));
         running.filter(|life| life.host == host).unwrap_or_else(|| self.life(host))
     }
 
-    /// Whether a life is still the host's present one.
+    /// Returns whether `life` is still its host's current life.
     pub fn is_alive(&self, life: Life) -> bool {
         self.life(life.host) == life
     }
 
-    /// Runs a future as a task of a host's present life.
+    /// Spawns a task in a host's current life.
     pub fn spawn_on<F>(&self, host: Host, future: F) -> NodeJoinHandle<F::Output>
     where
         F: Future + Send + 'static,
@@ -244,24 +252,24 @@ impl World {
         NodeRuntime::spawn(future)
     }
 
-    /// Runs a closure as code of a host's present life. Tasks that it spawns belong to the host.
+    /// Runs a closure in a host's current life. Tasks that it spawns belong to that host.
     pub fn within<T>(&self, host: Host, f: impl FnOnce() -> T) -> T {
         let _entered = Entered::new(self, self.life(host));
         f()
     }
 
-    /// Cuts a host's power: its life ends, its tasks are dropped, connections are reset and
-    /// unsynced writes may be lost. The host may be started again at once.
+    /// Cuts a host's power: its life ends, its tasks are dropped, its connections are reset, and
+    /// unsynced writes may be lost. The host may be restarted immediately.
     pub fn crash(&self, host: Host) {
         self.end_life(host, Crash::Power);
     }
 
-    /// Kills a host's process: like [`crash`](Self::crash), but all writes are kept.
+    /// Kills a host's process. Like [`crash`](Self::crash), but all writes are kept.
     pub fn kill(&self, host: Host) {
         self.end_life(host, Crash::Process);
     }
 
-    /// Cuts the power of several hosts, before any of them can react.
+    /// Cuts the power of several hosts before any of them can react.
     pub fn power_cut(&self, hosts: &[Host]) {
         for host in hosts {
             self.crash(*host);
@@ -282,7 +290,7 @@ impl World {
             self.drop_future(life, task);
         }
         for task in tasks.values() {
-            // The runtime below still has the shells of these tasks. One more poll ends them.
+            // The underlying runtime still holds these tasks' shells. One more poll completes them.
             let waker = lock(&task.waker).take();
             if let Some(waker) = waker {
                 waker.wake();
@@ -297,8 +305,8 @@ impl World {
         }
     }
 
-    /// Drops the rest of a task, within its life. A task that is being polled is dropped after its
-    /// poll.
+    /// Drops a task's future in the context of its life. A task that is being polled is dropped
+    /// after the poll.
     fn drop_future(&self, life: Life, task: &Task) {
         let future = lock(&task.future).take();
         if let Some(future) = future {
@@ -309,7 +317,7 @@ impl World {
         }
     }
 
-    /// Waits until a life ends, for whatever reason.
+    /// Waits until `life` ends, for any reason.
     pub async fn ended(&self, life: Life) {
         poll_fn(|cx| {
             self.with_host(life.host, |h| {
@@ -325,15 +333,15 @@ impl World {
         .await
     }
 
-    /// Stops all tasks of a host, as a long garbage collection, a suspended virtual machine or
-    /// `SIGSTOP` does. Its clocks continue.
+    /// Suspends all tasks of a host, like a long GC pause, a suspended VM or `SIGSTOP`. Its clocks
+    /// keep running.
     pub fn pause(&self, host: Host) {
         assert_ne!(host, Host::Outside, "the test itself cannot pause");
         self.event(format_args!("{host} pauses"));
         self.with_host(host, |h| h.paused = true);
     }
 
-    /// Resumes a paused host. Tasks woken meanwhile run in the order in which they were spawned.
+    /// Resumes a paused host. Tasks woken during the pause run in spawn order.
     pub fn resume(&self, host: Host) {
         self.event(format_args!("{host} resumes"));
         let tasks: Vec<_> = self.with_host(host, |h| {
@@ -371,30 +379,32 @@ impl World {
             h.clock.version += 1;
             h.tasks.values().cloned().collect()
         });
-        // Sleeps that began at the old rate must set their timers again.
+        // Sleeps that started at the old rate must re-arm their timers.
         for task in tasks {
             Self::wake(&task);
         }
     }
 
-    /// Sets a host's wall clock forward, or back if negative. Its monotonic clock stays.
+    /// Moves a host's wall clock forwards, or backwards if `by_ms` is negative. The monotonic clock
+    /// is unaffected.
     pub fn jump_wall_ms(&self, host: Host, by_ms: i64) {
         self.event(format_args!("wall clock of {host} jumps by {by_ms} ms"));
         self.with_host(host, |h| h.clock.wall_offset_ms += by_ms);
     }
 
-    /// Difference between a host's wall clock and the start date of the run, in ms.
+    /// Returns the offset of a host's wall clock from the start time of the run, in milliseconds.
     pub(super) fn wall_elapsed_ms(&self, host: Host) -> i64 {
         let now = virtual_nanos();
         self.with_host(host, |h| {
             let start = clock_start(self.shared.seed, host);
             let local = h.clock.local(now) - start;
-            // Nanoseconds in a u64 are milliseconds that fit into an i64.
+            // A `u64` of nanoseconds, converted to milliseconds, fits in an `i64`.
             (local / 1_000_000) as i64 + h.clock.wall_offset_ms
         })
     }
 
-    /// Notes an event, with its virtual time and the running host. Equal runs have equal events.
+    /// Records an event with its virtual time and the running host. Identical runs have identical
+    /// events.
     pub fn event(&self, what: impl fmt::Display) {
         let host = CURRENT.with(|c| c.borrow().as_ref().map_or(Host::Outside, |c| c.life.host));
         let line = format!("{:>13.6} {host}: {what}", self.now().as_secs_f64());
@@ -405,27 +415,27 @@ impl World {
         }
     }
 
-    /// Keeps events from now on, for [`take_events`](Self::take_events).
+    /// Starts retaining events for [`take_events`](Self::take_events).
     pub fn record_events(&self) {
         self.state().events.get_or_insert_default();
     }
 
-    /// The events kept since the last call.
+    /// Returns the events retained since the last call.
     pub fn take_events(&self) -> Vec<String> {
         self.state().events.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// A hash of all events and of the order in which tasks ran. Equal runs have equal hashes.
+    /// Returns a hash of all events and the task schedule. Identical runs have identical hashes.
     pub fn fingerprint(&self) -> u64 {
         self.state().fingerprint
     }
 
-    /// Registers a function that is called after each end of a life, once its tasks are dropped.
+    /// Registers a hook that runs whenever a life ends, after its tasks have been dropped.
     pub(super) fn on_crash(&self, hook: impl Fn(Host, Crash) + Send + Sync + 'static) {
         self.state().crash_hooks.push(Arc::new(hook));
     }
 
-    /// Extends the duration of the present blocking work.
+    /// Adds `cost` to the simulated duration of the current blocking work.
     pub(super) fn charge_blocking(&self, cost: Duration) {
         self.state().blocking_cost += cost;
     }
@@ -474,8 +484,8 @@ impl fmt::Debug for World {
     }
 }
 
-/// The start of a host's monotonic clock. Those of different hosts are up to an hour apart, so that
-/// their instants cannot be compared, as on real machines.
+/// Returns the initial value of a host's monotonic clock. Hosts differ by up to an hour, so that
+/// their instants are not comparable, as on real machines.
 fn clock_start(seed: u64, host: Host) -> u64 {
     CLOCK_START_NANOS + mix(seed, host.stream()) % (3_600 * 1_000_000_000)
 }
@@ -490,14 +500,17 @@ fn panic_message(payload: &(dyn Any + Send)) -> String {
     }
 }
 
-/// Runs a test in a world made from a seed, and returns its result. Panics if any task of the run
-/// panics.
+/// Runs a test in a world created from `seed` and returns its result.
+///
+/// # Panics
+///
+/// Panics if any task in the run panics.
 pub fn run<T, F>(seed: u64, test: impl FnOnce(World) -> F + Send + 'static) -> T
 where
     F: Future<Output = T>,
     T: Send + 'static,
 {
-    // A fresh thread, because threads keep state.
+    // Use a fresh thread, so that no thread-local state carries over.
     let thread = std::thread::Builder::new().name(format!("seed {seed}")).stack_size(STACK_BYTES);
     let thread = thread.spawn(move || {
         system::seed_thread(seed);
@@ -505,7 +518,7 @@ where
         let world = runtime.world();
         runtime.block_on(async move { test(world).await })
     });
-    // Without a thread there is no test.
+    // The test cannot run if the thread cannot be spawned.
     match thread.expect("a thread").join() {
         Ok(outcome) => outcome,
         Err(payload) => resume_unwind(payload),

@@ -1,35 +1,33 @@
-//! Replaces functions of the operating system on a thread that runs a simulation: random bytes come
-//! from the seed, and clocks show virtual time.
+//! Interposes C library functions so that simulation threads get entropy from the seed and see
+//! virtual time.
 //!
-//! - The standard library takes the keys of `HashMap`s from `getrandom`, and with them the
-//!   iteration order of every map in the program.
-//! - `ring` calls `getrandom` through `syscall`. Its keys and signatures vary in length, and over a
-//!   link with a [`Rate`](super::Rate) each byte takes time.
-//! - `h2` reads the clock to forget streams that it has reset.
+//! - The standard library takes its `HashMap` keys from `getrandom`, which determines the iteration
+//!   order of every map.
+//! - `ring` calls `getrandom` through `syscall`. Its keys and signatures vary in length, and every
+//!   byte takes time on a link with a [`Rate`](super::Rate).
+//! - `h2` reads the clock to expire reset streams.
 //!
-//! The functions here replace those of the C library. Threads without a simulation get the original
-//! behaviour.
+//! Threads that do not run a simulation get the original behaviour.
 
 use std::cell::Cell;
 
 use super::mix;
 
 thread_local! {
-    /// The position in the stream of random bytes.
+    /// State of the random byte stream.
     static STREAM: Cell<Option<u64>> = const { Cell::new(None) };
     /// Nanoseconds since the start of the run.
     static NOW: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// Makes the random bytes of this thread come from a seed, and stops its clocks, until the thread
-/// ends.
+/// Seeds this thread's entropy and freezes its clocks, for the rest of the thread's lifetime.
 pub(super) fn seed_thread(seed: u64) {
     STREAM.set(Some(mix(seed, 0x0e77)));
     NOW.set(Some(0));
 }
 
-/// Sets the clocks of a thread that runs a simulation. They are not read from the runtime on
-/// demand, because the allocator also reads the clock while the runtime is locked.
+/// Sets the clocks of a simulation thread. They cannot be read from the runtime on demand, because
+/// the allocator also reads the clock while the runtime is locked.
 pub(super) fn set_time(nanos: u64) {
     NOW.set(Some(nanos));
 }
@@ -46,11 +44,11 @@ mod linux {
     use super::{NOW, STREAM, mix};
     use crate::sim::clock::START_MS;
 
-    /// Start of the monotonic clock: late enough that code may subtract from it.
+    /// Initial value of the monotonic clock, large enough for code to subtract from it.
     const MONOTONIC_START: u64 = 86_400 * SECOND;
     const SECOND: u64 = 1_000_000_000;
 
-    /// The C library's own version of a function that is replaced here.
+    /// The C library's original version of an interposed function.
     struct Original {
         name: &'static CStr,
         found: AtomicPtr<c_void>,
@@ -61,14 +59,15 @@ mod linux {
             Self { name, found: AtomicPtr::new(null_mut()) }
         }
 
-        /// Threads may look it up at the same time, with the same result.
+        /// Returns the function's address. Concurrent lookups are harmless, since they yield the
+        /// same result.
         fn get(&self) -> *mut c_void {
             let found = self.found.load(Relaxed);
             if !found.is_null() {
                 return found;
             }
             let name: *const c_char = self.name.as_ptr();
-            // SAFETY: `name` ends with a zero.
+            // SAFETY: `name` is NUL-terminated.
             let found = unsafe { libc::dlsym(libc::RTLD_NEXT, name) };
             assert!(!found.is_null(), "the C library has {:?}", self.name);
             self.found.store(found, Relaxed);
@@ -82,8 +81,8 @@ mod linux {
     static SYSCALL: Original = Original::new(c"syscall");
     static CLOCK_GETTIME: Original = Original::new(c"clock_gettime");
 
-    /// The stream of this thread. None: it runs no simulation, or is ending and has no
-    /// thread-locals any more.
+    /// Returns this thread's stream state, or `None` if the thread runs no simulation or its
+    /// thread-locals have been destroyed.
     fn stream() -> Option<u64> {
         STREAM.try_with(Cell::get).ok().flatten()
     }
@@ -96,23 +95,24 @@ mod linux {
     #[unsafe(no_mangle)]
     unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, flags: c_uint) -> isize {
         let Some(mut state) = stream() else {
-            // SAFETY: the caller gives the same guarantee.
+            // SAFETY: the caller upholds the same contract.
             return unsafe { real_syscall()(libc::SYS_getrandom, buffer, length, flags) as isize };
         };
         let bytes = buffer.cast::<u8>();
         for from in (0..length).step_by(8) {
             state = mix(state, 1);
             let chunk = state.to_le_bytes();
-            // SAFETY: the caller owns `length` bytes there; a chunk on this stack does not overlap them.
+            // SAFETY: the caller guarantees `length` writable bytes, which cannot overlap `chunk`
+            // on this stack.
             unsafe {
                 bytes
                     .add(from)
                     .copy_from_nonoverlapping(chunk.as_ptr(), chunk.len().min(length - from));
             }
         }
-        // A call for 0 bytes only tests whether the function exists, and draws nothing.
+        // A zero-length call only probes for the function and leaves the state unchanged.
         STREAM.set(Some(state));
-        // Cannot overflow: no buffer is longer than an isize.
+        // Cannot overflow: no buffer is larger than `isize::MAX`.
         length as isize
     }
 
@@ -121,11 +121,11 @@ mod linux {
         unsafe { transmute::<*mut c_void, Syscall>(SYSCALL.get()) }
     }
 
-    /// Replaces `syscall(2)`. It takes as many arguments as the call has, and passes on six.
+    /// Replaces `syscall(2)`. The original is variadic; this version always forwards six arguments.
     ///
     /// # Safety
     ///
-    /// As for the call that is made.
+    /// The arguments must be valid for the system call being made.
     #[unsafe(no_mangle)]
     unsafe extern "C" fn syscall(
         number: c_long,
@@ -140,7 +140,7 @@ mod linux {
             // SAFETY: the caller guarantees that these are valid arguments of `getrandom`.
             return unsafe { getrandom(a as *mut c_void, b as usize, c as c_uint) as c_long };
         }
-        // SAFETY: the caller gives the same guarantee.
+        // SAFETY: the caller upholds the same contract.
         unsafe { real_syscall()(number, a, b, c, d, e, f) }
     }
 
@@ -154,11 +154,11 @@ mod linux {
         let start = match clock {
             libc::CLOCK_REALTIME => Some(START_MS * 1_000_000),
             libc::CLOCK_MONOTONIC => Some(MONOTONIC_START),
-            _ => None, // Processor time, say.
+            _ => None, // For example, CPU time.
         };
         let now = NOW.try_with(Cell::get).ok().flatten();
         let (Some(start), Some(now)) = (start, now) else {
-            // SAFETY: this is the function's type, and the caller gives the same guarantee.
+            // SAFETY: this is the function's type, and the caller upholds the same contract.
             return unsafe {
                 transmute::<*mut c_void, ClockGettime>(CLOCK_GETTIME.get())(clock, time)
             };
@@ -192,25 +192,25 @@ mod tests {
     }
 
     #[test]
-    fn maps_are_walked_in_an_order_the_seed_decides() {
+    fn map_iteration_order_is_determined_by_seed() {
         assert_eq!(order_of_a_map(1), order_of_a_map(1));
         assert_ne!(order_of_a_map(1), order_of_a_map(2));
     }
 
     #[test]
-    fn keys_follow_from_the_seed() {
+    fn keys_are_determined_by_seed() {
         let key = |seed| run(seed, |_| async { NewKey::generate().unwrap().serialized().to_vec() });
         assert_eq!(key(1), key(1));
         assert_ne!(key(1), key(2));
     }
 
     #[test]
-    fn clocks_of_the_system_show_virtual_time() {
+    fn system_clocks_show_virtual_time() {
         run(1, |_| async {
             let (monotonic, wall) = (Instant::now(), SystemTime::now());
             assert_eq!(wall, SystemTime::UNIX_EPOCH + Duration::from_millis(START_MS));
             NodeRuntime::sleep(Duration::from_secs(3_600)).await;
-            // The test's own host may have a clock that is slightly fast or slow.
+            // The test's own host clock may drift slightly.
             assert!(
                 monotonic.elapsed().abs_diff(Duration::from_secs(3_600)) < Duration::from_secs(1)
             );
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn threads_without_a_simulation_have_real_entropy_and_time() {
+    fn other_threads_use_real_entropy_and_time() {
         let order = || {
             let thread = std::thread::spawn(|| {
                 (0..100).map(|n| (n, ())).collect::<HashMap<u32, ()>>().into_keys().collect()

@@ -1,4 +1,4 @@
-//! An administrator, who sends single commands during a run.
+//! Simulated administrator who sends individual commands during a run.
 
 use acd::command::Command;
 use openraft_rt::AsyncRuntime;
@@ -16,7 +16,7 @@ impl<T: Transport> Administrator<T> {
         Self { client }
     }
 
-    /// Asks one node after the other until one answers. None: it gave up.
+    /// Submits a command, trying each node in turn. Returns `None` if it gives up without a reply.
     pub async fn act<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) -> Option<Outcome> {
         let admin = self.client.plan.admin.clone();
         let submission = self.client.administer(&admin, command);

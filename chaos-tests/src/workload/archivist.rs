@@ -1,5 +1,6 @@
-//! An archivist, who listens to recordings, erases customers, and sets for how long records are kept.
-//! Nodes complete some of these commands themselves, so in layer 2 they refuse them here.
+//! Simulated archivist who plays recordings, erases customers and sets retention periods.
+//!
+//! Nodes must complete some of these commands themselves, so in layer 2 they are rejected.
 
 use acd::command::{ClusterCommand, Command, ConfigCommand, ContactCommand};
 use acd::config::Retention;
@@ -11,12 +12,13 @@ use proto::erased::hashed;
 use super::client::Client;
 use super::{Phase, Transport, setup};
 
-/// The key of the hashes by which the cluster knows erased customers.
+/// Key for the hashes that identify erased customers.
 const KEY: u128 = 7;
 
-/// Works until the end of the busy time.
+/// Runs until the end of the busy phase.
 pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
-    // Nodes erase what their files of records cover, so much has to happen after the last erasure.
+    // Nodes erase only what their record files cover, so leave plenty of activity after the last
+    // erasure.
     let half_ms = u64::try_from(client.plan.busy.as_millis() / 2).unwrap_or(u64::MAX);
     let erases_until = client.now().saturating_add(half_ms);
     while client.phase() == Phase::Busy {
@@ -25,12 +27,12 @@ pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) 
         let Some((principal, command)) = decide(&mut client, may_erase) else { continue };
         let submission = client.administer(&principal, command);
         let at = client.dice.below(64) as usize;
-        // Asked once, as the next one comes soon.
+        // No retry, since the next command follows soon.
         let _ = client.ask::<RT>(at, submission).await;
     }
 }
 
-/// A random command, and who sends it.
+/// Returns a random command and its principal.
 fn decide<T: Transport>(client: &mut Client<T>, may_erase: bool) -> Option<(PrincipalId, Command)> {
     let admin = client.plan.admin.clone();
     let roll = client.dice.below(100);
@@ -48,14 +50,14 @@ fn decide<T: Transport>(client: &mut Client<T>, may_erase: bool) -> Option<(Prin
         let play = ContactCommand::PlayRecording { contact, recording, phone };
         return Some((PrincipalId::new(setup::LISTENER).ok()?, play.into()));
     }
-    // No run lasts a day, so nothing is deleted by these rules.
+    // No run lasts a day, so this retention never deletes anything.
     let days = client.dice.between(1, 30);
     let contacts = Some(Millis::days(days));
     let keep = Retention { contacts, audit: None, counters: None };
     Some((admin, ConfigCommand::PutRetention { keep, expected: None }.into()))
 }
 
-/// A contact of the time so far.
+/// Returns the ID of a random contact that should have arrived by now.
 fn contact<T: Transport>(client: &mut Client<T>) -> Option<ContactId> {
     let sites = setup::sites(&client.plan);
     let (site, _) = client.dice.pick(&sites)?;

@@ -1,4 +1,5 @@
-//! A client, which calls nodes with a time limit, tries others on failure, and records everything.
+//! A client that calls nodes with a timeout, fails over to other nodes, and records every
+//! operation.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +13,7 @@ use super::dice::Dice;
 use super::{Phase, Phases, Plan, Transport};
 use crate::history::{Outcome, Recorder};
 
-/// Tries before a client gives up a command.
+/// Number of attempts before a client gives up on a command.
 const TRIES: u32 = 40;
 
 pub(crate) struct Client<T> {
@@ -37,7 +38,7 @@ impl<T: Transport> Client<T> {
         Self { name: name.to_owned(), plan, transport, recorder, dice, phases }
     }
 
-    /// The same client for another task, with random numbers of its own.
+    /// Clones the client for another task, with an independent random stream.
     pub(crate) fn fork(&mut self) -> Self {
         Self {
             name: self.name.clone(),
@@ -57,7 +58,7 @@ impl<T: Transport> Client<T> {
         self.recorder.now()
     }
 
-    /// The node at a position of the plan, which wraps around.
+    /// Returns the node at index `at` in the plan, wrapping around.
     pub(crate) fn node(&self, at: usize) -> u64 {
         self.plan.nodes[at % self.plan.nodes.len()].0.0
     }
@@ -67,7 +68,7 @@ impl<T: Transport> Client<T> {
         RT::sleep(Duration::from_millis(ms)).await;
     }
 
-    /// Asks one node once.
+    /// Submits a command to one node, without retrying.
     pub(crate) async fn ask<RT: AsyncRuntime>(&self, at: usize, submission: Submission) -> Outcome {
         let node = self.node(at);
         let operation = self.recorder.called(&self.name, node, submission.clone());
@@ -77,7 +78,7 @@ impl<T: Transport> Client<T> {
         outcome
     }
 
-    /// Asks one node after the other until one answers. None: it gave up.
+    /// Tries each node in turn until one replies. Returns `None` if it gives up.
     pub(crate) async fn insist<RT: AsyncRuntime>(
         &mut self,
         at: usize,
@@ -96,16 +97,16 @@ impl<T: Transport> Client<T> {
         None
     }
 
-    /// As [`insist`](Self::insist), in a task of its own.
+    /// Like [`insist`](Self::insist), but in a background task.
     pub(crate) fn insist_aside<RT: AsyncRuntime>(&mut self, at: usize, submission: Submission) {
         let mut client = self.fork();
         let _detached = RT::spawn(async move {
-            // The result is not needed: the watch shows it.
+            // The outcome is observed through the watch.
             let _ = client.insist::<RT>(at, &submission).await;
         });
     }
 
-    /// An act of administration under a new request.
+    /// Builds an administrative submission with a new request ID.
     pub(crate) fn administer(
         &mut self,
         principal: &PrincipalId,

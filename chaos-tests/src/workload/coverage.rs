@@ -1,4 +1,4 @@
-//! Coverage counts: a test that never met some kind of event says nothing about it.
+//! Coverage counters. A test that never produces a kind of event proves nothing about it.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,19 +7,19 @@ use acd::event::{ContactEvent, Event};
 
 use crate::history::{Answer, Log};
 
-/// Number of occurrences of each kind of command, refusal and event.
+/// Counts of each kind of command, rejection and event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coverage {
-    /// By the kind of command.
+    /// Counts by command kind.
     pub commands: BTreeMap<String, u64>,
-    /// By the code of the refusal.
+    /// Counts by rejection code.
     pub refusals: BTreeMap<String, u64>,
-    /// By the kind of event.
+    /// Counts by event kind.
     pub events: BTreeMap<String, u64>,
 }
 
 impl Coverage {
-    /// Counts the content of a log.
+    /// Adds the contents of a log to the counts.
     pub fn add(&mut self, log: &Log) {
         for entry in log.entries.values() {
             for submission in &entry.submissions {
@@ -56,7 +56,8 @@ fn count(counts: &mut BTreeMap<String, u64>, name: String) {
     *counts.entry(name).or_default() += 1;
 }
 
-/// The first names in a value's debug output: for a command, its group and kind.
+/// Returns the first `names` identifiers in a value's `Debug` output, such as a command's group and
+/// kind.
 fn kind(value: &dyn fmt::Debug, names: usize) -> String {
     let text = format!("{value:?}");
     let words = text.split(['(', ' ', '{']).filter(|word| !word.is_empty());

@@ -1,5 +1,5 @@
-//! A desktop: an agent at work, with human faults. The agent lets offers ring, declines, repeats
-//! commands, sends stale ones, takes other calls, and logs in elsewhere when the node is gone.
+//! Simulated agent desktop with human errors. The agent misses and declines offers, repeats
+//! commands, sends stale ones, takes other calls, and logs in elsewhere when the node is lost.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ use super::view::View;
 use super::{Phase, Seen, Transport};
 use crate::history::{ContactPlace, Outcome};
 
-/// Number of its last commands that a desktop keeps, to repeat them.
+/// Number of recent commands kept for replaying.
 const KEPT: usize = 64;
 
 #[derive(Clone, Debug)]
@@ -30,9 +30,9 @@ enum Act {
     Ready,
     Break,
     Open(Medium),
-    /// Says which phone rings, and whether it answers offers.
+    /// Selects the phone to ring, and whether picking it up accepts offers.
     UsePhone,
-    /// The phone is in a call that is no contact, or that call is over.
+    /// Starts or ends a call that is not a contact.
     OtherCall(bool),
     Accept(ContactId, OfferToken),
     Decline(ContactId, OfferToken),
@@ -40,13 +40,13 @@ enum Act {
     Retrieve(ContactId, OfferToken),
     Complete(ContactId, OfferToken),
     Call,
-    /// Gives up a call that the customer does not answer.
+    /// Cancels an unanswered outbound call.
     GiveUp(ContactId, OfferToken),
-    /// Lets the consulted colleague into the conversation, or ends the consultation.
+    /// Turns a consultation into a conference, or ends it.
     Join(ContactId, OfferToken, ContactId),
-    /// Sends a stale command, or a repeat.
+    /// Sends a stale or duplicate command.
     Nuisance,
-    /// Logs in elsewhere, or, at the end of the run, to see whether contacts are left.
+    /// Logs in elsewhere or, at the end of the run, logs in again to check for remaining contacts.
     LogIn,
 }
 
@@ -55,20 +55,20 @@ struct Desktop<T: Transport> {
     principal: PrincipalId,
     agent: AgentId,
     phone: Phone,
-    /// Whether the gateway speaks for the agent. It keeps sessions apart by itself.
+    /// Whether a gateway acts for the agent. The gateway separates sessions itself.
     by_gateway: bool,
     view: View<T>,
     epoch: Option<SessionEpoch>,
     jobs: BTreeMap<ContactId, OfferToken>,
     timeline: Timeline<Act>,
-    /// Number of contacts that the agent has made from others.
+    /// Number of contacts that the agent has derived from other contacts.
     made: u64,
     calls: u64,
     past: Vec<Submission>,
     is_finishing: bool,
 }
 
-/// Works until the run ends.
+/// Runs the desktop until the run ends.
 pub(super) async fn work<T: Transport, RT: AsyncRuntime>(
     client: Client<T>,
     Desk { config, node: at }: Desk,
@@ -76,7 +76,7 @@ pub(super) async fn work<T: Transport, RT: AsyncRuntime>(
 ) {
     let (agent, phone) = (config.id.clone(), setup::phone(&config));
     let who = if by_gateway { "desk" } else { agent.as_str() };
-    // Cannot fail: agents' ids are slugs, and every slug is a valid name of a principal.
+    // Cannot fail: agent IDs are slugs, and every slug is a valid principal name.
     let principal = PrincipalId::new(who).expect("an agent's name is a slug");
     let view = View::new(&client, &client.name, at);
     let mut desktop = Desktop {
@@ -143,7 +143,7 @@ impl<T: Transport> Desktop<T> {
         Submission { session, ..Submission::new(self.principal.clone(), command) }
     }
 
-    /// Repeats a command until it is answered.
+    /// Retries a command until it gets a reply.
     async fn send<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) -> Option<Outcome> {
         let submission = self.submission(command);
         if self.past.len() == KEPT {
@@ -159,7 +159,7 @@ impl<T: Transport> Desktop<T> {
         outcome
     }
 
-    /// Opens a session on the node of its watch. Returns whether there is one now.
+    /// Opens a session on the watch's node and returns whether that succeeded.
     async fn log_in<RT: AsyncRuntime>(&mut self) -> bool {
         let node = NodeId(self.client.node(self.view.at));
         let agent = self.agent.clone();
@@ -186,7 +186,7 @@ impl<T: Transport> Desktop<T> {
                 self.note_between(10, 100, Act::Open(medium));
             }
             if self.by_gateway {
-                // What was said last may have been carried out late.
+                // An earlier phone state report may have been applied late.
                 self.note_between(1, 9, Act::OtherCall(false));
             }
             self.note_between(2_500, 4_500, Act::LogIn);
@@ -197,7 +197,7 @@ impl<T: Transport> Desktop<T> {
         true
     }
 
-    /// Plans the next act for a contact, by its stage.
+    /// Schedules the next action for a contact, based on its stage.
     fn take_up(&mut self, contact: ContactId, token: OfferToken, stage: &str) {
         if self.jobs.insert(contact.clone(), token) == Some(token) {
             return;
@@ -239,7 +239,7 @@ impl<T: Transport> Desktop<T> {
                     self.send::<RT>(AgentCommand::UsePhone { agent, epoch, phone, alone }).await;
             }
             Act::OtherCall(in_use) => {
-                // Not kept: if it were repeated, nobody would say that the call is over.
+                // Not kept for replay: after a duplicate, nothing would report the end of the call.
                 let submission = self.submission(AgentCommand::PhoneInUse { agent, in_use });
                 let _ = self.client.insist::<RT>(self.view.at, &submission).await;
                 if in_use {
@@ -285,7 +285,7 @@ impl<T: Transport> Desktop<T> {
             | Act::Decline(..)
             | Act::Talk(..)
             | Act::Retrieve(..)
-            | Act::Complete(..) => {} // Over meanwhile.
+            | Act::Complete(..) => {} // The contact has ended meanwhile.
             Act::Nuisance => {
                 self.annoy::<RT>(epoch).await;
                 self.note_between(600, 3_000, Act::Nuisance);
@@ -303,7 +303,7 @@ impl<T: Transport> Desktop<T> {
         }
     }
 
-    /// Calls a customer through the front end of the city where the agent's phone is.
+    /// Dials a customer through the ingress at the site of the agent's phone.
     async fn call<RT: AsyncRuntime>(&mut self, agent: AgentId, epoch: SessionEpoch) {
         let site = &self.phone.site;
         self.calls += 1;
@@ -394,13 +394,15 @@ impl<T: Transport> Desktop<T> {
         }
     }
 
-    /// The id of another contact with the same customer. Its front end knows it by the beginning.
+    /// Returns an ID for a related contact with the same customer. The ingress recognises it by its
+    /// prefix.
     fn second(&mut self, contact: &ContactId) -> Option<ContactId> {
         self.made += 1;
         ContactId::new(&format!("{contact}+{}.{}", self.agent, self.made)).ok()
     }
 
-    /// Promises the customer a call in a moment, perhaps at another number. At this one it is later, as they talk there.
+    /// Schedules an imminent callback, possibly to another number. A callback to the current number
+    /// is delayed, since that number is in use.
     async fn promise<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
         let Some(callback) = self.second(&contact) else { return };
         let at = self.client.recorder.log_time().plus(Millis(2_000));
@@ -410,7 +412,7 @@ impl<T: Transport> Desktop<T> {
         let _ = self.send::<RT>(command).await;
     }
 
-    /// Has a supervisor listen to the conversation.
+    /// Has a supervisor monitor the conversation.
     fn be_overheard<RT: AsyncRuntime>(&mut self, contact: ContactId) {
         let ways = [Overhearing::Listen, Overhearing::Whisper, Overhearing::Barge];
         let Some(how) = self.client.dice.pick(&ways).copied() else { return };
@@ -422,7 +424,7 @@ impl<T: Transport> Desktop<T> {
         self.client.insist_aside::<RT>(self.view.at, listen);
     }
 
-    /// Whom to consult: an outside number, or a target as for a transfer.
+    /// Picks a consultation target: an external number or any transfer target.
     fn whom_to_ask(&mut self) -> Option<TransferTarget> {
         match self.client.dice.percent(35) {
             true => PhoneNumber::new("0447654321").ok().map(TransferTarget::Number),
@@ -430,7 +432,7 @@ impl<T: Transport> Desktop<T> {
         }
     }
 
-    /// The target of a transfer: another queue, or a colleague.
+    /// Picks a transfer target: a queue or a colleague.
     fn target(&mut self) -> Option<TransferTarget> {
         let desks = setup::agents(&self.client.plan);
         if self.client.dice.percent(40) {
@@ -441,13 +443,14 @@ impl<T: Transport> Desktop<T> {
         QueueId::new(queue).ok().map(TransferTarget::Queue)
     }
 
-    /// Repeats an earlier command, whose session or token may have ended.
+    /// Replays an earlier command whose session or token may have expired.
     async fn annoy<RT: AsyncRuntime>(&mut self, epoch: SessionEpoch) {
         let at = self.view.at + self.client.dice.below(3) as usize;
         let agent = self.agent.clone();
         let Some(mut past) = self.client.dice.pick(&self.past).cloned() else { return };
         if self.client.dice.percent(30) {
-            // Another command with the same token: an old token must not pass for the present one.
+            // Use the same token with a different command: a stale token must not pass as the
+            // current one.
             if let Command::Work(work) = &past.command {
                 let (contact, token) = (work.subject().0.clone(), work.subject().1);
                 past.command = match self.client.dice.below(3) {
@@ -463,7 +466,7 @@ impl<T: Transport> Desktop<T> {
             let old = SessionEpoch(epoch.0.saturating_sub(self.client.dice.between(1, 9)));
             past = self.submission(AgentCommand::LogOut { agent, epoch: old });
         }
-        // Log-ins are not repeated, because they would take the session over.
+        // Do not replay logins, which would take over the session.
         if !matches!(past.command, Command::Agent(AgentCommand::LogIn { .. })) {
             let _ = self.client.ask::<RT>(at, past).await;
         }
@@ -488,7 +491,7 @@ impl<T: Transport> Desktop<T> {
             }
             Seen::Compacted => {}
             Seen::Ended => {
-                // The node is gone, and the session with it.
+                // The session was lost with the node.
                 self.epoch = None;
                 self.client.pause::<RT>(50, 400).await;
             }
@@ -527,7 +530,7 @@ impl<T: Transport> Desktop<T> {
                 match if self.is_finishing { 0 } else { self.client.dice.below(100) } {
                     0..82 => self.note_between(60, 700, Act::Accept(contact, token)),
                     82..91 => self.note_between(60, 700, Act::Decline(contact, token)),
-                    _ => {} // It rings in vain.
+                    _ => {} // Let the offer time out.
                 }
             }
             ContactEvent::Connected { token, agent, .. } if *agent == self.agent => {

@@ -1,12 +1,12 @@
-//! Random numbers from a seed: SplitMix64 (Steele, Lea, Flood 2014). Own code, so that no release
-//! of a library changes them.
+//! Seeded SplitMix64 generator (Steele, Lea, Flood 2014). Implemented here so that a library
+//! upgrade cannot change its output.
 
 /// A stream of random numbers.
 #[derive(Clone, Debug)]
 pub(crate) struct Dice(u64);
 
 impl Dice {
-    /// The stream with this name, of a seed.
+    /// Creates the stream `name` for `seed`.
     pub(crate) fn new(seed: u64, name: &str) -> Self {
         Self(seed ^ xxhash_rust::xxh3::xxh3_64(name.as_bytes()))
     }
@@ -19,22 +19,22 @@ impl Dice {
         z ^ (z >> 31)
     }
 
-    /// 0 to `n` - 1; 0 if there is nothing to choose from.
+    /// Returns a number in `0..n`, or 0 if `n` is 0.
     pub(crate) fn below(&mut self, n: u64) -> u64 {
         self.next() % n.max(1)
     }
 
-    /// From `low` to `high`, both included.
+    /// Returns a number in `low..=high`.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         low + self.below(high - low + 1)
     }
 
-    /// True with a probability of `n` percent.
+    /// Returns `true` with a probability of `n` percent.
     pub(crate) fn percent(&mut self, n: u64) -> bool {
         self.below(100) < n
     }
 
-    /// A random element of a list. None: the list is empty.
+    /// Returns a random element, or `None` if `list` is empty.
     pub(crate) fn pick<'a, T>(&mut self, list: &'a [T]) -> Option<&'a T> {
         list.get(self.below(list.len() as u64) as usize)
     }

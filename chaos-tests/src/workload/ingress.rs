@@ -1,5 +1,5 @@
-//! A front end, which puts contacts in, connects them to agents, loses its stream and comes back. It
-//! also rings the phones of agents who answer offers by them.
+//! Simulated ingress that enqueues contacts, bridges them to agents, and loses and reopens its
+//! stream. It also rings the phones of agents who accept offers by phone.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,8 +21,8 @@ use super::view::View;
 use super::{Phase, Seen, Transport, setup};
 use crate::history::ContactPlace;
 
-/// Reasons for a failed bridge. Left out are those after which the cluster waits a minute before it
-/// tries the same way again: the contacts would not be served before the end.
+/// Bridge failure reasons. Omits those after which the cluster waits a minute before retrying the
+/// same route, since those contacts would not be served before the run ends.
 const REASONS: [BridgeFailure; 5] = [
     BridgeFailure::CustomerNoAnswer,
     BridgeFailure::CustomerBusy,
@@ -36,14 +36,14 @@ enum Act {
     Arrive,
     HangUp(ContactId),
     CallBack(ContactId),
-    /// Withdraws a request for a callback.
+    /// Withdraws a callback request.
     Withdraw(ContactId),
-    /// The agent picks the phone up.
+    /// The agent answers the phone.
     PickUp(ContactId, OfferToken),
     Bridge(ContactId, OfferToken),
     BridgeFails(ContactId, OfferToken),
     Opinion(ContactId),
-    /// Breaks the stream, or moves it.
+    /// Breaks or moves the stream.
     Detach,
     Attach,
     /// At the end of the run, checks which contacts are left.
@@ -54,7 +54,7 @@ struct FrontEnd<T: Transport> {
     client: Client<T>,
     principal: PrincipalId,
     view: View<T>,
-    /// Contacts that the front end believes to be live.
+    /// Contacts that the ingress believes to be live.
     live: BTreeSet<ContactId>,
     timeline: Timeline<Act>,
     arrived: u64,
@@ -62,9 +62,9 @@ struct FrontEnd<T: Transport> {
     is_finishing: bool,
 }
 
-/// Works until the run ends.
+/// Runs the ingress until the run ends.
 pub(super) async fn work<T: Transport, RT: AsyncRuntime>(client: Client<T>, at: usize) {
-    // Cannot fail: front ends are named after sites, which are slugs.
+    // Cannot fail: ingresses are named after sites, which are slugs.
     let principal = PrincipalId::new(&client.name).expect("a front end's name is a slug");
     let view = View::new(&client, &client.name, at);
     let mut front_end = FrontEnd {
@@ -91,7 +91,7 @@ impl<T: Transport> FrontEnd<T> {
         self.timeline.note(self.client.now() + after, act);
     }
 
-    /// Plans an act at a random time between the limits.
+    /// Schedules an action after a random delay between `low` and `high`.
     fn note_between(&mut self, low: u64, high: u64, act: Act) {
         let after = self.client.dice.between(low, high);
         self.note(after, act);
@@ -188,7 +188,7 @@ impl<T: Transport> FrontEnd<T> {
         NodeId(self.client.node(self.view.at))
     }
 
-    /// Opens a stream, and claims the contacts that the front end still has.
+    /// Opens a stream and claims the contacts that the ingress still holds.
     fn attach<RT: AsyncRuntime>(&mut self) {
         let (ingress, node) = (self.principal.clone(), self.node());
         self.send::<RT>(ContactCommand::Attach { ingress, node });
@@ -200,7 +200,7 @@ impl<T: Transport> FrontEnd<T> {
     }
 
     fn arrive<RT: AsyncRuntime>(&mut self) {
-        // Sometimes repeats an earlier command, or puts in a different contact under the same id.
+        // Occasionally replay an earlier command, or enqueue a different contact with the same ID.
         if self.client.dice.percent(12)
             && let Some(past) = self.client.dice.pick(&self.past).cloned()
         {
@@ -272,7 +272,8 @@ impl<T: Transport> FrontEnd<T> {
                         ContactPlace::WithAgent { token, stage: "accepted", .. } => {
                             self.note(50, Act::Bridge(contact, token));
                         }
-                        // The cluster calls some back only minutes after they were on the line, and the run is over by then.
+                        // Some callbacks are delayed until minutes after the customer's last call,
+                        // which is beyond the end of the run.
                         ContactPlace::Scheduled if self.is_finishing => {
                             self.note(50, Act::Withdraw(contact));
                         }
@@ -308,7 +309,7 @@ impl<T: Transport> FrontEnd<T> {
                     match roll {
                         0..70 => self.note_between(100, 900, Act::PickUp(contact, token)),
                         70..85 => self.note_between(100, 900, Act::BridgeFails(contact, token)),
-                        _ => {} // It rings in vain, or the agent answers on the page.
+                        _ => {} // The phone is not answered, or the agent answers in the workspace.
                     }
                 }
                 ContactEvent::Accepted { token, .. } => {
@@ -317,7 +318,7 @@ impl<T: Transport> FrontEnd<T> {
                     match roll {
                         0..86 => self.note_between(40, 300, Act::Bridge(contact, token)),
                         86..93 => self.note_between(40, 300, Act::BridgeFails(contact, token)),
-                        _ => {} // It never says.
+                        _ => {} // The outcome is never reported.
                     }
                 }
                 ContactEvent::Connected { .. }

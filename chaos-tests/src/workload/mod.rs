@@ -1,12 +1,12 @@
-//! The workload: clients of a cluster under test. Front ends put contacts in, desktops take them,
-//! and there are an administrator, a supervisor and an archivist.
+//! The workload for a cluster under test: ingresses that enqueue contacts, desktops that handle
+//! them, an administrator, a supervisor and an archivist.
 //!
-//! They reach the cluster through a [`Transport`], and run on any runtime. The seed decides all
-//! their random choices. Every call and all that a watch shows is recorded.
+//! Clients reach the cluster through a [`Transport`] and run on any runtime. The seed determines
+//! all their random choices. Every call and every watch message is recorded.
 //!
 //! ```text
-//! Floor::open → set_up → serve (parties come and go, misbehave, repeat themselves)
-//!            → the faults end → finish (clients serve until no contact waits)
+//! Floor::open → set_up → serve (clients come and go, misbehave and retry)
+//!            → faults heal → finish (clients work until no contact is waiting)
 //! ```
 
 mod administrator;
@@ -39,10 +39,10 @@ pub use administrator::Administrator;
 pub use coverage::Coverage;
 pub(crate) use dice::Dice;
 
-/// One message of a watch.
+/// A message from a watch.
 #[derive(Clone, Debug)]
 pub enum Seen {
-    /// The whole list, as of the token. A watch without a token begins with it.
+    /// The complete list as of `token`. A watch opened without a token starts with this message.
     Listed {
         /// The position to resume from.
         token: ResumeToken,
@@ -54,27 +54,27 @@ pub enum Seen {
         token: ResumeToken,
         events: Arc<Vec<Event>>,
     },
-    /// The node no longer has that position: ask for a list.
+    /// The node has compacted the requested position, so the client must list again.
     Compacted,
-    /// The connection is lost.
+    /// The connection was lost.
     Ended,
 }
 
-/// An open watch. Dropping it closes it.
+/// An open watch, closed on drop.
 pub trait Watch: Send + 'static {
-    /// The next message. Cancel safe.
+    /// Receives the next message. This method is cancel safe.
     fn next(&mut self) -> impl Future<Output = Seen> + Send;
 }
 
-/// The connection of clients to a cluster under test.
+/// Connects clients to a cluster under test.
 pub trait Transport: Send + Sync + 'static {
     type Watch: Watch;
 
-    /// Sends a submission to a node and waits for the answer. The caller stops waiting after
-    /// [`Plan::patience`]; then the outcome is unknown.
+    /// Sends a submission to a node and waits for the outcome. The caller gives up after
+    /// [`Plan::patience`] and treats the outcome as unknown.
     fn submit(&self, node: u64, submission: Submission) -> impl Future<Output = Outcome> + Send;
 
-    /// Opens a watch on a node. None: the node cannot be reached.
+    /// Opens a watch on a node. Returns `None` if the node is unreachable.
     fn watch(
         &self,
         node: u64,
@@ -84,24 +84,23 @@ pub trait Transport: Send + Sync + 'static {
 
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Seed of all random choices.
+    /// Seed for all random choices.
     pub seed: u64,
-    /// The nodes that clients may call, with their sites. The cluster is initialised, so sites and
-    /// nodes exist already.
+    /// The nodes that clients may call, with their sites. These must already exist in the cluster.
     pub nodes: Vec<(NodeId, SiteId)>,
     /// A principal with the roles admin, operator and supervisor.
     pub admin: PrincipalId,
-    /// Length of the busy time.
+    /// Duration of the busy phase.
     pub busy: Duration,
-    /// Mean time between two arrivals at a front end, in ms. Each takes from half to one and a half
-    /// of it.
+    /// Mean interval between arrivals at an ingress, in milliseconds. Each interval is between 0.5
+    /// and 1.5 times this.
     pub pace: u64,
-    /// Time limit of an answer.
+    /// Request timeout.
     pub patience: Duration,
 }
 
 impl Plan {
-    /// A busy minute, with some 2,000 commands.
+    /// Creates a plan with a 40 s busy phase and about 2,000 commands.
     pub fn new(seed: u64, nodes: Vec<(NodeId, SiteId)>, admin: PrincipalId) -> Self {
         let (busy, patience) = (Duration::from_secs(40), Duration::from_secs(2));
         Self { seed, nodes, admin, busy, pace: 550, patience }
@@ -115,7 +114,7 @@ enum Phase {
     Over = 2,
 }
 
-/// The phase, shared by all clients.
+/// The current phase, shared by all clients.
 #[derive(Clone, Debug, Default)]
 struct Phases(Arc<AtomicU8>);
 
@@ -133,7 +132,7 @@ impl Phases {
     }
 }
 
-/// A contact centre at work.
+/// A simulated contact centre workload.
 pub struct Floor<T> {
     plan: Arc<Plan>,
     transport: Arc<T>,
@@ -142,7 +141,7 @@ pub struct Floor<T> {
 }
 
 impl<T: Transport> Floor<T> {
-    /// A contact centre whose clients have not begun.
+    /// Creates the workload without starting its clients.
     pub fn open(plan: Plan, transport: Arc<T>, recorder: Recorder) -> Self {
         Self { plan: Arc::new(plan), transport, recorder, phases: Phases::default() }
     }
@@ -151,7 +150,7 @@ impl<T: Transport> Floor<T> {
         Client::new(name, self.plan.clone(), self.transport.clone(), &self.recorder, &self.phases)
     }
 
-    /// An administrator, who can send commands during the run.
+    /// Returns an administrator that can send commands during the run.
     pub fn administrator(&self) -> Administrator<T> {
         Administrator::new(self.client("membership"))
     }
@@ -160,16 +159,16 @@ impl<T: Transport> Floor<T> {
     ///
     /// # Errors
     ///
-    /// The command that was refused or never answered.
+    /// Returns a description of the command that was rejected or never answered.
     pub async fn set_up<RT: AsyncRuntime>(&self) -> Result<(), String> {
         setup::configure::<T, RT>(&mut self.client("administrator")).await
     }
 
-    /// Starts all clients, and lets them work for [`Plan::busy`].
+    /// Starts all clients and runs them for [`Plan::busy`].
     pub async fn serve<RT: AsyncRuntime>(&self) {
         for (at, (_, site)) in self.plan.nodes.iter().enumerate() {
             let name = format!("edge-{site}");
-            // Only the first node of a site has a front end.
+            // Each site has one ingress, at its first node.
             if self.plan.nodes[..at].iter().any(|(_, earlier)| earlier == site) {
                 continue;
             }
@@ -184,8 +183,10 @@ impl<T: Transport> Floor<T> {
         RT::sleep(self.plan.busy).await;
     }
 
-    /// Ends the arrivals, and serves the remaining contacts. Returns whether none is left `within`
-    /// this time. Then clients send nothing more, but their watches continue to the end of the run.
+    /// Stops arrivals and serves the remaining contacts. Returns whether they all closed within
+    /// `within`.
+    ///
+    /// Afterwards, clients send no more commands, but their watches continue until the run ends.
     pub async fn finish<RT: AsyncRuntime>(&self, within: Duration) -> bool {
         self.phases.enter(Phase::Finishing);
         let mut client = self.client("closer");

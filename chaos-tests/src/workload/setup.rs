@@ -1,4 +1,4 @@
-//! The centre of the workload: queues with different rules, and agents at all sites.
+//! The workload's centre configuration: queues with different rules, and agents at every site.
 
 use acd::channel::{Channel, Channels};
 use acd::command::{AgentCommand, Command, ConfigCommand, SiteCommand};
@@ -20,18 +20,18 @@ use super::{Plan, Transport};
 use crate::history::Outcome;
 
 const AGENTS_PER_SITE: usize = 3;
-/// Customers who call again and again.
+/// Number of repeat customers.
 const REGULARS: u64 = 8;
-/// Who listens to recordings.
+/// Principal that plays recordings.
 pub(super) const LISTENER: &str = "listener";
 
-/// An agent, and the position in the plan of the agent's first node.
+/// An agent, with the plan index of the node that they use first.
 pub(super) struct Desk {
     pub(super) config: AgentConfig,
     pub(super) node: usize,
 }
 
-/// Sites of the plan without repetition, each with the position of its first node.
+/// Returns the plan's distinct sites, each with the index of its first node.
 pub(super) fn sites(plan: &Plan) -> Vec<(SiteId, usize)> {
     let mut sites: Vec<(SiteId, usize)> = Vec::new();
     for (at, (_, site)) in plan.nodes.iter().enumerate() {
@@ -46,7 +46,7 @@ pub(super) fn agents(plan: &Plan) -> Vec<Desk> {
     let mut desks = Vec::new();
     for (site, node) in sites(plan) {
         for number in 0..AGENTS_PER_SITE {
-            // Cannot fail: the configuration is made of constants in this file.
+            // Cannot fail: the configuration consists of constants in this file.
             let config = agent(&site, number).expect("the roster is well formed");
             desks.push(Desk { config, node });
         }
@@ -76,19 +76,20 @@ fn agent(site: &SiteId, number: usize) -> Result<AgentConfig, Rejection> {
     })
 }
 
-/// The phone on an agent's desk.
+/// Returns an agent's desk phone.
 pub(super) fn phone(agent: &AgentConfig) -> Phone {
-    // Cannot fail: every slug can be dialled.
+    // Cannot fail: every slug is a valid phone name.
     let name = PhoneName::new(agent.id.as_str()).expect("an agent's name is a slug");
     Phone { name, site: agent.home_site.clone() }
 }
 
-/// The number of a customer who calls again and again.
+/// Returns the number of a repeat customer.
 pub(super) fn regular(dice: &mut Dice) -> String {
     format!("+38044100000{}", dice.below(REGULARS))
 }
 
-/// The number of a random customer. Most call once: whoever is always on the line is never called back.
+/// Returns a random customer's number. Most customers call only once, because one who is always on
+/// a call is never called back.
 pub(super) fn customer(dice: &mut Dice) -> String {
     match dice.percent(35) {
         true => regular(dice),
@@ -96,12 +97,12 @@ pub(super) fn customer(dice: &mut Dice) -> String {
     }
 }
 
-/// The reference to a contact's recording. It begins with the site that has it.
+/// Returns the reference to a contact's recording, which starts with the site that stores it.
 pub(super) fn recording(contact: &ContactId) -> Result<Label, Rejection> {
     Label::new(contact.as_str().trim_start_matches("edge-"))
 }
 
-/// The requirements of contacts in the queue `vip`.
+/// Returns the skill requirements of contacts in the queue `vip`.
 pub(super) fn speaks(level: u32) -> Requirements {
     let requirement = |level| -> Result<Requirement, Rejection> {
         Ok(Requirement { skill: SkillId::new("ukrainian")?, level: SkillLevel::new(level)? })
@@ -121,7 +122,7 @@ fn queue(id: &str, channels: &[Channel]) -> Result<QueueConfig, Rejection> {
     Ok(config)
 }
 
-/// The queues. Each refers only to earlier ones.
+/// Returns the queues. Each refers only to earlier ones.
 pub(super) fn queues(plan: &Plan) -> Result<Vec<QueueConfig>, Rejection> {
     use Channel::{Callback, Chat, Email, Message, Voice};
     let mut service = queue("service", &[Voice, Chat, Callback])?;
@@ -164,7 +165,7 @@ pub(super) fn queues(plan: &Plan) -> Result<Vec<QueueConfig>, Rejection> {
     Ok(vec![service, sales, vip, mail])
 }
 
-/// Time limits so short that they pass within a minute.
+/// Returns settings with timeouts short enough to expire within a minute.
 fn settings() -> Settings {
     Settings {
         unreachable_for: Millis(5_000),
@@ -175,7 +176,7 @@ fn settings() -> Settings {
     }
 }
 
-/// The commands that configure the centre, in order.
+/// Returns the commands that configure the centre, in order.
 fn commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
     let mut all: Vec<Command> = Vec::new();
     all.push(ConfigCommand::PutSettings { settings: settings(), expected: None }.into());
@@ -198,7 +199,7 @@ fn commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
     for (number, Desk { config, .. }) in agents(plan).into_iter().enumerate() {
         let (agent, phone) = (config.id.clone(), phone(&config));
         all.push(ConfigCommand::PutAgent { config, expected: None }.into());
-        // One in each city names a phone only for a session.
+        // One agent per site has no configured phone and selects one per session.
         if number % AGENTS_PER_SITE != 1 {
             let phone = Some(phone);
             all.push(ConfigCommand::PutPhone { agent, phone, expected: None }.into());
@@ -213,7 +214,7 @@ fn grant(who: &str, roles: &[Role], site: Option<SiteId>) -> Result<Command, Rej
     Ok(ConfigCommand::PutPrincipal { principal, roles, site, expected: None }.into())
 }
 
-/// Configures the centre, one command after the other.
+/// Configures the centre, one command at a time.
 pub(super) async fn configure<T: Transport, RT: AsyncRuntime>(
     client: &mut Client<T>,
 ) -> Result<(), String> {
@@ -229,8 +230,8 @@ pub(super) async fn configure<T: Transport, RT: AsyncRuntime>(
     Ok(())
 }
 
-/// Undoes everything that keeps contacts from being served: closures, drains, moves, agents set not
-/// ready.
+/// Reverts everything that prevents contacts from being served: queue closures, drains, agent moves
+/// and forced not-ready states.
 pub(super) async fn reopen<T: Transport, RT: AsyncRuntime>(client: &mut Client<T>) {
     let mut all: Vec<Command> = Vec::new();
     for config in queues(&client.plan).into_iter().flatten() {
@@ -249,7 +250,7 @@ pub(super) async fn reopen<T: Transport, RT: AsyncRuntime>(client: &mut Client<T
     for command in all {
         let submission = client.administer(&admin, command);
         let at = client.dice.below(64) as usize;
-        // Most of these commands are not needed, and are refused.
+        // Most of these commands are unnecessary and are rejected.
         let _ = client.insist::<RT>(at, &submission).await;
     }
 }

@@ -1,5 +1,5 @@
-//! A supervisor, who moves agents, closes queues, drains sites and reverts such changes, and
-//! repeats commands when in doubt.
+//! Simulated supervisor who moves agents, closes queues, drains sites, reverts those changes, and
+//! sometimes repeats a request.
 
 use acd::command::{AgentCommand, Command, ConfigCommand, ContactCommand, SiteCommand};
 use acd::config::Strategy;
@@ -11,7 +11,7 @@ use openraft_rt::AsyncRuntime;
 use super::client::Client;
 use super::{Phase, Transport, setup};
 
-/// Works until the end of the busy time.
+/// Runs until the end of the busy phase.
 pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
     let admin = client.plan.admin.clone();
     while client.phase() == Phase::Busy {
@@ -21,7 +21,7 @@ pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) 
             let at = client.dice.below(64) as usize;
             let _ = client.insist::<RT>(at, &submission).await;
             if client.dice.percent(40) {
-                // A repeat of the same request must get the same answer.
+                // A repeated request must get the same reply.
                 let _ = client.insist::<RT>(at + 1, &submission).await;
             }
             client.pause::<RT>(50, 900).await;
@@ -29,12 +29,12 @@ pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) 
     }
 }
 
-/// Random commands: one, or one and its opposite.
+/// Returns a random command, optionally followed by its inverse.
 fn decide<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
     let desks = setup::agents(&client.plan);
     let sites = setup::sites(&client.plan);
     let queues = setup::queues(&client.plan).unwrap_or_default();
-    // A contact that arrived recently, if arrivals kept to the planned pace.
+    // A recent contact, assuming that arrivals have kept to the planned pace.
     let arrived = client.now() / client.plan.pace.max(1);
     let contact = format!(
         "edge-{}:{}",

@@ -1,4 +1,4 @@
-//! What a client means to do, and when.
+//! A client's scheduled actions.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,20 +9,20 @@ use super::client::Client;
 use super::view::View;
 use super::{Seen, Transport};
 
-/// The longest wait, in ms, after which a client looks whether its run goes on.
+/// Maximum wait, in milliseconds, before a client checks whether the run has ended.
 const LOOKS_EVERY: u64 = 500;
 
-/// Acts by their time, and of one moment in the order in which they were noted.
+/// Actions ordered by time, then by insertion order.
 pub(super) struct Timeline<A> {
     acts: BTreeMap<(u64, u64), A>,
     noted: u64,
 }
 
-/// What is next for a client.
+/// The next thing for a client to handle.
 pub(super) enum Next<A> {
-    /// Its watch has shown something.
+    /// The watch delivered a message.
     Seen(Seen),
-    /// An act is due.
+    /// An action is due.
     Due(A),
     Nothing,
 }
@@ -37,12 +37,12 @@ impl<A> Timeline<A> {
         self.acts.insert((at, self.noted), act);
     }
 
-    /// Gives up all other acts.
+    /// Retains only the actions for which `is_kept` returns `true`.
     pub(super) fn keep(&mut self, is_kept: impl Fn(&A) -> bool) {
         self.acts.retain(|_, act| is_kept(act));
     }
 
-    /// Waits for the watch and for the next act, whichever is first.
+    /// Waits for a watch message or the next due action, whichever comes first.
     pub(super) async fn next<T: Transport, RT: AsyncRuntime>(
         &mut self,
         client: &Client<T>,

@@ -1,4 +1,4 @@
-//! A watch that resumes from its position after a break, on another node if necessary.
+//! A watch that resumes from its cursor after a disconnect, on another node if necessary.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,16 +9,16 @@ use super::client::Client;
 use super::{Seen, Transport, Watch};
 use crate::history::{Recorder, ResumeToken};
 
-/// Pause before a client that only watches opens its watch again.
+/// Delay before a watch-only client reopens its watch.
 const REOPEN_AFTER: Duration = Duration::from_millis(200);
 
-/// A watch that resumes after breaks.
+/// A watch that resumes after disconnects.
 pub(crate) struct View<T: Transport> {
     name: String,
     transport: Arc<T>,
     recorder: Recorder,
     nodes: Vec<u64>,
-    /// Position of its node in the plan; after a break, of the next one.
+    /// Plan index of the current node, or of the next node after a disconnect.
     pub(crate) at: usize,
     token: Option<ResumeToken>,
     open: Option<T::Watch>,
@@ -42,7 +42,8 @@ impl<T: Transport> View<T> {
         (self.at, self.open) = (at, None);
     }
 
-    /// Opens the watch if necessary. Returns whether it is open; if not, the next node is up next.
+    /// Opens the watch if necessary and returns whether it is open. On failure, the next attempt
+    /// uses the next node.
     pub(crate) async fn ready<RT: AsyncRuntime>(&mut self, patience: Duration) -> bool {
         if self.open.is_some() {
             return true;
@@ -57,7 +58,7 @@ impl<T: Transport> View<T> {
         self.open.is_some()
     }
 
-    /// Reads the watch forever, so that it is recorded.
+    /// Reads the watch forever, so that its messages are recorded.
     pub(crate) async fn follow<RT: AsyncRuntime>(mut self, patience: Duration) {
         loop {
             if self.ready::<RT>(patience).await {
@@ -68,7 +69,7 @@ impl<T: Transport> View<T> {
         }
     }
 
-    /// Closes the watch for good.
+    /// Closes the watch permanently.
     pub(crate) fn close(self) {
         self.recorder.watch_closed(&self.name);
     }
@@ -78,8 +79,10 @@ impl<T: Transport> View<T> {
         (self.at, self.open) = (self.at + 1, None);
     }
 
-    /// The next message. After [`Seen::Ended`] the watch moves to the next node. After that and
-    /// after [`Seen::Compacted`] it must be opened again.
+    /// Receives the next message.
+    ///
+    /// [`Seen::Ended`] moves the watch to the next node. After that, or after [`Seen::Compacted`],
+    /// the watch must be reopened.
     pub(crate) async fn next(&mut self) -> Seen {
         let seen = match &mut self.open {
             Some(watch) => watch.next().await,

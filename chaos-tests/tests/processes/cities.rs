@@ -1,5 +1,6 @@
-//! A short run of layer 2: real processes behind the proxy. Longer runs: `cargo run --release -p
-//! chaos-tests -- --layer 2 --seed 7 --minutes 5`
+//! A short layer 2 run, with real processes behind the proxy.
+//!
+//! For longer runs: `cargo run --release -p chaos-tests -- --layer 2 --seed 7 --minutes 5`
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -9,7 +10,7 @@ use chaos_tests::layer2::failover::{self, How, Times};
 use chaos_tests::layer2::{self, Settings};
 use test_support::Turn;
 
-/// Locks the addresses of the cluster, which a process has only once.
+/// Serialises the tests, since each process has only one set of cluster addresses.
 static ADDRESSES: Mutex<()> = Mutex::new(());
 
 fn check(outcome: &Outcome) {
@@ -18,10 +19,11 @@ fn check(outcome: &Outcome) {
 }
 
 #[test]
-fn every_invariant_holds_while_what_happens_to_cities_happens_to_that_of_the_leader() {
+fn invariants_hold_under_faults_at_leaders_site() {
     let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
     let _turn = Turn::loaded();
-    // With this seed, the leader's city is soon killed, then heard by nobody, and then cut off.
+    // With this seed, the leader's site is soon killed, then loses outbound traffic, and is then
+    // partitioned.
     let busy = Duration::from_secs(15);
     let settings = Settings { seed: 1_819, busy, rtt_ms: Some(20), keep: None };
     let outcome = layer2::run(&settings).expect("a cluster can be founded");
@@ -31,8 +33,9 @@ fn every_invariant_holds_while_what_happens_to_cities_happens_to_that_of_the_lea
     assert!(outcome.report.faults.values().sum::<u64>() > 0, "nothing went wrong");
 }
 
-/// The goal is 15 s. For 8 s, desktops wait for the nodes of their city. The rest is work, and takes longer on a machine that
-/// was slow to log all agents in before. What else the machine does only adds to the time, so the shortest of three counts.
+/// The target is 15 s, of which desktops spend 8 s waiting for their local nodes. The rest is work,
+/// which takes longer on a machine where the initial logins were slow. Background load only adds
+/// time, so the best of three runs counts.
 #[test]
 #[ignore = "it measures a time: `chaos-tests/before-release` runs it"]
 fn the_agents_of_a_city_whose_nodes_all_stand_still_have_calls_in_others_within_15_s() {

@@ -1,4 +1,4 @@
-//! Clients of real nodes, with TCP, TLS with identities of the cluster's authority, and gRPC.
+//! Clients for real nodes: gRPC over TLS, with identities from the cluster CA.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -24,13 +24,13 @@ use crate::cluster::Cluster;
 
 const YEAR_MS: u64 = 365 * 86_400_000;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Longer than a node waits for a command.
+/// Call timeout, longer than a node's own command timeout.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_millis(25);
 
 type Connection = Channel<TokioRuntime>;
 
-/// Makes calls for any principal to any node.
+/// Clients that call any node as any principal.
 pub struct Clients {
     operator: Identity,
     authority: Authority,
@@ -40,7 +40,7 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Uses the authority that `found` left in the cluster's folder.
+    /// Creates clients that use the CA that `found` wrote to the cluster's directory.
     pub fn of(cluster: &Cluster) -> Self {
         let operator = Identity::load(&cluster.founded().join("operator.identity"));
         let operator = operator.expect("the first operator's identity");
@@ -88,7 +88,7 @@ impl Clients {
         connections.entry((principal.clone(), node)).or_insert_with(make).clone()
     }
 
-    /// Asks one node once. After any error the outcome is unknown.
+    /// Submits a command to one node, without retrying. Any error yields an unknown outcome.
     pub async fn ask(&self, node: u64, submission: &Submission) -> Answer {
         let channel = self.connection(&submission.principal, node);
         let origin = hyper::Uri::from_static("https://quorumcall");
@@ -110,7 +110,7 @@ impl Clients {
         }
     }
 
-    /// Whether a node has applied an entry, and has the records of all entries before it.
+    /// Returns whether a node has applied entry `upto` and has the records of all earlier entries.
     pub async fn is_complete(&self, node: u64, upto: u64) -> bool {
         let origin = hyper::Uri::from_static("https://quorumcall");
         let channel = self.connection(self.operator.principal(), node);
@@ -126,7 +126,7 @@ impl Clients {
         })
     }
 
-    /// Opens a stream of commands.
+    /// Opens a command stream.
     pub async fn talk(&self, node: u64, principal: &PrincipalId) -> Conversation {
         let origin = hyper::Uri::from_static("https://quorumcall");
         let channel = self.connection(principal, node);
@@ -140,7 +140,7 @@ impl Clients {
         Conversation { to, responses: responses.boxed(), tag: 0 }
     }
 
-    /// Asks one node after the other, with the same ids, until one knows the outcome.
+    /// Tries each node in turn, with the same IDs, until one reports the outcome.
     pub async fn insist(&self, first: u64, submission: &Submission) -> Answer {
         let nodes = self.addresses.len() as u64;
         let mut node = first;
@@ -154,7 +154,7 @@ impl Clients {
         }
     }
 
-    /// As [`insist`](Self::insist), for a command that must be carried out.
+    /// Like [`insist`](Self::insist), but asserts that the command commits.
     pub async fn must(&self, first: u64, submission: &Submission) -> u64 {
         let asked = tokio::time::timeout(crate::cluster::PATIENCE, self.insist(first, submission));
         match asked.await.expect("an answer") {
@@ -164,7 +164,7 @@ impl Clients {
     }
 }
 
-/// A stream with one command at a time.
+/// A command stream with one command in flight at a time.
 pub struct Conversation {
     to: mpsc::Sender<SubmitRequest>,
     responses: BoxStream<'static, SubmitResponse>,
@@ -172,7 +172,7 @@ pub struct Conversation {
 }
 
 impl Conversation {
-    /// Sends a command and waits for its answer.
+    /// Sends a command and waits for its reply.
     pub async fn ask(&mut self, submission: &Submission) -> Answer {
         self.tag += 1;
         let submission = encode_submission(submission).into();

@@ -1,4 +1,4 @@
-//! A founded cluster of real processes on loopback.
+//! A bootstrapped cluster of real processes on loopback.
 
 use std::fs::{self, File, OpenOptions};
 use std::net::Ipv4Addr;
@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-/// Time limit of every wait. Nothing should need a tenth of it.
+/// Timeout for every wait. Nothing should need more than a tenth of it.
 pub const PATIENCE: Duration = Duration::from_secs(60);
-/// Interval of checks.
+/// Polling interval.
 pub const LOOK_EVERY: Duration = Duration::from_millis(20);
 pub const ADMIN: &str = "olena";
 const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
@@ -22,7 +22,7 @@ pub fn daemon() -> Command {
     command
 }
 
-/// An unused address on loopback. Each test program has its own host.
+/// Returns an unused loopback address. Each test process has its own IP address.
 fn address() -> String {
     let host = if cfg!(target_os = "linux") {
         let [_, _, high, low] = std::process::id().to_be_bytes();
@@ -33,14 +33,14 @@ fn address() -> String {
     test_support::address(host).to_string()
 }
 
-/// A cluster with its running processes. Dropping it kills them.
+/// A cluster and its processes, which are killed on drop.
 pub struct Cluster {
     folder: tempfile::TempDir,
     pub addresses: Vec<String>,
     processes: Vec<Option<Child>>,
 }
 
-/// The last output of a node that was stopped.
+/// The final state that a stopped node printed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stopped {
     pub applied: u64,
@@ -48,7 +48,7 @@ pub struct Stopped {
 }
 
 impl Cluster {
-    /// Founds a cluster of one node or of three, and adds `settings` to each `node.toml`.
+    /// Bootstraps a cluster of one or three nodes and adds `settings` to each `node.toml`.
     pub fn found(nodes: usize, settings: &str) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let addresses: Vec<String> = (0..nodes).map(|_| address()).collect();
@@ -76,7 +76,7 @@ impl Cluster {
         1..=self.addresses.len() as u64
     }
 
-    /// The folder that `found` wrote.
+    /// Returns the directory that `found` wrote.
     pub fn founded(&self) -> PathBuf {
         self.folder.path().join("cluster")
     }
@@ -89,7 +89,7 @@ impl Cluster {
         self.folder.path().join(format!("node-{node}.log"))
     }
 
-    /// The log of a node over all its runs.
+    /// Returns a node's log output from all of its runs.
     pub fn log(&self, node: u64) -> String {
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
@@ -98,7 +98,7 @@ impl Cluster {
         &mut self.processes[node as usize - 1]
     }
 
-    /// The command that runs a node. Its output is appended to the node's log.
+    /// Builds the command that runs a node, with its output appended to the node's log.
     pub fn command(&self, node: u64) -> Command {
         let mut command = daemon();
         command.args(["run", "--log-format", "json", "--data"]).arg(self.data(node));
@@ -117,7 +117,7 @@ impl Cluster {
         self.adopt(node, child);
     }
 
-    /// Starts all nodes and waits until they have founded the cluster.
+    /// Starts all nodes and waits until the cluster is bootstrapped.
     pub fn run(&mut self) {
         for node in self.nodes() {
             self.start(node);
@@ -127,12 +127,12 @@ impl Cluster {
         }
     }
 
-    /// Takes over a process as that of a node.
+    /// Registers `child` as the process of `node`.
     pub fn adopt(&mut self, node: u64, child: Child) {
         *self.at(node) = Some(child);
     }
 
-    /// Starts a node that should refuse. Returns its exit code and its last output.
+    /// Starts a node that is expected to fail at startup. Returns its exit code and last output.
     pub fn refused(&self, node: u64) -> (i32, String) {
         let mut command = self.command(node);
         let mut child = command.stderr(Stdio::piped()).spawn().expect("the daemon runs");
@@ -157,7 +157,7 @@ impl Cluster {
         }
     }
 
-    /// Tells a node to stop, waits for it, and returns its last output.
+    /// Stops a node with SIGTERM and returns its final state.
     pub fn stop(&mut self, node: u64) -> Stopped {
         let child = self.at(node).as_mut().expect("it runs");
         let pid = child.id().to_string();
@@ -173,7 +173,7 @@ impl Cluster {
         }
     }
 
-    /// Waits until a node's process has ended.
+    /// Waits for a node's process to exit.
     pub fn wait(&mut self, node: u64) -> ExitStatus {
         let log = self.log_path(node);
         let child = self.at(node).as_mut().expect("it runs");
@@ -189,7 +189,8 @@ impl Cluster {
         }
     }
 
-    /// The last node that logged that it leads, and the term. It may be dead.
+    /// Returns the node that most recently logged that it leads, and its term. That node may be
+    /// dead.
     pub fn leader(&self) -> Option<(u64, u64)> {
         let leads = |node| {
             let log = self.log(node);
@@ -202,7 +203,7 @@ impl Cluster {
         Some((node, term))
     }
 
-    /// Waits until a node runs or its process has ended. Returns whether it runs.
+    /// Waits until a node has started or exited, and returns whether it is running.
     pub fn runs_or_ended(&mut self, node: u64) -> bool {
         let deadline = Instant::now() + PATIENCE;
         while !self.log(node).contains("\"the node runs\"") {
@@ -216,7 +217,7 @@ impl Cluster {
         true
     }
 
-    /// Stops a node that runs under a tracer. The started process is the tracer.
+    /// Stops a node that runs under a tracer. The direct child process is the tracer.
     pub fn stop_traced(&mut self, node: u64) {
         let tracer = self.at(node).as_ref().expect("it runs").id();
         let children = fs::read_to_string(format!("/proc/{tracer}/task/{tracer}/children"));
@@ -226,7 +227,7 @@ impl Cluster {
         self.wait(node);
     }
 
-    /// Waits until the log of a node has these words.
+    /// Waits until a node's log contains `words`.
     pub fn wait_for(&self, node: u64, words: &str) {
         let deadline = Instant::now() + PATIENCE;
         while !self.log(node).contains(words) {
@@ -246,14 +247,14 @@ impl Drop for Cluster {
             for traced in traced.unwrap_or_default().split_whitespace() {
                 let _ = Command::new("kill").args(["-s", "KILL", traced]).status();
             }
-            // The process may have ended by itself.
+            // The process may already have exited.
             let _ = child.kill();
             let _ = child.wait();
         }
     }
 }
 
-/// The last lines of a log.
+/// Returns the last lines of a log.
 pub fn tail(log: &str) -> String {
     let lines: Vec<_> = log.lines().collect();
     lines[lines.len().saturating_sub(15)..].join("\n")

@@ -1,4 +1,4 @@
-//! A node whose disk was damaged or changed while it was stopped.
+//! Starting a node whose disk was corrupted or modified while it was stopped.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,12 +15,12 @@ use crate::cluster::{Cluster, copy_folder};
 use crate::load::{self, Load, put_skill};
 use crate::{LOOK_EVERY, PATIENCE, SMALL, contacts};
 
-/// Segments that are written before the damage.
+/// Number of segments written before the corruption.
 const SEGMENTS: usize = 3;
-/// Contacts after the segments, so that the log continues behind the snapshot.
+/// Number of contacts after the segments, so that the log extends past the snapshot.
 const CONTACTS: usize = 100;
 
-/// A node that was stopped after a run, with copies of its folder to damage.
+/// A stopped node, with a pristine copy of its data directory.
 struct Node {
     cluster: Cluster,
     good: PathBuf,
@@ -41,7 +41,7 @@ impl Node {
         Self { cluster, good }
     }
 
-    /// A new copy of the original folder.
+    /// Resets the data directory from the pristine copy.
     fn fresh(&self) -> PathBuf {
         let data = self.cluster.data(1);
         fs::remove_dir_all(&data).expect("it is there");
@@ -49,7 +49,7 @@ impl Node {
         data
     }
 
-    /// Checks that the node refuses to start, with this exit code and these words.
+    /// Asserts that the node fails to start, with exit code `code` and `words` in its output.
     fn must_refuse(&self, code: i32, words: &[&str]) {
         let (exit, said) = self.cluster.refused(1);
         assert_eq!(exit, code, "{said}");
@@ -58,7 +58,7 @@ impl Node {
         }
     }
 
-    /// Checks that the node starts, logs these words, and accepts a command.
+    /// Asserts that the node starts, logs `words`, and accepts a command.
     async fn must_run(&mut self, words: &str) {
         let before = self.cluster.log(1).len();
         self.cluster.start(1);
@@ -70,7 +70,7 @@ impl Node {
     }
 }
 
-/// Waits until all nodes have written some segments, and more log behind them.
+/// Waits until every node has written several segments and more log after them.
 async fn until_segments(load: &Load, cluster: &Cluster) {
     let deadline = Instant::now() + PATIENCE;
     let count = |node| files(&cluster.data(node).join("records"), ".seg").len();
@@ -81,7 +81,8 @@ async fn until_segments(load: &Load, cluster: &Cluster) {
     contacts(load, cluster, load.contacts() + CONTACTS).await;
 }
 
-/// The files with a suffix in a folder, sorted. Empty if there is no folder.
+/// Returns the sorted files in `folder` that end with `suffix`, or none if the directory does not
+/// exist.
 fn files(folder: &Path, suffix: &str) -> Vec<PathBuf> {
     let Ok(files) = fs::read_dir(folder) else { return Vec::new() };
     let files = files.map(|file| file.expect("a file").path());
@@ -90,7 +91,7 @@ fn files(folder: &Path, suffix: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The number of records that the index of a data folder finds, and the number that exist.
+/// Returns the number of records found through the index, and the number that exist.
 fn records(data: &Path) -> (u64, u64) {
     let disk = RealDisk::new(data);
     let index = SortedIndex::open(disk.clone()).expect("an index");
@@ -109,7 +110,7 @@ fn records(data: &Path) -> (u64, u64) {
     (found, store.segments().iter().filter_map(|segment| segment.records).sum())
 }
 
-/// Changes a byte at this position, in thousandths of the file's length.
+/// Flips a bit at `per_mille` thousandths of the file's length.
 fn flip(file: &Path, per_mille: usize) {
     let mut bytes = fs::read(file).expect("a file");
     let at = (bytes.len() - 1) * per_mille / 1_000;
@@ -122,11 +123,11 @@ fn name(file: &Path) -> &str {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_damaged_folder_is_refused_or_mended_and_never_guessed() {
+async fn damaged_data_is_rejected_or_repaired() {
     let _turn = Turn::loaded();
     let mut node = Node::stopped().await;
 
-    // The log: only a record that was never complete is cut off.
+    // The log: only an incomplete record is truncated.
     let chunk = files(&node.fresh().join("log"), ".wal").pop().expect("a chunk");
     let mut bytes = fs::read(&chunk).expect("a chunk");
     bytes.extend([0, 0, 0, 1]);
@@ -149,14 +150,14 @@ async fn a_damaged_folder_is_refused_or_mended_and_never_guessed() {
     fs::write(node.fresh().join("log/copy of r-1.wal"), b"").expect("a file");
     node.must_refuse(1, &["E-STRANGE-FILE", "copy of r-1.wal"]);
 
-    // A snapshot: it replaces the log before it.
+    // A snapshot, which is the only copy of the log before it.
     for per_mille in [1, 500, 1_000] {
         let snapshot = files(&node.fresh().join("snapshots"), ".snap").pop().expect("a snapshot");
         flip(&snapshot, per_mille);
         node.must_refuse(1, &["E-SNAPSHOT-DAMAGED", name(&snapshot), "join the cluster anew"]);
     }
 
-    // Records: the contact centre runs without them.
+    // Records: the node runs without them.
     for per_mille in [1, 700] {
         let segment = files(&node.fresh().join("records"), ".seg").remove(0);
         flip(&segment, per_mille);
@@ -169,7 +170,7 @@ async fn a_damaged_folder_is_refused_or_mended_and_never_guessed() {
         node.must_run(&words).await;
     }
 
-    // The index of the records is rebuilt.
+    // The record index is rebuilt.
     for per_mille in [0, 500, 1_000] {
         let index = files(&node.fresh().join(SORTED_FOLDER), ".index").remove(0);
         flip(&index, per_mille);
@@ -194,7 +195,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
     fs::remove_file(data.join("founding.done.toml")).expect("a file");
     node.must_refuse(1, &["E-MARKER-OF-ANOTHER", "mount the disk of this node"]);
 
-    // An emptied disk with all files of `found` put back except founding.toml.
+    // A wiped disk with every file from `found` restored except `founding.toml`.
     let data = node.fresh();
     for folder in ["log", "snapshots", "records", SORTED_FOLDER] {
         fs::remove_dir_all(data.join(folder)).expect("a folder");
@@ -203,7 +204,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
         fs::remove_file(data.join(file)).expect("a file");
     }
     node.must_refuse(1, &["E-NO-MARKER", "join the cluster anew"]);
-    // Only the marker is missing, though founding.toml was put back.
+    // Only the marker is missing, and `founding.toml` has been restored.
     let data = node.fresh();
     fs::remove_file(data.join("marker")).expect("a marker");
     fs::rename(data.join("founding.done.toml"), data.join("founding.toml")).expect("a founding");
@@ -212,7 +213,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
     flip(&data.join("marker"), 500);
     node.must_refuse(1, &["E-MARKER-DAMAGED", "do not trust this disk"]);
 
-    // A key that other users may read.
+    // A key that is readable by other users.
     let identity = node.fresh().join("node.identity");
     let exposed = std::os::unix::fs::PermissionsExt::from_mode(0o644);
     fs::set_permissions(&identity, exposed).expect("it is ours");
@@ -228,7 +229,7 @@ async fn a_second_process_on_the_same_folder_is_refused(node: Node) {
     assert_eq!(code, 3, "{said}");
     assert!(said.contains("E-LISTEN-IN-USE"), "{said}");
 
-    // At another port the node gets as far as the log.
+    // On another port, startup gets as far as opening the log.
     let settings = cluster.data(1).join("node.toml");
     let text = fs::read_to_string(&settings).expect("node.toml");
     let host = cluster.addresses[0].rsplit_once(':').expect("host:port").0;
@@ -241,7 +242,7 @@ async fn a_second_process_on_the_same_folder_is_refused(node: Node) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_segment_that_was_moved_away_is_fetched_from_a_peer() {
+async fn missing_segment_is_fetched_from_peer() {
     let _turn = Turn::loaded();
     let mut cluster = Cluster::found(3, SMALL);
     cluster.run();

@@ -10,14 +10,14 @@ use crate::cluster::Cluster;
 use crate::load::{self, Load};
 use crate::{CONTACTS_BETWEEN, contacts, judge, leader_after, stop_all, until_complete};
 
-/// Size limit of the leader's files, in blocks of 512 bytes: room for a log of some hundred commands.
+/// File size limit for the leader, in 512-byte blocks: enough for a log of a few hundred commands.
 const BLOCKS: u32 = 512;
 
-/// Runs a node whose files cannot grow beyond the limit: writes then fail, as on a full disk.
+/// Starts a node with a file size limit, beyond which writes fail as on a full disk.
 fn start_limited(cluster: &mut Cluster, node: u64) {
     let run = cluster.command(node);
     let mut limited = Command::new("sh");
-    // With the signal ignored, the limit becomes an error of the write.
+    // With SIGXFSZ ignored, exceeding the limit fails the write.
     limited.args(["-c", "trap '' XFSZ; ulimit -f \"$0\" && exec \"$@\""]);
     limited.arg(BLOCKS.to_string()).arg(run.get_program()).args(run.get_args());
     limited.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
@@ -27,7 +27,7 @@ fn start_limited(cluster: &mut Cluster, node: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_whose_disk_is_full_stops_with_words_and_nothing_acknowledged_is_lost() {
+async fn full_disk_stops_node_without_losing_acknowledged_writes() {
     let _turn = Turn::loaded();
     let mut cluster = Cluster::found(3, "");
     start_limited(&mut cluster, 1);
@@ -47,7 +47,7 @@ async fn a_node_whose_disk_is_full_stops_with_words_and_nothing_acknowledged_is_
         assert!(said.contains(words), "`{words}` is not in: {said}");
     }
 
-    // The other nodes continue, and this one does once it has room.
+    // The other nodes continue, and this one rejoins once it has space.
     leader_after(&cluster, 0).await;
     contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
     cluster.start(1);

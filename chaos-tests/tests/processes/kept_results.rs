@@ -1,13 +1,14 @@
-//! Results of `before-release` and `.ci/steady` stay valid for the files that they tested.
+//! Cached results of `before-release` and `.ci/steady` are valid only for the files that they
+//! tested.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-/// Runs a program in a folder and returns its output.
+/// Runs a program in `folder` and returns its output.
 fn run(folder: &Path, program: &str, arguments: &[&str]) -> String {
     let mut command = Command::new(program);
-    // Variables of a git hook would lead git to another repository.
+    // Variables set by a git hook would point git at another repository.
     command.env_clear().env("PATH", std::env::var_os("PATH").expect("a path"));
     command.env("HOME", folder).env("GIT_CONFIG_NOSYSTEM", "1");
     let output = command.args(arguments).current_dir(folder).output().expect("it starts");
@@ -16,7 +17,7 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) -> String {
 }
 
 #[test]
-fn results_hold_until_a_file_changes_also_one_that_git_does_not_know() {
+fn any_file_change_invalidates_results_even_if_untracked() {
     let folder = tempfile::tempdir().expect("a folder");
     let folder = folder.path();
     let write = |name: &str, text: &str| fs::write(folder.join(name), text).expect("it is written");

@@ -1,4 +1,4 @@
-//! Steady load by clients: contacts come, some hang up, an operator writes skills.
+//! Steady client load: contacts arrive, some hang up, and an operator writes skills.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -19,23 +19,23 @@ use crate::cluster::ADMIN;
 
 const QUEUE: &str = "service";
 const INGRESS: &str = "edge";
-/// Commands in flight.
+/// Number of commands in flight.
 const WORKERS: u64 = 32;
-/// Contacts per command of the operator.
+/// Number of contacts per operator command.
 const SKILL_EVERY: u64 = 20;
 
 /// The operations that the cluster acknowledged.
 #[derive(Default)]
 pub struct Acknowledged {
-    /// Contacts with the numbers they got.
+    /// Contacts and their sequence numbers.
     pub contacts: BTreeMap<ContactId, u64>,
     /// Contacts that hung up.
     pub ended: BTreeSet<ContactId>,
-    /// The last index of these operations.
+    /// Highest log index of these operations.
     pub last: u64,
 }
 
-/// Clients at work.
+/// A running client load.
 pub struct Load {
     shared: Arc<Shared>,
     workers: Vec<tokio::task::JoinHandle<()>>,
@@ -44,7 +44,7 @@ pub struct Load {
 struct Shared {
     clients: Arc<Clients>,
     nodes: u64,
-    /// Of each contact.
+    /// Attributes attached to every contact.
     attributes: Attributes,
     arrived: AtomicU64,
     is_over: AtomicBool,
@@ -61,7 +61,7 @@ pub fn put_skill(name: &str) -> Submission {
     by_admin(ConfigCommand::PutSkill { skill, name: label, expected: None })
 }
 
-/// Configures a queue, a front end and an agent who never logs in.
+/// Configures a queue, an ingress and an agent who never logs in.
 pub async fn configure(clients: &Clients) {
     let site = SiteId::new("kyiv").expect("a proper name");
     let queue = QueueId::new(QUEUE).expect("a proper name");
@@ -89,12 +89,12 @@ fn enqueue(contact: ContactId, attributes: Attributes) -> Submission {
 }
 
 impl Load {
-    /// Starts the load on a centre that is [`configured`](configure).
+    /// Starts the load on a [`configured`](configure) centre.
     pub fn begin(clients: &Arc<Clients>, nodes: u64) -> Self {
         Self::with(clients, nodes, Attributes::default())
     }
 
-    /// The same with long contacts, which fill logs and disks sooner.
+    /// Like `begin`, with large contacts that fill logs and disks sooner.
     pub fn begin_filling(clients: &Arc<Clients>, nodes: u64) -> Self {
         let attributes = Attributes::default().behind("notes", &"x".repeat(1_000));
         Self::with(clients, nodes, attributes.expect("not too long"))
@@ -114,12 +114,12 @@ impl Load {
         Self { shared, workers }
     }
 
-    /// The number of contacts acknowledged so far.
+    /// Returns the number of contacts acknowledged so far.
     pub fn contacts(&self) -> usize {
         self.shared.acknowledged.lock().expect("nobody panics with it").contacts.len()
     }
 
-    /// Waits for the commands in flight, and ends the load.
+    /// Stops the load and waits for the commands in flight.
     pub async fn end(self) -> Acknowledged {
         self.shared.is_over.store(true, Ordering::Relaxed);
         for worker in self.workers {

@@ -1,10 +1,10 @@
-//! Tests with real processes: `quorumcall-node` as it is installed, on loopback, killed, damaged,
-//! behind a proxy, and traced.
+//! Tests that run real `quorumcall-node` processes on loopback and kill, corrupt, proxy and trace
+//! them.
 //!
-//! `QUORUMCALL_KILLS=20 cargo test -p chaos-tests --test processes leaders` kills as many leaders.
+//! `QUORUMCALL_KILLS=20 cargo test -p chaos-tests --test processes leaders` kills 20 leaders.
 
-#[cfg(target_os = "linux")] // Elsewhere loopback has one address, unless somebody gives it more.
-mod cities; // Its tests take longest, and tests start in the order of their names.
+#[cfg(target_os = "linux")] // Other systems have only one loopback address by default.
+mod cities; // Has the longest tests, and tests start in name order.
 mod client;
 mod cluster;
 mod damage;
@@ -25,15 +25,16 @@ use load::{Acknowledged, Load};
 use offline::Offline;
 use test_support::Turn;
 
-/// Variable with the number of leaders to kill.
+/// Environment variable that sets the number of leaders to kill.
 const KILLS: &str = "QUORUMCALL_KILLS";
 const KILLS_DEFAULT: u64 = 4;
-/// Contacts that must be acknowledged between two kills.
+/// Number of contacts that must be acknowledged between two kills.
 const CONTACTS_BETWEEN: usize = 200;
-/// Settings for a snapshot every second or so, and logs too short for a node that was away.
+/// Settings for a snapshot about every second, and logs too short for an absent node to catch up
+/// from.
 const SMALL: &str = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 64\n";
 
-/// Waits until a node leads in a term after this one.
+/// Waits until there is a leader in a term later than `term`.
 async fn leader_after(cluster: &Cluster, term: u64) {
     let deadline = Instant::now() + PATIENCE;
     while cluster.leader().is_none_or(|(_, later)| later <= term) {
@@ -42,7 +43,7 @@ async fn leader_after(cluster: &Cluster, term: u64) {
     }
 }
 
-/// Waits until this many contacts are acknowledged.
+/// Waits until `count` contacts are acknowledged.
 async fn contacts(load: &Load, cluster: &Cluster, count: usize) {
     let deadline = Instant::now() + PATIENCE;
     while load.contacts() < count {
@@ -52,12 +53,12 @@ async fn contacts(load: &Load, cluster: &Cluster, count: usize) {
     }
 }
 
-/// Stops all nodes when all have the same entries. Returns their last output.
+/// Stops all nodes once they have the same entries, and returns their final states.
 fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<Stopped> {
     let deadline = Instant::now() + PATIENCE;
     loop {
         let leader = cluster.leader().map_or(1, |(leader, _)| leader);
-        // The leader stops last, so that the others learn of its commits.
+        // Stop the leader last, so that the followers learn of its commits.
         let mut order: Vec<_> = cluster.nodes().filter(|node| *node != leader).collect();
         order.push(leader);
         let mut stopped: Vec<_> =
@@ -72,12 +73,12 @@ fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<Stopped> {
             cluster.start(node);
             cluster.wait_for(node, "the node runs");
         }
-        // Wait until a node leads and the others have caught up.
+        // Wait for a leader to be elected and the followers to catch up.
         std::thread::sleep(100 * LOOK_EVERY);
     }
 }
 
-/// Waits until all nodes have applied an entry, and have fetched the records that they missed.
+/// Waits until every node has applied entry `upto` and fetched any missing records.
 async fn until_complete(clients: &Clients, cluster: &Cluster, upto: u64) {
     let deadline = Instant::now() + PATIENCE;
     for node in cluster.nodes() {
@@ -88,8 +89,8 @@ async fn until_complete(clients: &Clients, cluster: &Cluster, upto: u64) {
     }
 }
 
-/// Checks that the state has every live contact and the records every closed one, and that none is
-/// in both.
+/// Checks that every live contact is in the state, every closed contact is in the records, and none
+/// is in both.
 fn check_contacts(offline: &Offline, acknowledged: &Acknowledged) {
     for (contact, seq) in &acknowledged.contacts {
         let live = offline.centre.contact(contact).map(|contact| contact.seq.0);
@@ -108,9 +109,10 @@ fn check_contacts(offline: &Offline, acknowledged: &Acknowledged) {
     }
 }
 
-/// Checks that every node has all acknowledged operations, and the same state at the last index
-/// that all have. Returns that index, and the smallest number of records in the segments of a node
-/// there.
+/// Checks that every node has all acknowledged operations, and that all have the same state at
+/// their last common index.
+///
+/// Returns that index and the smallest number of records in any node's segments at that index.
 async fn judge(
     cluster: &Cluster,
     stopped: &[Stopped],
@@ -138,7 +140,7 @@ async fn judge(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nothing_acknowledged_is_lost_when_leaders_are_killed_under_load() {
+async fn killing_leaders_under_load_loses_nothing_acknowledged() {
     let _turn = Turn::loaded();
     let kills = std::env::var(KILLS).map_or(KILLS_DEFAULT, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::found(3, SMALL);
@@ -149,11 +151,13 @@ async fn nothing_acknowledged_is_lost_when_leaders_are_killed_under_load() {
 
     let began = Instant::now();
     for kill in 0..kills {
-        // Whoever leads then has said so. One that is back before it is missed goes on in its term.
+        // Once contacts are acknowledged, the leader has logged its role. A leader that returns
+        // before it is missed continues its term.
         contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
         let (leader, term) = cluster.leader().expect("contacts are acknowledged");
         cluster.kill(leader);
-        // The node comes back alternately before it is missed, and after the others have continued.
+        // Alternate between restarting before the node is missed and after the others have moved
+        // on.
         if kill % 2 == 1 {
             leader_after(&cluster, term).await;
             contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;

@@ -1,5 +1,5 @@
-//! Reads the files of a stopped node: the latest snapshot, the log after it, applied to a centre,
-//! and the records.
+//! Reconstructs a stopped node's state from its latest snapshot and the log after it, and reads its
+//! records.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -18,19 +18,19 @@ use node::storage::{FileLog, LogSettings, SnapshotStore, StorageError};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt_tokio::TokioRuntime;
 
-/// The extent of a node's files.
+/// The index range of a node's files.
 #[derive(Clone, Copy, Debug)]
 pub struct Extent {
-    /// The last entry in the latest snapshot.
+    /// Last index in the latest snapshot.
     pub snapshot: u64,
-    /// The last entry of the log.
+    /// Last index in the log.
     pub last: u64,
 }
 
-/// A node's state at an index, and its records up to there.
+/// A node's state at an index, and its records up to that index.
 pub struct Offline {
     pub centre: Centre,
-    /// Records from segments, and those made again from the log.
+    /// Records from segments, plus those regenerated from the log.
     pub records: BTreeMap<ContactId, Vec<ContactRecord>>,
     /// Number of records from segments.
     pub in_segments: usize,
@@ -52,7 +52,7 @@ pub async fn extent(data: &Path) -> Extent {
     Extent { snapshot: snapshot.map_or(0, |id| id.index), last: last.map_or(0, |id| id.index) }
 }
 
-/// Restores a node's state as of the entry `upto`.
+/// Restores a node's state as of entry `upto`.
 pub async fn restore(data: &Path, upto: u64) -> Offline {
     let (disk, mut log) = open(data);
     let snapshots = SnapshotStore::open(Arc::new(disk.clone())).expect("snapshots");
@@ -102,7 +102,7 @@ pub async fn restore(data: &Path, upto: u64) -> Offline {
         let mut events = Vec::new();
         centre.begin(index, entry.stamp);
         for submission in &entry.submissions {
-            // Only the state matters here, not the answers.
+            // Only the state matters here, not the replies.
             let _ = decode_submission(submission)
                 .and_then(|submission| centre.execute(submission, &mut events));
         }

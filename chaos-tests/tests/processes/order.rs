@@ -1,5 +1,5 @@
-//! The order of the daemon's system calls, traced with `strace`. Without `strace`, or where it may
-//! not trace, the test says so and passes.
+//! Checks the order of the daemon's system calls with `strace`. The test is skipped if `strace` is
+//! missing or not permitted to trace.
 
 use std::fs;
 use std::process::Command;
@@ -15,18 +15,18 @@ use crate::cluster::{ADMIN, Cluster};
 use crate::load::by_admin;
 
 const COMMANDS: usize = 40;
-/// Least size in bytes of a write that may be an answer. HTTP/2's own frames are shorter when
-/// encrypted: a ping has 39 bytes, a window update 35.
+/// Minimum size in bytes of a write that may be a reply. Encrypted HTTP/2 control frames are
+/// shorter: 39 bytes for a ping and 35 for a window update.
 const ANSWER_BYTES_MIN: u64 = 45;
 
 /// The relevant system calls.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Call {
-    /// The entry of a command is written to the log.
+    /// A command's entry is written to the log.
     Write(usize),
     /// A sync of the log has returned.
     Synced,
-    /// The client is sent something that may be an answer.
+    /// Data that may be a reply is sent to the client.
     Send,
 }
 
@@ -34,7 +34,7 @@ fn text(number: usize) -> String {
     format!("evidence-number-{number:04}")
 }
 
-/// The calls in a trace. A write counts from its start, a sync from its end.
+/// Parses the relevant calls from a trace. A write is ordered by its start, a sync by its end.
 fn calls(lines: &str) -> Vec<Call> {
     let mut calls = Vec::new();
     let mut syncing: Vec<&str> = Vec::new();
@@ -57,7 +57,7 @@ fn calls(lines: &str) -> Vec<Call> {
             calls.extend((0..COMMANDS).filter(|n| call.contains(&text(*n))).map(Call::Write));
         } else if call.contains("<TCP") || call.contains("<socket:") {
             let sent = call.rsplit_once("= ").and_then(|(_, sent)| sent.trim().parse().ok());
-            // A call that was interrupted in the trace always counts.
+            // A call that is split across trace lines always counts.
             if sent.is_none_or(|sent: u64| sent >= ANSWER_BYTES_MIN) {
                 calls.push(Call::Send);
             }
@@ -67,7 +67,7 @@ fn calls(lines: &str) -> Vec<Call> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_answer_leaves_before_the_sync_of_what_it_answers() {
+async fn reply_is_sent_only_after_log_sync() {
     let _turn = Turn::loaded();
     let mut cluster = Cluster::found(1, "");
     let trace = cluster.founded().join("strace.out");
@@ -79,7 +79,7 @@ async fn no_answer_leaves_before_the_sync_of_what_it_answers() {
         .arg(daemon.get_program())
         .args(daemon.get_args())
         .env_remove("QUORUMCALL_LOG")
-        // Otherwise the daemon starts itself twice, which only makes the trace longer.
+        // Otherwise the daemon re-executes itself, which only lengthens the trace.
         .env("MIMALLOC_ALLOW_THP", "0")
         .stderr(cluster.log_file(1))
         .spawn();
@@ -103,8 +103,8 @@ async fn no_answer_leaves_before_the_sync_of_what_it_answers() {
     cluster.stop_traced(1);
     let calls = calls(&fs::read_to_string(&trace).expect("what strace wrote"));
 
-    // One command at a time: nothing may be sent between the write of its entry and the sync, and
-    // its answer must be sent between the sync and the next write.
+    // With one command in flight, nothing may be sent between the write of its entry and the sync,
+    // and its reply must be sent between the sync and the next write.
     let begin = calls.iter().position(|call| *call == Call::Write(0)).expect("the first entry");
     let mut waiting = None;
     let mut answers = 0;
@@ -115,7 +115,7 @@ async fn no_answer_leaves_before_the_sync_of_what_it_answers() {
                 waiting = Some((*number, false));
             }
             Call::Synced => waiting = waiting.map(|(number, _)| (number, true)),
-            // If no command waits, this is the rest of an answer that was sent in pieces.
+            // If no command is pending, this is the remainder of a fragmented reply.
             Call::Send => {
                 if let Some((number, synced)) = waiting.take() {
                     assert!(synced, "the answer to {number} left before the sync: {calls:?}");

@@ -1,4 +1,4 @@
-//! The proxy between hosts: bytes that pass, are swallowed, or are refused.
+//! Tests of the proxy: forwarding, dropping and refusing traffic.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
@@ -10,13 +10,13 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
 const PORT: u16 = 7400;
-/// Longer than any step here takes.
+/// Timeout, longer than any step should take.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// Time in which nothing may arrive. On a slow machine a bug may go unnoticed, but a correct proxy
-/// never fails.
+/// Period during which nothing may arrive. A slow machine may hide a bug, but cannot fail a correct
+/// proxy.
 const SILENCE: Duration = Duration::from_millis(200);
 
-/// Host A, which dials; host B, which listens; and the front of B.
+/// Fixture: dialling host A, listening host B, and B's front.
 struct Scene {
     proxy: Proxy,
     a: IpAddr,
@@ -26,7 +26,7 @@ struct Scene {
 }
 
 impl Scene {
-    /// Each test has its own hosts.
+    /// Creates hosts with addresses unique to `test`.
     async fn new(test: u8) -> Self {
         let [_, _, high, low] = std::process::id().to_be_bytes();
         let host = |n| IpAddr::V4(Ipv4Addr::new(127, 64 | high & 31, low, test * 8 + n));
@@ -47,7 +47,7 @@ impl Scene {
         timeout(PATIENCE, self.listener.accept()).await.expect("in time").expect("a connection")
     }
 
-    /// A connection from A to B that has delivered a byte.
+    /// Opens a connection from A to B and delivers one byte over it.
     async fn connect(&self) -> (BoxByteStream, TcpStream) {
         let mut dialled = self.dial().await;
         let (mut accepted, from) = self.accept().await;
@@ -70,7 +70,7 @@ async fn hears_nothing(stream: &mut (impl AsyncReadExt + Unpin)) -> bool {
 }
 
 #[tokio::test]
-async fn bytes_keep_their_order_and_arrive_after_the_delay_of_their_direction() {
+async fn bytes_arrive_in_order_after_per_direction_delay() {
     let scene = Scene::new(0).await;
     let (there, back) = (Duration::from_millis(60), Duration::from_millis(20));
     scene.proxy.delay(scene.a, scene.b, there);
@@ -85,7 +85,7 @@ async fn bytes_keep_their_order_and_arrive_after_the_delay_of_their_direction() 
     assert_eq!(hear(&mut b, bytes.len()).await, bytes);
     assert!(sent.elapsed() >= there);
 
-    // A shorter delay keeps the order.
+    // Shortening the delay preserves order.
     a.write_all(&bytes).await.unwrap();
     scene.proxy.delay(scene.a, scene.b, Duration::ZERO);
     a.write_all(b"end").await.unwrap();
@@ -99,7 +99,7 @@ async fn bytes_keep_their_order_and_arrive_after_the_delay_of_their_direction() 
 }
 
 #[tokio::test]
-async fn an_end_arrives_like_any_byte() {
+async fn eof_is_relayed_like_data() {
     let scene = Scene::new(1).await;
     let (mut a, mut b) = scene.connect().await;
     a.write_all(b"bye").await.unwrap();
@@ -115,7 +115,7 @@ async fn an_end_arrives_like_any_byte() {
 }
 
 #[tokio::test]
-async fn a_black_hole_swallows_bytes_and_ends_and_closes_nothing() {
+async fn black_hole_drops_data_and_eof_without_closing() {
     let scene = Scene::new(2).await;
     let (mut a, mut b) = scene.connect().await;
     let (gone, mut left) = scene.connect().await;
@@ -141,7 +141,7 @@ async fn a_black_hole_swallows_bytes_and_ends_and_closes_nothing() {
 }
 
 #[tokio::test]
-async fn a_wire_that_is_cut_one_way_carries_the_other() {
+async fn one_way_cut_leaves_reverse_direction_open() {
     let scene = Scene::new(3).await;
     let (mut a, mut b) = scene.connect().await;
     scene.proxy.set(scene.a, scene.b, Wire::BlackHole);
@@ -152,14 +152,14 @@ async fn a_wire_that_is_cut_one_way_carries_the_other() {
 }
 
 #[tokio::test]
-async fn who_is_not_there_or_not_let_in_is_refused() {
+async fn refusing_wire_or_missing_listener_refuses_connections() {
     let scene = Scene::new(4).await;
     let (mut a, mut b) = scene.connect().await;
     scene.proxy.set(scene.a, scene.b, Wire::Refusing);
     let mut refused = scene.dial().await;
     let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("in time");
     assert!(matches!(end, Err(_) | Ok(0)));
-    // Open connections stay open.
+    // Existing connections stay open.
     a.write_all(b"on").await.unwrap();
     assert_eq!(hear(&mut b, 2).await, b"on");
 
@@ -176,12 +176,12 @@ async fn who_is_not_there_or_not_let_in_is_refused() {
 }
 
 #[tokio::test]
-async fn who_sends_more_than_may_be_under_way_waits() {
+async fn sender_blocks_at_in_flight_limit() {
     let scene = Scene::new(5).await;
     let (mut a, _b) = scene.connect().await;
     let piece = vec![0; 1 << 20];
     let mut sent = 0;
-    // B reads nothing. Besides the proxy, the sockets have buffers, too.
+    // B reads nothing. The limit allows for socket buffers in addition to the proxy's.
     while let Ok(written) = timeout(PATIENCE.min(Duration::from_secs(1)), a.write(&piece)).await {
         sent += written.expect("it is open");
         assert!(sent < 4 * BYTES_MAX as usize, "the proxy takes everything");

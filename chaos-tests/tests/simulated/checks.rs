@@ -1,4 +1,4 @@
-//! Each check on a history without faults, and on the same history with the traces of a fault.
+//! Tests each checker on a valid history, and on the same history modified to show a fault.
 
 mod deadlines;
 mod records;
@@ -21,7 +21,7 @@ use chaos_tests::report::Report;
 
 const BOTH: [u64; 2] = [1, 2];
 
-/// A call that is put in, answered and completed.
+/// Returns a history in which a call is enqueued, answered and completed.
 fn served() -> (Story, u64) {
     let mut story = Story::new();
     story.ready("ada");
@@ -37,7 +37,7 @@ fn served() -> (Story, u64) {
 }
 
 #[test]
-fn a_served_call_breaks_nothing() {
+fn served_call_satisfies_all_invariants() {
     let history = served().0.end();
     assert_good(&history);
     let verdicts = chaos_tests::checks::judge(&history, Default::default());
@@ -49,7 +49,7 @@ fn a_served_call_breaks_nothing() {
 }
 
 #[test]
-fn nothing_at_all_is_unknown_and_fails() {
+fn empty_history_is_unknown() {
     let history = History::default();
     for invariant in Invariant::ALL {
         assert!(matches!(verdict(&history, invariant), Verdict::Unknown { .. }));
@@ -57,7 +57,7 @@ fn nothing_at_all_is_unknown_and_fails() {
 }
 
 #[test]
-fn a_contact_that_a_replica_lost_or_invented_is_noticed() {
+fn detects_lost_or_invented_contact() {
     let mut history = served().0.end();
     let ending = history.ending.as_mut().expect("it ended");
     ending.nodes[1].contacts.insert(contact("c-2"), ContactPlace::Queued);
@@ -72,7 +72,7 @@ fn a_contact_that_a_replica_lost_or_invented_is_noticed() {
 }
 
 #[test]
-fn a_second_offer_while_one_is_live_is_noticed() {
+fn detects_second_live_offer() {
     let (mut story, offered) = served();
     story.tick();
     let after = offered + 1;
@@ -87,7 +87,7 @@ fn a_second_offer_while_one_is_live_is_noticed() {
     let second = second.expect("it was offered");
     change(&mut history, after, &BOTH, |entry| entry.events.insert(0, second.clone()));
     assert_bad(&history, Invariant::I2);
-    // The contact itself takes the only voice slot.
+    // The contact already occupies the only voice slot.
     assert_bad(&history, Invariant::I3);
 }
 
@@ -95,7 +95,8 @@ fn is_offer(event: &Event) -> bool {
     matches!(event, Event::Contact { what: ContactEvent::Offered { .. }, .. })
 }
 
-/// Two callers wait. The first had an offer and lost it with the agent's session.
+/// Returns a history with two waiting callers, the first of which lost its offer along with the
+/// agent's session.
 fn returned_to_its_place() -> (Story, u64) {
     let mut story = Story::new();
     let epoch = story.ready("ada");
@@ -110,11 +111,11 @@ fn returned_to_its_place() -> (Story, u64) {
 }
 
 #[test]
-fn a_contact_that_lost_its_place_when_it_returned_is_noticed() {
+fn detects_lost_queue_position_after_requeue() {
     let (story, offered) = returned_to_its_place();
     let mut history = story.end();
     assert_good(&history);
-    // If its arrival is reset, the first caller comes after the second.
+    // With its arrival time reset, the first caller would come after the second.
     change(&mut history, offered, &BOTH, |entry| {
         if let Event::Contact { contact: id, .. } = offer_in(entry, "c-1") {
             *id = contact("c-2");
@@ -124,7 +125,7 @@ fn a_contact_that_lost_its_place_when_it_returned_is_noticed() {
 }
 
 #[test]
-fn a_place_that_changes_without_a_step_is_noticed() {
+fn detects_queue_position_change_without_step() {
     let (story, offered) = returned_to_its_place();
     let mut history = story.end();
     change(&mut history, offered, &BOTH, |entry| {
@@ -135,8 +136,8 @@ fn a_place_that_changes_without_a_step_is_noticed() {
 }
 
 #[test]
-fn an_answer_before_the_entry_is_safe_is_noticed() {
-    // The power fails after the answer: the entry is lost, and the next one takes its index.
+fn detects_reply_before_entry_is_durable() {
+    // Power fails after the reply: the entry is lost, and the next entry reuses its index.
     let mut history = served().0.end();
     let last = history.operations.len() - 1;
     history.operations.remove(last);
@@ -156,20 +157,20 @@ fn an_answer_before_the_entry_is_safe_is_noticed() {
 }
 
 #[test]
-fn two_leaders_of_one_term_are_noticed() {
-    // A forgotten vote was given twice: two entries at one index, both acknowledged.
+fn detects_two_leaders_in_one_term() {
+    // A forgotten vote was cast twice, giving two acknowledged entries at one index.
     let mut history = served().0.end();
     change(&mut history, 6, &[2], |entry| entry.stamp = LogTime(entry.stamp.0 + 1));
     assert_bad(&history, Invariant::I5);
 
-    // Only the leader ever sees one of them, before a restart.
+    // Only the leader ever sees one of the entries, before a restart.
     let mut history = served().0.end();
     history.runs[1].acts.remove(5);
     assert_bad(&history, Invariant::I5);
 }
 
-/// A contact is put in and leaves. After a restart its front end repeats the command. A request is
-/// repeated, too.
+/// Returns a history in which a contact is enqueued and abandoned, and after a restart both the
+/// enqueue and an administrative request are retried.
 fn repeated_after_a_restart() -> (Story, u64, u64) {
     let mut story = Story::new();
     story.call("c-1");
@@ -188,7 +189,7 @@ fn repeated_after_a_restart() -> (Story, u64, u64) {
 }
 
 #[test]
-fn what_is_forgotten_in_a_snapshot_is_noticed() {
+fn detects_state_missing_from_snapshot() {
     let (story, repeated, asked_again) = repeated_after_a_restart();
     let history = story.end();
     assert_good(&history);
@@ -235,7 +236,7 @@ fn enqueued(history: &History) -> Event {
 }
 
 #[test]
-fn watches_that_miss_repeat_or_split_are_noticed() {
+fn detects_missed_repeated_or_split_watch_entries() {
     let history = served().0.end();
     let edited = |edit: &dyn Fn(&mut Watched)| {
         let mut history = history.clone();
@@ -261,7 +262,7 @@ fn watches_that_miss_repeat_or_split_are_noticed() {
 }
 
 #[test]
-fn a_watch_that_is_forgotten_is_noticed() {
+fn detects_forgotten_watch() {
     let history = served().0.end();
     let ended = |how: Option<Told>| {
         let mut history = history.clone();
@@ -271,7 +272,7 @@ fn a_watch_that_is_forgotten_is_noticed() {
         history
     };
     assert_bad(&ended(None), Invariant::I7);
-    // No client opened the watch again, or no node answered its request.
+    // The client never reopened the watch, or no node responded.
     assert_bad(&ended(Some(Told::Ended)), Invariant::I7);
     assert_bad(&ended(Some(Told::Compacted)), Invariant::I7);
     assert_bad(&ended(Some(Told::Asked { node: 1, from: None })), Invariant::I7);
@@ -279,7 +280,7 @@ fn a_watch_that_is_forgotten_is_noticed() {
 }
 
 #[test]
-fn a_stale_token_that_passes_is_noticed() {
+fn detects_accepted_stale_token() {
     let mut story = Story::new();
     story.ready("ada");
     story.call("c-1");
@@ -298,7 +299,7 @@ fn a_stale_token_that_passes_is_noticed() {
         entry.answers = vec![Ok(Reply::Accepted { bridging: true })];
     });
     assert_bad(&history, Invariant::I8);
-    // The same if only the effect of the command shows.
+    // It is also detected if only the command's effect is visible.
     change(&mut history, refused, &BOTH, |entry| {
         entry.answers = vec![Ok(Reply::Done)];
         entry.submissions[0].command = ClusterCommand::Tick.into();
@@ -309,7 +310,7 @@ fn a_stale_token_that_passes_is_noticed() {
 }
 
 #[test]
-fn an_old_session_that_passes_is_noticed() {
+fn detects_accepted_stale_session() {
     let mut story = Story::new();
     let old = story.ready("ada");
     story.ready("ada");
@@ -323,7 +324,7 @@ fn an_old_session_that_passes_is_noticed() {
 }
 
 #[test]
-fn a_replica_that_goes_another_way_is_noticed() {
+fn detects_diverging_replica() {
     let (story, offered) = served();
     let history = story.end();
     let mut other_hash = history.clone();
@@ -338,7 +339,7 @@ fn a_replica_that_goes_another_way_is_noticed() {
 }
 
 #[test]
-fn one_replica_agrees_with_nobody_however_often_it_starts() {
+fn agreement_is_unknown_with_single_restarted_replica() {
     let mut story = Story::new();
     story.call("c-1");
     story.restart();
@@ -349,7 +350,7 @@ fn one_replica_agrees_with_nobody_however_often_it_starts() {
 }
 
 #[test]
-fn a_cluster_that_does_not_recover_is_noticed() {
+fn detects_failure_to_recover() {
     let history = served().0.end();
     let mut headless = history.clone();
     headless.ending.as_mut().expect("it ended").nodes[1].leader = Some(2);
@@ -372,7 +373,7 @@ fn a_cluster_that_does_not_recover_is_noticed() {
 }
 
 #[test]
-fn a_callback_that_is_forgotten_is_noticed() {
+fn detects_forgotten_callback() {
     let mut story = Story::new();
     let sales = QueueId::new("sales").expect("a slug");
     let callback = Enqueue::new(contact("c-1"), sales, Channel::Callback);
@@ -388,7 +389,7 @@ fn a_callback_that_is_forgotten_is_noticed() {
 }
 
 #[test]
-fn a_cluster_that_stands_still_while_disks_are_slow_is_noticed() {
+fn detects_stall_while_disks_are_slow() {
     let mut story = Story::new();
     let from = story.recorder().now();
     story.pass(4_000);
@@ -408,14 +409,14 @@ fn a_cluster_that_stands_still_while_disks_are_slow_is_noticed() {
 }
 
 #[test]
-fn an_offer_to_somebody_who_cannot_take_it_is_noticed() {
+fn detects_offer_to_ineligible_agent() {
     let (story, offered) = served();
     let mut history = story.end();
     change(&mut history, offered, &BOTH, |entry| {
         if let Event::Contact { what: ContactEvent::Offered { agent: to, .. }, .. } =
             offer_in(entry, "c-1")
         {
-            *to = agent("bo"); // Who is not logged in.
+            *to = agent("bo"); // This agent is not logged in.
         }
     });
     assert_bad(&history, Invariant::I11);

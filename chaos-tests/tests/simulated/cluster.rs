@@ -1,5 +1,5 @@
-//! A simulated cluster of real nodes without faults. It founds itself, elects a leader, and accepts
-//! commands at any node.
+//! A simulated cluster of real nodes without random faults: bootstrap, elections, and commands at
+//! any node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,13 +41,13 @@ pub(super) fn nobody() -> Observers {
     Arc::new(|_| Arc::new(Nobody))
 }
 
-/// A cluster that has founded itself.
+/// Creates a cluster and waits until it is bootstrapped.
 pub(super) async fn founded(world: &World, sites: &[&str]) -> Arc<Cluster> {
     let network = Network::new(world);
     begin(Cluster::found(world, &network, sites, Profile::Metro, nobody())).await
 }
 
-/// Waits until a cluster has founded itself.
+/// Starts all nodes and waits until the cluster is bootstrapped.
 pub(super) async fn begin(cluster: Cluster) -> Arc<Cluster> {
     let cluster = Arc::new(cluster);
     let founders = cluster.nodes().len();
@@ -71,7 +71,7 @@ pub(super) fn put_skill(name: &str) -> Submission {
 }
 
 #[test]
-fn a_command_is_carried_out_whichever_node_gets_it() {
+fn any_node_accepts_commands() {
     run(1, |world: World| async move {
         let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
         for number in cluster.nodes() {
@@ -88,7 +88,7 @@ fn a_command_is_carried_out_whichever_node_gets_it() {
 }
 
 #[test]
-fn what_is_read_after_catching_up_has_everything_committed_before() {
+fn read_after_catching_up_sees_all_prior_commits() {
     run(2, |world: World| async move {
         let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
         for number in [1, 2, 3, 2, 1] {
@@ -109,7 +109,7 @@ fn what_is_read_after_catching_up_has_everything_committed_before() {
 }
 
 #[test]
-fn one_node_is_a_cluster() {
+fn single_node_cluster_commits() {
     run(3, |world: World| async move {
         let cluster = founded(&world, &["kyiv"]).await;
         let node = cluster.node(1).unwrap();
@@ -119,7 +119,7 @@ fn one_node_is_a_cluster() {
     });
 }
 
-/// Sends a command of the first operator to a node.
+/// Submits a command from the first operator to a node.
 pub(super) async fn call(
     world: &World,
     cluster: &Arc<Cluster>,
@@ -136,7 +136,7 @@ fn now(cluster: &Cluster, number: u64) -> u64 {
 }
 
 #[test]
-fn after_a_rest_of_the_whole_cluster_log_time_is_set_once_and_goes_on() {
+fn log_time_is_set_once_after_full_cluster_outage() {
     run(4, |world: World| async move {
         let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
         let hosts = [Host::Node(1), Host::Node(2), Host::Node(3)];
@@ -163,7 +163,7 @@ fn after_a_rest_of_the_whole_cluster_log_time_is_set_once_and_goes_on() {
 }
 
 #[test]
-fn a_silence_of_the_followers_is_a_gap_also_when_the_leader_keeps_its_term() {
+fn follower_outage_is_gap_even_within_one_term() {
     run(5, |world: World| async move {
         let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
         let leader = cluster.leader().unwrap();
@@ -186,7 +186,7 @@ fn a_silence_of_the_followers_is_a_gap_also_when_the_leader_keeps_its_term() {
     });
 }
 
-/// Waits until a matching node leads. Returns the time it took.
+/// Waits until the leader satisfies `by`, and returns the elapsed time.
 async fn until_led(world: &World, cluster: &Cluster, by: impl Fn(u64) -> bool) -> Duration {
     let began = world.now();
     while !cluster.leader().is_some_and(&by) {
@@ -197,11 +197,11 @@ async fn until_led(world: &World, cluster: &Cluster, by: impl Fn(u64) -> bool) -
 }
 
 #[test]
-fn the_first_city_gets_the_lead_and_waits_longer_for_it_after_it_lost_it_soon() {
+fn preferred_site_takes_leadership_with_back_off() {
     run(6, |world: World| async move {
         let cities = ["kyiv", "lviv", "dnipro"];
         let network = Network::new(&world);
-        // Minutes go by here: this profile has the fewest heartbeats.
+        // This test spans minutes, so use the profile with the fewest heartbeats.
         let cluster = Cluster::found(&world, &network, &cities, Profile::Wan, nobody());
         let cluster = begin(cluster).await;
         until_led(&world, &cluster, |_| true).await;
@@ -215,7 +215,7 @@ fn the_first_city_gets_the_lead_and_waits_longer_for_it_after_it_lost_it_soon() 
         let put = Submission::new(PrincipalId::new(ADMIN).unwrap(), put.into());
         let answer = call(&world, &cluster, leader, put).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
-        // Not at once: a leader keeps its role for at least a minute.
+        // Not immediately: a leader keeps its role for at least a minute.
         Runtime::sleep(Duration::from_secs(30)).await;
         assert_eq!(cluster.leader(), Some(leader));
         until_led(&world, &cluster, |node| node == first).await;
@@ -226,19 +226,20 @@ fn the_first_city_gets_the_lead_and_waits_longer_for_it_after_it_lost_it_soon() 
         world.resume(Host::Node(first));
         let away = until_led(&world, &cluster, |node| node == first).await;
         assert!(away > Duration::from_secs(115) && away < Duration::from_secs(135), "{away:?}");
-        // Without further faults it stays the leader.
+        // Without further faults, the node remains leader.
         Runtime::sleep(Duration::from_secs(70)).await;
         assert_eq!(cluster.leader(), Some(first));
     });
 }
 
-/// Round trip between any two cities.
+/// Round-trip time between any two sites.
 const ROUND_TRIP: Duration = Duration::from_millis(80);
 
-/// Entries in a log. To find among them where another log ends takes many more round trips than a new leader may need.
+/// Log length. Searching this many entries for the end of a follower's log would take far more
+/// round trips than a new leader is allowed.
 const ENTRIES: usize = 60;
 
-/// Three cities far from each other, whose logs keep everything.
+/// Creates three distant sites whose logs retain all entries.
 async fn far_apart(world: &World) -> (Network, Arc<Cluster>) {
     let network = Network::new(world);
     network.set_default_link(Link { delay: ROUND_TRIP / 2, ..Link::default() });
@@ -257,7 +258,7 @@ async fn fill(world: &World, cluster: &Arc<Cluster>, leader: u64, entries: usize
     }
 }
 
-/// Waits until another node leads. The last leader may not know it.
+/// Waits until a node other than `last` leads. The old leader may not know yet.
 async fn until_another_leads(cluster: &Cluster, last: u64) -> u64 {
     loop {
         Runtime::sleep(Duration::from_millis(1)).await;
@@ -267,7 +268,8 @@ async fn until_another_leads(cluster: &Cluster, last: u64) -> u64 {
     }
 }
 
-/// The time a new leader needs for its first entry, in virtual time, so the same on every machine.
+/// Returns the time that a new leader needs to commit its first entry. It is virtual time, and thus
+/// machine-independent.
 async fn until_committed(world: &World, cluster: &Cluster, leader: u64) -> Duration {
     let began = world.now();
     let has_committed = || {
@@ -281,7 +283,7 @@ async fn until_committed(world: &World, cluster: &Cluster, leader: u64) -> Durat
 }
 
 #[test]
-fn a_new_leader_needs_one_round_trip_however_long_the_log_is() {
+fn new_leader_commits_in_one_round_trip() {
     run(7, |world: World| async move {
         let (_, cluster) = far_apart(&world).await;
         let first = cluster.leader().unwrap();
@@ -293,14 +295,14 @@ fn a_new_leader_needs_one_round_trip_however_long_the_log_is() {
 }
 
 #[test]
-fn a_new_leader_needs_no_more_with_a_voter_who_missed_the_last_one() {
+fn voter_that_missed_previous_term_does_not_slow_leader() {
     run(8, |world: World| async move {
         let (network, cluster) = far_apart(&world).await;
         let first = cluster.leader().unwrap();
         let others: Vec<_> = cluster.nodes().into_iter().filter(|node| *node != first).collect();
         let hosts: Vec<_> = others.iter().copied().map(Host::Node).collect();
         network.partition(&[&[Host::Node(first)], &hosts]);
-        // Entries that it writes now are in no other log.
+        // Entries that the old leader writes now reach no other log.
         let alone = cluster.node(first).unwrap();
         world.spawn_on(Host::Node(first), async move { alone.call(&put_skill("alone")).await });
         let second = until_another_leads(&cluster, first).await;
@@ -322,9 +324,9 @@ fn a_new_leader_needs_no_more_with_a_voter_who_missed_the_last_one() {
 }
 
 #[test]
-fn a_follower_takes_several_single_commands_at_once_until_it_is_needed() {
+fn spare_follower_batches_entries_until_needed_for_quorum() {
     run(11, |world: World| async move {
-        // So near each other that commands follow one another within a millisecond.
+        // Use links so fast that commands follow each other within a millisecond.
         let network = Network::new(&world);
         let delay = Duration::from_micros(50);
         network.set_default_link(Link { delay, jitter: Duration::ZERO, ..Link::default() });
@@ -334,7 +336,7 @@ fn a_follower_takes_several_single_commands_at_once_until_it_is_needed() {
         let leader = cluster.leader().unwrap();
         let followers: Vec<_> = cluster.nodes().into_iter().filter(|n| *n != leader).collect();
         let [needed, spare] = followers[..] else { panic!("{followers:?}") };
-        // The majority is always the leader and the first follower.
+        // The quorum is always the leader and the first follower.
         let disk = Duration::from_micros(300);
         set_fsync(&*cluster, &cluster.nodes(), disk..disk);
         set_fsync(&*cluster, &[spare], 3 * disk..3 * disk);
@@ -354,7 +356,7 @@ fn a_follower_takes_several_single_commands_at_once_until_it_is_needed() {
         assert!(each >= 50 && several <= 25, "{each} and {several} appends");
         assert!(together <= one_by_one * 9 / 8, "{together:?} after {one_by_one:?}");
 
-        // If it went on waiting for 3 ms each time, these would take more than 150 ms.
+        // If the follower kept waiting 3 ms per entry, these commands would take more than 150 ms.
         set_fsync(&*cluster, &[spare], disk..disk);
         world.crash(Host::Node(needed));
         let alone = took(50).await;
@@ -363,14 +365,14 @@ fn a_follower_takes_several_single_commands_at_once_until_it_is_needed() {
 }
 
 #[test]
-fn a_new_leader_offers_nobody_to_a_city_that_does_not_answer_it() {
+fn new_leader_makes_no_offers_to_unresponsive_site() {
     run(10, |world: World| async move {
         let cities = ["kyiv", "lviv", "dnipro"];
         let cluster = founded(&world, &cities).await;
         let first = cluster.leader().unwrap();
         world.crash(Host::Node(first));
         let next = until_another_leads(&cluster, first).await;
-        // The first command of the term finds the city suspect.
+        // The site is already suspect at the first command of the term.
         let answer = call(&world, &cluster, next, put_skill("first")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         let suspect = |centre: &Centre| {
@@ -386,13 +388,13 @@ fn a_new_leader_offers_nobody_to_a_city_that_does_not_answer_it() {
 }
 
 #[test]
-fn a_new_leader_goes_on_with_one_whose_log_ends_before_its_own_begins() {
+fn new_leader_catches_up_follower_behind_purged_log() {
     run(9, |world: World| async move {
         let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
         let first = cluster.leader().unwrap();
         let behind = first % 3 + 1;
         world.crash(Host::Node(behind));
-        // The settings here: a snapshot every 24 KiB, and 24 kept entries.
+        // The simulation snapshots every 24 KiB and retains 24 entries.
         for number in 0..400 {
             let answer = call(&world, &cluster, first, put_skill(&format!("s-{number}"))).await;
             assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
@@ -408,7 +410,7 @@ fn a_new_leader_goes_on_with_one_whose_log_ends_before_its_own_begins() {
 }
 
 #[test]
-fn a_leader_whose_disk_stalls_goes_as_soon_as_the_others_can_do_without_it() {
+fn leader_with_stalled_disk_steps_down_once_replaceable() {
     run(12, |world: World| async move {
         let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
         let first = cluster.leader().unwrap();
@@ -421,7 +423,7 @@ fn a_leader_whose_disk_stalls_goes_as_soon_as_the_others_can_do_without_it() {
         assert_eq!(cluster.leaders(), [first], "one node alone is no majority");
 
         cluster.start_node(down).await;
-        // It answers heartbeats all the time, so only the leader itself can end this.
+        // The leader keeps up its heartbeats, so only the leader itself can end the stall.
         let next = until_another_leads(&cluster, first);
         let next = Runtime::timeout(Duration::from_secs(10), next).await.expect("another leader");
         let answer = call(&world, &cluster, next, put_skill("after")).await;
@@ -432,7 +434,7 @@ fn a_leader_whose_disk_stalls_goes_as_soon_as_the_others_can_do_without_it() {
     });
 }
 
-/// Writes a skill through the call that operators use.
+/// Writes a skill through the administration RPC.
 async fn administer(
     transport: &SimTransport,
     who: &PrincipalId,
@@ -454,7 +456,7 @@ async fn administer(
 }
 
 #[test]
-fn a_node_that_lags_lets_nobody_administer_whose_certificate_was_revoked() {
+fn lagging_node_rejects_administration_with_revoked_certificate() {
     run(8, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro"];
@@ -477,7 +479,7 @@ fn a_node_that_lags_lets_nobody_administer_whose_certificate_was_revoked() {
         let done = administer(&transport, &vera, late, "one", now(&cluster, leader)).await;
         assert!(matches!(done, Ok(Wire::Committed(_))), "{done:?}");
 
-        // Vera gets a new certificate for a lost one. One node learns of it later than the others.
+        // Vera's lost certificate is replaced. One node learns of this later than the others.
         let line = Link { delay: Duration::from_millis(100), ..Link::default() };
         network.set_link(Host::Node(leader), Host::Node(late), line);
         let (serial, expires) = (7, LogTime(START_MS + 86_400_000));
@@ -492,7 +494,8 @@ fn a_node_that_lags_lets_nobody_administer_whose_certificate_was_revoked() {
         assert!(matches!(call(&world, &cluster, leader, issue).await, Answer::Committed { .. }));
         let is_good = |node| cluster.read(node, |centre| centre.admits(&vera, serial + 1)).unwrap();
         assert!(!is_good(leader) && is_good(late));
-        // The node refuses the old certificate or closes the connection, as soon as it knows.
+        // As soon as the node learns of it, it rejects the old certificate or closes the
+        // connection.
         let refused = administer(&transport, &vera, late, "another", now(&cluster, leader)).await;
         assert!(refused.is_err(), "{refused:?}");
         let (skill, name) = (SkillId::new("another").unwrap(), Label::new("Another").unwrap());

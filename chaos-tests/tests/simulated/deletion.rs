@@ -1,5 +1,4 @@
-//! What a node deletes from its records: erased customers, whatever interrupts it, and contacts that
-//! are older than the rules say.
+//! Record deletion: customer erasure, despite interruptions, and retention of old contacts.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,8 +29,8 @@ async fn must(world: &World, cluster: &Arc<Cluster>, who: &str, command: impl In
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 }
 
-/// One node, with files of records of three contacts each. Anna and Bohdan call in turn; each leaves
-/// an opinion, and hangs up before an agent answers.
+/// Creates a single node with record files of three contacts each. Anna and Bohdan call
+/// alternately; each leaves a survey score and abandons.
 async fn with_records(world: &World) -> Arc<Cluster> {
     let cluster = founded(world, &["kyiv"]).await;
     let edge = ConfigCommand::PutPrincipal {
@@ -61,7 +60,7 @@ async fn with_records(world: &World) -> Arc<Cluster> {
     cluster
 }
 
-/// Has the node write the records of all entries so far.
+/// Makes the node write the records of all entries so far.
 async fn write_records(cluster: &Arc<Cluster>) {
     let last = cluster.node(1).unwrap().state().last_applied();
     for _ in 0..100 {
@@ -74,7 +73,7 @@ async fn write_records(cluster: &Arc<Cluster>) {
     panic!("the node writes no records");
 }
 
-/// The records on the node's disk.
+/// Returns the records on the node's disk.
 fn records(cluster: &Cluster) -> Vec<Record> {
     let store = cluster.records(1).unwrap();
     let segments = store.segments().into_iter();
@@ -82,7 +81,7 @@ fn records(cluster: &Cluster) -> Vec<Record> {
     logged.map(|logged| logged.record).collect()
 }
 
-/// The contact that a record is about.
+/// Returns the contact to which a record refers.
 fn contact(record: &Record) -> Option<&str> {
     match record {
         Record::Contact(contact) => Some(contact.contact.as_str()),
@@ -92,7 +91,7 @@ fn contact(record: &Record) -> Option<&str> {
 }
 
 #[test]
-fn a_node_that_stops_again_and_again_while_it_erases_a_customer_ends_with_it() {
+fn erasure_completes_despite_repeated_crashes() {
     run(21, |world: World| async move {
         let cluster = with_records(&world).await;
         let customers = vec![hashed(KEY, "anna")];
@@ -103,7 +102,7 @@ fn a_node_that_stops_again_and_again_while_it_erases_a_customer_ends_with_it() {
         let mut expected = records(&cluster);
         expected.retain(|record| contact(record).is_none_or(|contact| !contact.contains("anna")));
 
-        // A node looks whom it has to erase when it starts. Each time it gets a step further.
+        // A node checks for pending erasures at startup, and gets one step further each time.
         let mut stops = 0;
         while stops == 0 || !cluster.running().contains(&1) {
             stops += 1;
@@ -118,7 +117,7 @@ fn a_node_that_stops_again_and_again_while_it_erases_a_customer_ends_with_it() {
 }
 
 #[test]
-fn contacts_are_deleted_when_their_time_is_over_and_acts_of_administration_stay() {
+fn retention_deletes_contacts_but_keeps_audit_entries() {
     run(22, |world: World| async move {
         let cluster = with_records(&world).await;
         let keep = Retention { contacts: Some(Millis::days(1)), ..Retention::default() };
@@ -127,7 +126,7 @@ fn contacts_are_deleted_when_their_time_is_over_and_acts_of_administration_stay(
         let mut expected = records(&cluster);
         expected.retain(|record| contact(record).is_none());
 
-        // Log time follows the clock of a node that is alone. The node looks once a minute.
+        // On a single node, log time follows the wall clock. Retention is checked once a minute.
         world.jump_wall_ms(Host::Node(1), 3 * Millis::days(1).0 as i64);
         NodeRuntime::sleep(Duration::from_secs(70)).await;
         assert!(!expected.is_empty());

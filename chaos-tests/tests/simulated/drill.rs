@@ -1,4 +1,4 @@
-//! A drill, and a node that was away and learns of it late.
+//! A drill that a lagging node learns of late.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,7 +19,7 @@ use crate::cluster::{begin, call, nobody};
 use crate::slow_line::put_long_name;
 
 const CITIES: [&str; 4] = ["kyiv", "lviv", "dnipro", "kyiv"];
-/// The node that does not vote, as its city would have half of the votes.
+/// The node that stays a learner, since otherwise its site would hold half the votes.
 const LEARNER: u64 = 4;
 
 async fn until(world: &World, what: &str, is_so: impl Fn() -> bool) {
@@ -30,7 +30,7 @@ async fn until(world: &World, what: &str, is_so: impl Fn() -> bool) {
     }
 }
 
-/// Commands of some 300 bytes each.
+/// Fills the log with commands of about 300 bytes each.
 async fn fill(world: &World, cluster: &Arc<Cluster>, leader: u64, rounds: usize) {
     for round in 0..rounds {
         let puts = (0..50).map(|n| call(world, cluster, leader, put_long_name(50 * round + n)));
@@ -41,7 +41,7 @@ async fn fill(world: &World, cluster: &Arc<Cluster>, leader: u64, rounds: usize)
 }
 
 #[test]
-fn a_node_that_learns_late_of_a_drill_does_not_end_it() {
+fn node_learning_late_of_drill_does_not_end_it() {
     run(1, |world: World| async move {
         let network = Network::new(&world);
         let mut cluster = Cluster::found(&world, &network, &CITIES, Profile::Metro, nobody());
@@ -53,8 +53,8 @@ fn a_node_that_learns_late_of_a_drill_does_not_end_it() {
         let leader = cluster.leader().expect("a leader");
         let (gone, next) = (leader % 3 + 1, (leader + 1) % 3 + 1);
 
-        // The log that the learner misses: enough for several seconds, the drill, a few seconds more,
-        // and the term of the next leader.
+        // The learner misses several seconds' worth of log, the drill, a few more seconds' worth,
+        // and the start of the next term.
         world.crash(Host::Node(LEARNER));
         fill(&world, &cluster, leader, 20).await;
         let scenario = Scenario::SiteLoss { site: SiteId::new(CITIES[gone as usize - 1]).unwrap() };

@@ -1,5 +1,6 @@
-//! Cities that are cut off serve their own callers, and give everything back. More seeds: `cargo run --release -p chaos-tests --
-//! --layer 1 --islands --seeds 0..5000`
+//! Island mode: partitioned sites serve their own callers and merge back.
+//!
+//! For more seeds: `cargo run --release -p chaos-tests -- --layer 1 --islands --seeds 0..5000`
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ use chaos_tests::layer1::islands::{run, run_whole};
 
 use crate::story::{MORNING, contact, principal};
 
-/// What must have happened under these seeds: nodes that fall in each step, parts that are lost and late.
+/// Faults that these seeds must cover: node crashes at every step, and lost and late merge parts.
 const FAULTS: [&str; 13] = [
     "island",
     "node_falls_before_it_has_an_island",
@@ -33,12 +34,12 @@ const FAULTS: [&str; 13] = [
     "short_outage",
 ];
 
-/// Seeds with what few have: a node misses that another one of its city has handed back an island; a leader is gone again before
-/// it has counted a city as lost.
+/// Seeds with rare cases: a node misses that another node at its site has merged an island; a
+/// leader fails before declaring a site lost.
 const RARE: [u64; 2] = [1_852, 2_321];
 
 #[test]
-fn each_call_of_a_city_that_was_cut_off_is_there_once_and_nobody_was_parted() {
+fn island_calls_merge_exactly_once_without_disconnects() {
     let mut faults: BTreeMap<String, u64> = BTreeMap::new();
     let mut acknowledged = 0;
     for seed in (0..12).chain(RARE) {
@@ -60,9 +61,9 @@ fn each_call_of_a_city_that_was_cut_off_is_there_once_and_nobody_was_parted() {
     }
 }
 
-/// One seed, as it takes as long as one of the other simulations of nodes.
+/// Runs only one seed, since it takes as long as the other full-node simulations.
 #[test]
-fn whole_nodes_serve_their_city_while_it_is_cut_off_and_give_everything_back() {
+fn whole_nodes_serve_partitioned_site_and_merge() {
     let Outcome { report, verdicts, .. } = run_whole(0, None);
     println!("{} acknowledged, {:?}", report.operations_acknowledged, report.faults);
     assert!(
@@ -74,16 +75,17 @@ fn whole_nodes_serve_their_city_while_it_is_cut_off_and_give_everything_back() {
 }
 
 #[test]
-fn one_seed_is_one_history() {
+fn history_is_determined_by_seed() {
     let [first, again, other] = [3, 3, 4].map(|seed| run(seed, None).report);
     assert_eq!(first, again);
     assert_ne!(first.history_hash, other.history_hash);
 }
 
 #[test]
-fn a_customer_whom_the_agent_has_passed_on_was_not_parted() {
+fn transferred_customer_does_not_count_as_disconnected() {
     let (passed_on, other) = (OfferToken(7), OfferToken(8));
-    // The agent is in another city, and the connector changes nodes before it hears of this.
+    // The agent is at another site, and the connector switches nodes before learning of the
+    // transfer.
     let to = TransferTarget::Queue(QueueId::new("service").expect("a slug"));
     let transfer = WorkCommand::Transfer { contact: contact("c-1"), token: passed_on, to };
     let entry = Arc::new(AppliedEntry {

@@ -1,4 +1,6 @@
-//! Seeds of the simulation. More: `cargo run --release -p chaos-tests -- --layer 1 --seeds 0..2000`
+//! Runs seeds of the simulation.
+//!
+//! For more seeds: `cargo run --release -p chaos-tests -- --layer 1 --seeds 0..2000`
 
 use std::collections::BTreeSet;
 
@@ -6,10 +8,10 @@ use chaos_tests::layer1::{Mode, Outcome, planned, run_repeated, run_seed};
 use chaos_tests::report::Report;
 use chaos_tests::sim::faults::Fault;
 
-/// Seeds by their remainder modulo four, which decides the number of nodes and their profile.
+/// Seed classes modulo four, which determine the number of nodes and their profile.
 const KINDS: [u64; 4] = [3, 0, 1, 2];
 
-/// The report of a run, which must pass.
+/// Asserts that a run passed and returns its report.
 fn check(outcome: Outcome) -> Report {
     let Outcome { report, verdicts, .. } = outcome;
     assert!(
@@ -20,7 +22,8 @@ fn check(outcome: Outcome) -> Report {
     report
 }
 
-/// Of the seeds of a kind that have not run, the one whose plan has most of the missing faults, and has them most often.
+/// Returns the unused seed of class `kind` whose plan covers the most `missing` faults, breaking
+/// ties by their frequency.
 fn next_seed(kind: u64, missing: &BTreeSet<&str>, run: &[u64]) -> u64 {
     let new = |seed: &u64| {
         let planned = planned(*seed).into_iter().filter(|(name, _)| missing.contains(name));
@@ -30,10 +33,10 @@ fn next_seed(kind: u64, missing: &BTreeSet<&str>, run: &[u64]) -> u64 {
     seeds.max_by_key(new).expect("a seed")
 }
 
-/// A seed takes half a minute of processor time in a debug build, so few are run. A planned fault
-/// is left out if its node is down already; then another seed has to bring it.
+/// A seed takes half a minute of CPU time in a debug build, so only a few are run. A planned fault
+/// is skipped if its node is already down, and another seed must then cover it.
 #[test]
-fn every_invariant_holds_under_every_fault_and_one_seed_is_one_history() {
+fn invariants_hold_under_every_fault_and_runs_are_deterministic() {
     let mut missing: BTreeSet<&str> = Fault::NAMES.into();
     let mut seeds = Vec::new();
     for kind in KINDS.into_iter().chain(KINDS) {

@@ -1,5 +1,5 @@
-//! Tests on virtual time or without any: the checks, the workload, the simulated world, and real
-//! nodes in it.
+//! Tests that use virtual time or no time at all: the checks, the workload, the simulated world,
+//! and real nodes within it.
 
 mod checks;
 mod cluster;

@@ -1,5 +1,6 @@
-//! A seed of the simulation in which members change. More seeds: `cargo run --release -p
-//! chaos-tests -- --layer 1 --members --seeds 0..200`
+//! Runs a simulation seed with membership changes.
+//!
+//! For more seeds: `cargo run --release -p chaos-tests -- --layer 1 --members --seeds 0..200`
 
 use chaos_tests::layer1::{Mode, run_repeated};
 

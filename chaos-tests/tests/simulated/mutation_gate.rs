@@ -1,7 +1,7 @@
-//! The mutation gate: the fault tests must find each of these deliberate bugs by its required
-//! effect ([`Mutation::caught_by`]). Another failure or a panic does not count.
+//! The mutation gate: the fault tests must detect each injected bug by its expected symptom
+//! ([`Mutation::caught_by`]). Other failures and panics do not count.
 
-#![cfg(any(debug_assertions, feature = "mutations"))] // Release builds have no bugs to switch on.
+#![cfg(any(debug_assertions, feature = "mutations"))] // Release builds have no injectable bugs.
 
 use std::panic::catch_unwind;
 
@@ -11,14 +11,14 @@ use chaos_tests::report::Report;
 
 use crate::one_centre::{Broken, play, verdicts};
 
-/// Seeds tried after the recorded one, in case a change has altered the course of that seed.
+/// Seeds to try after the recorded one, in case a code change has altered its execution.
 const MORE_SEEDS: std::ops::Range<u64> = 0..16;
 
-/// Whether a bug of the state machine is caught without nodes around it, which takes a fraction of the time.
+/// Returns whether a state machine bug is detected without simulating nodes, which is much faster.
 fn is_caught_alone(mutation: Mutation) -> bool {
     (1..=2).any(|node| mutation.of_centre(node).is_some())
         && (1..=4).any(|seed| {
-            // A panic shows nothing that was asked for.
+            // A panic is not an expected symptom.
             let played = catch_unwind(|| play(seed, Broken::Bug(mutation)));
             let Ok(history) = played else { return false };
             let verdicts = verdicts(&history);
@@ -28,7 +28,7 @@ fn is_caught_alone(mutation: Mutation) -> bool {
         })
 }
 
-/// The simulation that shows a bug.
+/// The simulation that detects a bug.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
     Founders,
@@ -55,8 +55,8 @@ fn assert_caught(mutation: Mutation, shown: Shown, recorded: u64) {
     assert!(caught.is_some(), "{mutation:?} is caught by none of the seeds {MORE_SEEDS:?}");
 }
 
-/// A test for each bug, with the simulation and seed that catch it soonest. A bug without a test does
-/// not compile.
+/// Defines a test for each bug, with the simulation and seed that detect it soonest. A bug without
+/// a test is a compile error.
 macro_rules! gate {
     ($($(#[$attribute:meta])? $test:ident: $mutation:ident in $shown:ident, $seed:literal;)*) => {
         $(

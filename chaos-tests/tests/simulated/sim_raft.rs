@@ -1,5 +1,5 @@
-//! Raft on simulated hosts and logs, with messages passed in memory: what these must keep to, and why a restarted
-//! leader must not lead on.
+//! Raft on simulated hosts and logs, with in-memory messaging. Checks the contracts that the
+//! simulation must satisfy, and shows why a restarted leader must not resume its term.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -56,7 +56,7 @@ struct State {
 }
 
 impl Machine {
-    /// The state machine after a restart.
+    /// Returns the state machine as it would be after a restart.
     fn reopened(&self) -> Self {
         let state = match &*lock(&self.snapshot) {
             Some((meta, seen)) => State {
@@ -142,7 +142,7 @@ struct Cluster {
     logs: BTreeMap<u64, SimLog>,
     machines: BTreeMap<u64, Machine>,
     running: Running,
-    /// Whether a restarted leader continues in its old term.
+    /// Whether a restarted leader resumes its old term.
     leader_restore: bool,
 }
 
@@ -190,8 +190,8 @@ impl Subject for Cluster {
             running: self.running.clone(),
         };
         let raft = Raft::new(node, config, peers, self.logs[&node].clone(), machine.clone());
-        // Runs as a task of the host, so that Raft's own tasks belong to the host, too. A crash
-        // cancels it, and then the code that crashed the host starts it again.
+        // Run as a task of the host, so that Raft's own tasks belong to the host too. A crash
+        // cancels it, and the code that crashed the host then restarts it.
         if let Ok(raft) = self.world.spawn_on(Host::Node(node), raft).await {
             let raft = raft.expect("a log that opens");
             lock(&self.running).insert(node, (raft, machine));
@@ -201,7 +201,7 @@ impl Subject for Cluster {
     async fn transfer_leader(&self, to: u64) {
         for node in self.logs.keys() {
             if let Some(raft) = self.raft(*node) {
-                // Only a running leader can transfer.
+                // Only a running leader can transfer leadership.
                 let trigger = raft.trigger();
                 let asked = trigger.transfer_leader(to);
                 drop(NodeRuntime::timeout(Duration::from_secs(1), asked).await);
@@ -338,7 +338,7 @@ impl RaftNetworkV2<SimTypes> for Peer {
     }
 }
 
-/// Writes numbers in sequence, and offers each to one node once. Returns those that were
+/// Writes consecutive numbers, submitting each once to one node. Returns those that were
 /// acknowledged.
 async fn write(cluster: Arc<Cluster>, from: u64, until: Duration) -> Vec<Bytes> {
     let mut acknowledged = Vec::new();
@@ -359,8 +359,8 @@ async fn write(cluster: Arc<Cluster>, from: u64, until: Duration) -> Vec<Bytes> 
     acknowledged
 }
 
-/// Whether acknowledged writes are lost, or nodes end with different ones, if all lose power now and then.
-/// `leader_restore`: a restarted leader continues in its old term.
+/// Returns whether repeated cluster-wide power cuts lose acknowledged writes or make nodes diverge.
+/// With `leader_restore`, a restarted leader resumes its old term.
 fn fails(seed: u64, leader_restore: bool) -> bool {
     let ended = catch_unwind(|| {
         run(seed, move |world| async move {
@@ -387,17 +387,17 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
             are_there && !after.is_empty() && seen.iter().all(|other| *other == seen[0])
         })
     });
-    // Raft may notice by itself that a follower lacks acknowledged entries, and panics.
+    // Raft may itself detect that a follower lacks acknowledged entries, and panic.
     !ended.unwrap_or(false)
 }
 
-/// A leader sends entries while it still writes them. Suppose followers have an entry that the
-/// leader loses in a power cut. If the leader continues in its old term, it writes another entry
-/// with the same id, and no node can tell the two apart. So a restarted leader must be elected
-/// again.
+/// A leader replicates entries while it is still writing them, so followers may have an entry that
+/// the leader loses in a power cut. If the leader resumes its old term, it writes a different entry
+/// with the same log ID, and no node can distinguish the two. A restarted leader must therefore be
+/// re-elected.
 #[test]
-fn a_leader_that_goes_on_in_its_old_term_after_a_power_cut_forks_the_log() {
-    // Seed 1 shows it. The others are tried if a change has altered its course.
+fn resuming_old_term_after_power_cut_forks_log() {
+    // Seed 1 shows the fork. The others are fallbacks in case a code change alters its execution.
     assert!((1..40).any(|seed| fails(seed, true) && !fails(seed, false)));
 }
 
@@ -415,7 +415,7 @@ impl StoreBuilder<SimTypes, SimLog, Machine, ()> for Stores {
 }
 
 #[test]
-fn the_log_keeps_the_contract_of_raft() {
+fn log_passes_openraft_storage_suite() {
     run(1, |world| async move {
         let stores = Stores { world, built: Mutex::new(0) };
         Suite::<SimTypes, SimLog, Machine, Stores, ()>::test_all(stores)
@@ -425,6 +425,6 @@ fn the_log_keeps_the_contract_of_raft() {
 }
 
 #[test]
-fn the_runtime_keeps_the_contract_of_raft() {
+fn runtime_passes_openraft_runtime_suite() {
     openraft_rt::testing::Suite::<NodeRuntime>::test_all();
 }

@@ -1,4 +1,5 @@
-//! Nodes behind a line of 2 Mbit/s, as `docs/sizing.md` recommends for 200 agents, with the default profile.
+//! Nodes with the default profile behind a 2 Mbit/s link, as `docs/sizing.md` recommends for 200
+//! agents.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,12 +20,12 @@ use tonic::Code;
 
 use crate::cluster::{begin, call, nobody, put_skill};
 
-/// 2 Mbit/s, with a router that queues for half a second.
+/// 2 Mbit/s, with about half a second of router queue.
 const SLOW: Rate = Rate { bytes_per_second: 250_000, queue: Duration::from_millis(450) };
 
 const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
-/// A command of some 300 bytes in the log.
+/// Returns a command that takes about 300 bytes in the log.
 pub(super) fn put_long_name(number: usize) -> Submission {
     let skill = SkillId::new(&format!("skill-{}", number % 100)).unwrap();
     let name = Label::new(&"x".repeat(200)).unwrap();
@@ -36,8 +37,8 @@ fn applied(cluster: &Cluster, node: u64) -> u64 {
     cluster.node(node).map_or(0, |node| node.state().last_applied())
 }
 
-/// Lets all nodes but a majority catch up over slow lines. Meanwhile the leader accepts commands,
-/// and keeps its term.
+/// Has every node outside a minimal quorum catch up over slow links, and checks that the leader
+/// keeps its term and accepts commands meanwhile.
 async fn catch_up(world: &World, network: &Network, cities: &[&'static str], keeps_log: bool) {
     let mut cluster = Cluster::found(world, network, cities, Profile::Metro, nobody());
     if keeps_log {
@@ -77,7 +78,7 @@ async fn catch_up(world: &World, network: &Network, cities: &[&'static str], kee
 }
 
 #[test]
-fn a_node_behind_a_slow_line_catches_up_and_keeps_nobody_waiting() {
+fn catch_up_over_slow_link_does_not_block_commands() {
     run(1, |world: World| async move {
         let network = Network::new(&world);
         catch_up(&world, &network, &CITIES, true).await;
@@ -85,7 +86,7 @@ fn a_node_behind_a_slow_line_catches_up_and_keeps_nobody_waiting() {
 }
 
 #[test]
-fn a_snapshot_and_records_over_a_slow_line_keep_nobody_waiting() {
+fn snapshot_over_slow_link_does_not_block_commands() {
     run(2, |world: World| async move {
         let network = Network::new(&world);
         catch_up(&world, &network, &CITIES, false).await;
@@ -93,7 +94,7 @@ fn a_snapshot_and_records_over_a_slow_line_keep_nobody_waiting() {
 }
 
 #[test]
-fn two_nodes_that_catch_up_over_one_slow_line_keep_nobody_waiting() {
+fn two_nodes_sharing_slow_link_do_not_block_commands() {
     run(3, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro", "kyiv", "lviv"];
@@ -102,7 +103,7 @@ fn two_nodes_that_catch_up_over_one_slow_line_keep_nobody_waiting() {
 }
 
 #[test]
-fn a_connection_that_is_busy_sending_is_not_lost() {
+fn busy_connection_is_not_dropped_by_keep_alive() {
     run(4, |world: World| async move {
         let network = Network::new(&world);
         let cluster = Cluster::found(&world, &network, &CITIES, Profile::Metro, nobody());
@@ -111,13 +112,13 @@ fn a_connection_that_is_busy_sending_is_not_lost() {
         let channel = transport.channel(&PrincipalId::new(ADMIN).unwrap(), 1);
         let origin = hyper::Uri::from_static("https://quorumcall");
         let reads = ReadsClient::with_origin(channel, origin);
-        // The id is invalid, but the node can say so only after the whole request has arrived.
+        // The ID is invalid, but the node can reject it only after receiving the whole request.
         let ask = async || {
             let request = GetContactRequest { contact: "x".repeat(250_000), linearizable: false };
             reads.clone().get_contact(request).await.unwrap_err().code()
         };
         assert_eq!(ask().await, Code::InvalidArgument);
-        // The answer to a ping waits behind 1 MiB, much longer than its time limit.
+        // The ping reply queues behind 1 MiB of data, far longer than its timeout.
         let rate = Some(Rate { bytes_per_second: 400_000, ..SLOW });
         network.set_default_link(Link { rate, ..Link::default() });
         let began = world.now();

@@ -1,5 +1,5 @@
-//! Short histories made by hand, with two replicas, a client, and a clock that the test sets. The
-//! traces of a fault are added afterwards.
+//! Builder for short hand-written histories with two replicas, a client and a manual clock. Tests
+//! add the traces of a fault afterwards.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -28,7 +28,7 @@ pub fn contact(id: &str) -> ContactId {
 pub fn agent(id: &str) -> AgentId {
     AgentId::new(id).expect("a slug")
 }
-/// A history in the making.
+/// A history under construction.
 pub struct Story {
     clock: Arc<AtomicU64>,
     recorder: Recorder,
@@ -39,7 +39,7 @@ pub struct Story {
 }
 
 impl Story {
-    /// Has the queue `sales`, its agents `ada` and `bo`, and the front end `edge`.
+    /// Creates a history with the queue `sales`, its agents `ada` and `bo`, and the ingress `edge`.
     pub fn new() -> Self {
         let clock = Arc::new(AtomicU64::new(0));
         let read = clock.clone();
@@ -92,14 +92,14 @@ impl Story {
         &self.recorder
     }
 
-    /// A client sends a command, and both replicas apply it.
+    /// Submits a command and applies it on both replicas.
     pub fn ask(&mut self, submission: Submission) -> Answer {
         let stamp = LogTime(MORNING + self.recorder.now());
         self.apply(submission, stamp)
     }
 
-    /// A command is written and stamped. Then there is no leader for this time, and the next leader
-    /// commits the entry.
+    /// Writes and stamps a command, which the next leader commits after `silence_ms` without a
+    /// leader.
     pub fn in_flight(&mut self, who: &str, command: impl Into<Command>, silence_ms: u64) {
         let from = self.recorder.now();
         self.recorder.written(self.index + 1, from);
@@ -164,7 +164,7 @@ impl Story {
         self.must("node-1", ClusterCommand::Tick);
     }
 
-    /// Lets this time pass without a leader.
+    /// Advances time by `ms` without a leader.
     pub fn silence(&mut self, ms: u64) {
         let from = self.recorder.now();
         self.pass(ms);
@@ -181,13 +181,13 @@ impl Story {
         }
     }
 
-    /// A leader begins its term, and announces a gap of this length.
+    /// Starts a new term that announces a gap of `gap_ms`.
     pub fn term(&mut self, gap_ms: u64) {
         let (leader, gap) = (NodeId(1), Millis(gap_ms));
         self.must("node-1", ClusterCommand::TermStarted { leader, gap });
     }
 
-    /// Ends all remaining contacts, sends a last command, and returns the history.
+    /// Closes all remaining contacts, sends a final command, and returns the history.
     pub fn end(mut self) -> History {
         self.recorder.healed();
         let left: Vec<ContactId> = contacts_of(&self.centre).into_keys().collect();
@@ -218,14 +218,14 @@ pub fn call(id: &str) -> ContactCommand {
     ))
 }
 
-/// A command under the request with this number.
+/// Builds a submission with request ID `number`.
 pub fn request(story: &Story, number: u128, command: impl Into<Command>) -> Submission {
     let issued_at = LogTime(MORNING + story.recorder().now());
     let request = Some(acd::command::Request { id: RequestId(number), issued_at, elevation: None });
     Submission { request, ..Submission::new(principal("olena"), command.into()) }
 }
 
-/// Changes an entry as these replicas applied it.
+/// Modifies the entry at `index` as applied by `nodes`.
 pub fn change(history: &mut History, index: u64, nodes: &[u64], with: impl Fn(&mut AppliedEntry)) {
     for run in history.runs.iter_mut().filter(|run| nodes.contains(&run.node)) {
         for act in &mut run.acts {
@@ -238,7 +238,7 @@ pub fn change(history: &mut History, index: u64, nodes: &[u64], with: impl Fn(&m
     }
 }
 
-/// The offer of a contact within an entry.
+/// Returns the event in `entry` that offers contact `id`.
 pub fn offer_in<'a>(entry: &'a mut AppliedEntry, id: &str) -> &'a mut Event {
     let is_it = |event: &&mut Event| match event {
         Event::Contact { contact, what: ContactEvent::Offered { .. } } => contact.as_str() == id,
@@ -247,20 +247,20 @@ pub fn offer_in<'a>(entry: &'a mut AppliedEntry, id: &str) -> &'a mut Event {
     entry.events.iter_mut().find(is_it).expect("it is offered in that entry")
 }
 
-/// The verdict of one check.
+/// Returns the verdict for one invariant.
 pub fn verdict(history: &History, invariant: Invariant) -> Verdict {
     let bounds = Bounds { drained: 120_000, ..Bounds::default() };
     judge(history, bounds).remove(&invariant).expect("every invariant is judged")
 }
 
-/// Checks that every invariant holds.
+/// Asserts that every invariant holds.
 pub fn assert_good(history: &History) {
     for invariant in Invariant::ALL {
         assert_eq!(verdict(history, invariant), Verdict::True, "{invariant}");
     }
 }
 
-/// Checks that this invariant does not hold.
+/// Asserts that `invariant` is violated.
 pub fn assert_bad(history: &History, invariant: Invariant) {
     let verdict = verdict(history, invariant);
     assert!(matches!(verdict, Verdict::False { .. }), "{invariant}: {verdict:?}");

@@ -1,4 +1,4 @@
-//! A disk that went back: a node that starts without what it acknowledged.
+//! Disk rollback: a node starts without entries that it had acknowledged.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,7 +22,7 @@ use proto::peer::v1::VoteRequest;
 use crate::cluster::{begin, call, nobody, put_skill};
 
 const MOMENT: Duration = Duration::from_millis(1);
-/// No test waits longer, in virtual time.
+/// Maximum wait, in virtual time.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Waits until a condition is true.
@@ -34,10 +34,11 @@ async fn until(world: &World, what: &str, is_so: impl Fn() -> bool) {
     }
 }
 
-/// The leader and one follower have an entry, which the other follower lacks, as its line to the leader is cut.
-/// The disk of the first one goes back, and the leader is lost as soon as others have said what that node had.
+/// The leader and one follower have an entry that the other follower lacks, because its link to the
+/// leader is cut. The first follower's disk is rolled back, and the leader is lost as soon as the
+/// peers have reported what that follower had.
 #[test]
-fn a_node_whose_disk_went_back_elects_nobody_without_what_it_had() {
+fn rolled_back_node_rejects_candidate_missing_its_entries() {
     run(11, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro"];
@@ -84,9 +85,9 @@ fn a_node_whose_disk_went_back_elects_nobody_without_what_it_had() {
     });
 }
 
-/// After the power cut, only the node whose disk went back and one with the whole log return.
+/// After the power cut, only the rolled-back node and one node with the complete log return.
 #[test]
-fn a_node_whose_disk_went_back_and_one_with_the_whole_log_go_on() {
+fn rolled_back_node_forms_quorum_with_complete_peer() {
     run(12, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro"];
@@ -123,7 +124,7 @@ fn a_node_whose_disk_went_back_and_one_with_the_whole_log_go_on() {
     });
 }
 
-/// The log and the disk of a node at one moment.
+/// Point-in-time copies of a node's log and disk.
 struct Copies(LogCopy, DiskCopy);
 
 impl Copies {
@@ -131,7 +132,7 @@ impl Copies {
         Self(cluster.log(node).copy(), cluster.disk(node).unwrap().copy())
     }
 
-    /// A node that has lost power starts again with these.
+    /// Restarts a crashed node from these copies.
     async fn start(self, cluster: &Cluster, node: u64) {
         cluster.log(node).put_back(self.0);
         cluster.disk(node).unwrap().put_back(self.1);
@@ -139,7 +140,7 @@ impl Copies {
     }
 }
 
-/// The index of an acknowledged command.
+/// Submits a command, asserts that it commits, and returns its index.
 async fn acknowledged(world: &World, cluster: &Arc<Cluster>, at: u64, name: &str) -> u64 {
     let answer = call(world, cluster, at, put_skill(name)).await;
     let Answer::Committed { index, .. } = answer else { panic!("{answer:?}") };
@@ -155,10 +156,11 @@ fn entry(cluster: &Cluster, node: u64, index: u64) -> Option<LogId> {
     entries.into_iter().map(|entry| entry.log_id).find(|id| id.index == index)
 }
 
-/// A new leader commits an entry with one of two followers. Its disk goes back to before its election, and nobody
-/// remembers that it had the entry: only leaders know this at once of others. Then that follower is lost.
+/// A new leader commits an entry with one of two followers. Its disk is then rolled back to before
+/// its election, and no peer remembers that it had the entry, since only leaders track their peers'
+/// logs immediately. Then that follower is lost.
 #[test]
-fn a_leader_whose_disk_went_back_does_not_lead_without_what_another_one_has() {
+fn rolled_back_leader_does_not_lead_with_missing_entries() {
     run(13, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro"];
@@ -197,10 +199,10 @@ fn a_leader_whose_disk_went_back_does_not_lead_without_what_another_one_has() {
     });
 }
 
-/// A machine that is restored with its memory asks nobody what it had. One that starts without a network is the same to the
-/// others, and to itself once it has given up asking.
+/// A machine that is restored with its memory does not query its peers for what it had. A node that
+/// starts without a network is equivalent, once its query has timed out.
 #[test]
-fn a_node_that_went_back_without_asking_is_told_by_the_leader() {
+fn leader_detects_rollback_of_node_that_skipped_check() {
     for leader_changes in [false, true] {
         run(17, move |world: World| async move {
             let network = Network::new(&world);
@@ -214,7 +216,7 @@ fn a_node_that_went_back_without_asking_is_told_by_the_leader() {
             let older = Copies::of(&cluster, back);
             let index = acknowledged(&world, &cluster, leads, "acknowledged").await;
             until(&world, "it has it", || has_applied(&cluster, back, index)).await;
-            // All hear of it by their probes.
+            // All nodes learn of the entry through their probes.
             NodeRuntime::sleep(Duration::from_secs(3)).await;
 
             world.crash(Host::Node(back));
@@ -243,23 +245,23 @@ fn a_node_that_went_back_without_asking_is_told_by_the_leader() {
     }
 }
 
-/// Hands leadership over to a node.
+/// Transfers leadership to a node.
 async fn hand_over(world: &World, cluster: &Cluster, to: u64) {
     until(world, "one leads", || cluster.leader().is_some()).await;
     cluster.transfer_leader(to).await;
     until(world, "it leads", || cluster.leader() == Some(to)).await;
 }
 
-/// A node votes for a leader, and its disk goes back to before that. Then the request of another candidate arrives, who
-/// stood in the same term.
+/// A node votes for a leader, and its disk is rolled back to before that vote. A request from
+/// another candidate in the same term then arrives.
 #[test]
-fn a_node_that_has_forgotten_its_vote_does_not_vote_again_in_that_term() {
+fn rolled_back_node_does_not_vote_twice_in_term() {
     run(16, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro"];
         let cluster = Cluster::found(&world, &network, &cities, Profile::Metro, nobody());
         let cluster = begin(cluster).await;
-        // Of two candidates in a term, Raft here prefers the one with the higher number.
+        // Of two candidates in one term, this Raft implementation prefers the higher node ID.
         let (back, other, leads) = (1, 2, 3);
         hand_over(&world, &cluster, other).await;
         let older = Copies::of(&cluster, back);
@@ -275,7 +277,7 @@ fn a_node_that_has_forgotten_its_vote_does_not_vote_again_in_that_term() {
         let candidate = LeaderId { node_id: other, ..given };
         let request = VoteRequest {
             vote: Some(vote_to_stored(&Vote { leader_id: candidate, committed: false })),
-            // Longer than any log, so that only the vote speaks against it.
+            // Longer than any log, so that only the earlier vote can cause a rejection.
             last: Some(log_id_to_stored(&LogId::new(given, u64::MAX))),
             leadership_transfer: true,
         };
@@ -285,9 +287,9 @@ fn a_node_that_has_forgotten_its_vote_does_not_vote_again_in_that_term() {
     });
 }
 
-/// Of two nodes, one votes. Nobody can send it what its disk has lost.
+/// Of two nodes, only one votes, so no leader can resend what its disk has lost.
 #[test]
-fn the_only_voter_does_not_write_anew_what_a_learner_has() {
+fn rolled_back_sole_voter_does_not_overwrite_learners_entries() {
     run(14, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv"];
@@ -318,9 +320,10 @@ fn the_only_voter_does_not_write_anew_what_a_learner_has() {
     });
 }
 
-/// The leader tells a node whose disk went back of an entry that nobody else gets, and is lost.
+/// The leader reports an entry to a rolled-back node, and is lost before any other node receives
+/// that entry.
 #[test]
-fn a_node_whose_disk_went_back_waits_for_what_was_acknowledged_only() {
+fn rolled_back_node_waits_only_for_acknowledged_entries() {
     run(15, |world: World| async move {
         let network = Network::new(&world);
         let cities = ["kyiv", "lviv", "dnipro"];

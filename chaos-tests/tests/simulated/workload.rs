@@ -1,5 +1,6 @@
-//! The workload against state machines alone. Every invariant holds over some seeds, and the checks
-//! notice deliberate bugs; more are in `mutation_gate`. `chaos-tests/before-release` plays 500 seeds.
+//! Runs the workload against bare state machines. Every invariant holds across several seeds, and
+//! the checks detect injected bugs; `mutation_gate` has more. `chaos-tests/before-release` runs 500
+//! seeds.
 
 use crate::one_centre::{Broken, play, verdicts};
 use chaos_tests::checks::{Invariant, Verdict};
@@ -7,14 +8,14 @@ use chaos_tests::history::{History, Log};
 use chaos_tests::report::Report;
 use chaos_tests::workload::Coverage;
 
-/// The number of seeds, unless QUORUMCALL_SEEDS sets another.
+/// Returns the number of seeds: `QUORUMCALL_SEEDS` if set, otherwise `usual`.
 fn seeds(usual: u64) -> u64 {
     let asked = std::env::var("QUORUMCALL_SEEDS").ok();
     asked.and_then(|text| text.parse().ok()).unwrap_or(usual)
 }
 
 #[test]
-fn every_invariant_holds_while_nothing_is_broken_and_one_seed_is_one_history() {
+fn invariants_hold_without_bugs_and_runs_are_deterministic() {
     let mut coverage = Coverage::default();
     let mut hashes = Vec::new();
     for seed in 1..=seeds(3) {
@@ -33,7 +34,7 @@ fn every_invariant_holds_while_nothing_is_broken_and_one_seed_is_one_history() {
     assert!(hashes[1..].iter().all(|hash| *hash != hashes[0]), "another seed is another history");
 }
 
-/// Plays seeds until a check fails. Returns the invariants that failed.
+/// Runs seeds until a check fails, and returns the violated invariants.
 fn noticed(broken: Broken) -> Vec<Invariant> {
     for seed in 1..=4 {
         let history: History = play(seed, broken);
@@ -53,16 +54,16 @@ fn noticed(broken: Broken) -> Vec<Invariant> {
 }
 
 #[test]
-fn an_acknowledged_command_that_is_lost_is_noticed() {
+fn detects_lost_acknowledged_command() {
     assert!(noticed(Broken::LosesAcknowledged).contains(&Invariant::I5));
 }
 
 #[test]
-fn an_entry_that_is_applied_twice_is_noticed() {
+fn detects_entry_applied_twice() {
     assert!(noticed(Broken::AppliesTwice).contains(&Invariant::I5));
 }
 
 #[test]
-fn a_watch_that_skips_an_entry_is_noticed() {
+fn detects_watch_skipping_entry() {
     assert!(noticed(Broken::SkipsInWatches).contains(&Invariant::I7));
 }

@@ -1,7 +1,8 @@
-//! A city: its connector with the calls on the line, and the phones of its agents.
+//! Model of a site: its connector, its live calls and its agents' phones.
 //!
-//! When it changes sides it keeps what it has, as the gateway does: it names its calls there, asks again what was not answered, and
-//! enters callers whom the side does not know. People act by the state that their side shows them.
+//! When the site switches between the cluster and an island, it keeps its state as the real gateway
+//! does: it reattaches its calls, retries unanswered commands, and re-enqueues callers that the new
+//! side does not know. Simulated users act on the state of their current side.
 
 use std::collections::BTreeMap;
 
@@ -25,25 +26,25 @@ use crate::checks::Liveness;
 use crate::history::Outcome;
 use crate::workload::Dice;
 
-/// What is known of each customer, and what agents note: so much that an island has several parts to hand back.
+/// Sizes of customer attributes and agent notes, large enough for a merge to need several parts.
 const KNOWN_BYTES: usize = 3_500;
 const NOTES_BYTES: usize = 1_900;
-/// Probability of a call in one step, in percent. Two agents of three are busy then.
+/// Probability of a new call per step, in percent. This keeps about two of the three agents busy.
 const CALLS: u64 = 8;
 
-/// A call on the line.
+/// A live call.
 #[derive(Debug, Default)]
 struct Call {
-    /// Whether its side knows it.
+    /// Whether the current side knows the call.
     is_in: bool,
-    /// Whom the caller talks with.
+    /// The caller's conversation, if connected.
     talk: Option<Talk>,
 }
 
 #[derive(Debug)]
 struct Talk {
     token: OfferToken,
-    /// The agent's city.
+    /// The agent's site.
     site: SiteId,
 }
 
@@ -55,25 +56,25 @@ impl Talk {
 
 pub(super) struct City {
     pub(super) site: SiteId,
-    /// The side on which it works.
+    /// The side that the site currently uses.
     pub(super) side: Side,
-    /// What it has seen of the nodes.
+    /// Recent observations of the nodes.
     looks: Looks,
     placement: PlacementTracker,
-    /// The node at another site that carries its sessions. None: a local node does.
+    /// The node at another site that carries this site's sessions, or `None` if a local node does.
     pub(super) remote: Option<String>,
     prober: Prober,
-    /// When the cluster carried out a command of it last, in virtual time.
+    /// Virtual time at which the cluster last executed a command from this site.
     pub(super) carried_out: Option<u64>,
     connector: PrincipalId,
     agents: Vec<AgentId>,
     dice: Dice,
-    /// The node that it talks to.
+    /// The node that the connector is using.
     node: Option<NodeId>,
-    /// Whether its side knows which calls are here.
+    /// Whether the calls have been reattached to the current side.
     is_attached: bool,
     calls: BTreeMap<ContactId, Call>,
-    /// Commands without an answer, in their order.
+    /// Unanswered commands, in order.
     open: Vec<Submission>,
     arrived: u64,
 }
@@ -99,7 +100,7 @@ impl City {
         }
     }
 
-    /// Decides on which side it works, by what the nodes say.
+    /// Decides which side to use, based on the nodes' responses.
     pub(super) fn decide(
         &mut self,
         now: u64,
@@ -126,7 +127,7 @@ impl City {
         self.remote = preferred.map(|node| node.address.clone());
     }
 
-    /// Times the present probe call, or places the next one.
+    /// Times the current probe call, or places the next one.
     pub(super) fn probe(&mut self, now: u64, is_busy: bool) {
         if let Some((_, call)) = self.calls.iter().find(|(id, _)| is_probe(id.as_str())) {
             if call.talk.is_some() {
@@ -139,12 +140,12 @@ impl City {
         }
     }
 
-    /// Adds the waits of its probe calls up to `now` to the liveness check.
+    /// Adds the wait times of the probe calls up to `now` to the liveness check.
     pub(super) fn report_waits(&self, now: u64, liveness: &mut Liveness) {
         self.prober.waits(now).for_each(|wait| liveness.record_wait(&self.site, wait));
     }
 
-    /// Its own island at this node.
+    /// Returns the side for this site's island at `address`.
     pub(super) fn island(&self, epoch: u64, address: String) -> Side {
         Side::Island { epoch, site: self.site.to_string(), address }
     }
@@ -153,10 +154,12 @@ impl City {
         (self.side, self.node) = (side, None);
     }
 
-    // -- What it asks -------------------------------------------------------------------------------
+    // -- Requests ---------------------------------------------------------------------------------
 
-    /// What it asks of its side next. `there`: the state that a node shows. `reaches`: whether its phones reach a city. `is_busy`:
-    /// whether customers still call.
+    /// Returns the next commands to send to the current side.
+    ///
+    /// `there` is the state at the connected node, `reaches` reports whether calls can reach a
+    /// site, and `is_busy` is whether customers are still calling.
     pub(super) fn act(
         &mut self,
         there: &Centre,
@@ -189,13 +192,14 @@ impl City {
         asked
     }
 
-    /// Nobody answers: customers and agents talk on, hang up, and call.
+    /// Simulates a step without a reachable node: conversations continue, and customers hang up and
+    /// call.
     pub(super) fn be_apart(&mut self, is_busy: bool) {
-        // Its streams are broken, too.
+        // The streams are broken too.
         self.node = None;
         let Self { site, connector, calls, dice, open, .. } = self;
         calls.retain(|id, call| {
-            // So are the lines to other cities.
+            // Trunks to other sites are also down.
             call.talk = call.talk.take().filter(|talk| talk.site == *site);
             let is_over = !is_probe(id.as_str()) && dice.percent(1);
             if is_over {
@@ -226,7 +230,7 @@ impl City {
         self.enqueue(contact)
     }
 
-    /// A repeat is the same in everything.
+    /// Builds the enqueue command for `contact`. Retries are identical.
     fn enqueue(&self, contact: ContactId) -> Submission {
         if is_probe(contact.as_str()) {
             return self.say(ContactCommand::Enqueue(probe::enqueue(&self.site, contact)));
@@ -238,7 +242,7 @@ impl City {
         self.say(ContactCommand::Enqueue(Enqueue { attributes, ..enqueue }))
     }
 
-    /// Connects callers with agents, and sees who of them hangs up.
+    /// Bridges accepted calls and simulates hang-ups.
     fn follow_calls(
         &mut self,
         there: &Centre,
@@ -263,7 +267,7 @@ impl City {
                 Stage::Connected { with, .. } | Stage::Held { with, .. } => {
                     call.talk = Some(Talk::of(there, with));
                 }
-                // The line is free.
+                // The call has ended.
                 Stage::WrapUp { .. } => return false,
                 _ => {}
             }
@@ -285,8 +289,8 @@ impl City {
         });
     }
 
-    /// Looks at what its side has of this connector, and is not on the line. Who is to be called back is called when an agent has
-    /// accepted it; other calls ended while nobody could say so.
+    /// Handles this connector's contacts that have no live call. Accepted callbacks are dialled;
+    /// other calls ended while that could not be reported.
     fn find_calls(&mut self, there: &Centre, asked: &mut Vec<Submission>) {
         let is_here = |contact: &&Contact| self.calls.contains_key(&contact.id);
         let own = there.tables().contacts().filter(|contact| contact.ingress == self.connector);
@@ -307,7 +311,7 @@ impl City {
         }
     }
 
-    /// Its agents log in, and do what there is to do.
+    /// Logs the site's agents in and has them handle their contacts.
     fn work(
         &mut self,
         there: &Centre,
@@ -335,7 +339,7 @@ impl City {
                     false => work_on(contact, has_line, &mut self.dice),
                 };
                 let Some(command) = command else { continue };
-                // They hang up, whatever comes of it.
+                // The agent hangs up regardless of the command's outcome.
                 if ends_talk(&command)
                     && let Some(call) = self.calls.get_mut(&contact.id)
                 {
@@ -346,9 +350,10 @@ impl City {
         }
     }
 
-    // -- What it is told ----------------------------------------------------------------------------
+    // -- Responses --------------------------------------------------------------------------------
 
-    /// Hears what became of a command. Returns the conversations that end by it, with the verdict on each.
+    /// Handles the outcome of a command. Returns the conversations that it disconnects, each with
+    /// its verdict.
     pub(super) fn hear(
         &mut self,
         asked: Submission,
@@ -359,7 +364,8 @@ impl City {
             Outcome::Committed { reply, .. } => Some(reply),
             Outcome::Refused { .. } => None,
             Outcome::Unavailable | Outcome::Unknown => {
-                // Agents log in until they are, and a connector says hello until it is heard.
+                // Logins and attach commands are regenerated until they succeed, so they need no
+                // retry here.
                 let is_kept = match &asked.command {
                     Command::Contact(command) => {
                         !matches!(command, C::Attach { .. } | C::Reattach { .. })
@@ -395,12 +401,12 @@ impl City {
         parted
     }
 
-    /// Takes the verdict of its side on a call. Returns whether a conversation ends by it.
+    /// Applies the current side's verdict on a call. Returns whether it disconnects a conversation.
     fn judge(&mut self, contact: &ContactId, verdict: Verdict) -> bool {
         let Some(call) = self.calls.get_mut(contact) else { return false };
         match (verdict, call.talk.as_ref().map(|talk| talk.token)) {
             (Verdict::WithAgent(token), Some(talks)) if token == talks => {
-                // Its side may not know that they were connected.
+                // The side may not know that the call was bridged.
                 let bridged = self.say(ContactCommand::Bridged { contact: contact.clone(), token });
                 self.open.push(bridged);
             }
@@ -413,7 +419,7 @@ impl City {
                 let again = self.enqueue(contact.clone());
                 self.open.push(again);
             }
-            // Whoever waits is entered as somebody new. Others talk on, and nobody counts it.
+            // A waiting caller is enqueued as a new contact. Conversations continue untracked.
             (Verdict::Closed | Verdict::NotYours | Verdict::Unknown, talks) => {
                 self.calls.remove(contact);
                 if talks.is_none() && !is_probe(contact.as_str()) {
@@ -426,7 +432,7 @@ impl City {
     }
 }
 
-/// What an agent does with a contact in the next moment. `has_line`: whether the caller can be heard.
+/// Chooses an agent's next action on a contact. `has_line` is whether there is audio to the caller.
 fn work_on(contact: &Contact, has_line: bool, dice: &mut Dice) -> Option<WorkCommand> {
     let token = contact.stage.engagement()?.token;
     let contact_id = contact.id.clone();

@@ -1,5 +1,5 @@
-//! What gateways do: each second they look at the nodes and decide on which side their city works, by the rules of the real one.
-//! Between that they pass on what people do.
+//! Simulated gateways. Every second they poll the nodes and choose a side with the real gateway's
+//! logic; in between they relay user actions.
 
 use acd::codec::given_back_to_stored;
 use acd::command::{AgentCommand, ContactCommand, Submission};
@@ -15,10 +15,10 @@ use crate::history::Outcome;
 use crate::mutation::Mutation;
 
 impl World {
-    /// The answer of a node to `Islands.GetIsland`.
+    /// Returns a node's response to `Islands.GetIsland`.
     fn says(&self, node: &Node) -> api::GetIslandResponse {
         let heard_ms = self.now - node.heard;
-        // An island begins where the one before has ended, which one node has.
+        // An island continues from the previous one, which only one node holds.
         let known = &self.applied(node).centre;
         let connector = setup::connector(&self.cities[node.city].site);
         let is_up_to_date = |island: &Island| {
@@ -55,7 +55,7 @@ impl World {
         }
     }
 
-    /// A gateway looks at the nodes, and decides.
+    /// Has a gateway poll the nodes and act on its decision.
     pub(super) fn look(&mut self, at: usize) {
         let is_reached = |node: &&Node| node.runs() && self.plan.has_line(at, node.city, self.now);
         let reached = self.nodes.iter().filter(is_reached);
@@ -117,7 +117,7 @@ impl World {
         }
     }
 
-    /// People of a city act, and their side answers.
+    /// Runs a site's users for one step and submits their commands to its side.
     pub(super) fn serve(&mut self, at: usize) {
         let (now, is_busy) = (self.now, self.now < self.plan.busy_until);
         let city = &mut self.cities[at];
@@ -158,7 +158,8 @@ impl World {
         }
     }
 
-    /// Asks the side of a city. None: no answer comes, whatever becomes of the command.
+    /// Submits a command to a site's current side. Returns `None` if no reply arrives, whether or
+    /// not the command took effect.
     fn ask(&mut self, at: usize, submission: &Submission) -> Option<Outcome> {
         let stamp = self.stamp();
         let answer = match self.cities[at].side.clone() {

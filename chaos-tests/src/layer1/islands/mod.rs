@@ -1,17 +1,19 @@
-//! Cities are cut off, serve their own callers, and give everything back ([`acd::island`]).
+//! Island simulation: sites are partitioned, serve their own callers, and merge back
+//! ([`acd::island`]).
 //!
 //! ```text
-//! city       callers, agents, and the connector between them and a side: the cluster, or the island of their city
-//! gateways   each second: client::islands::decide
-//! nodes      begin islands, end them and hand them back; fall in each step, and start again
-//! plan       when the lines of cities are cut
-//! probe      calls by which liveness is judged
-//! whole      the same with whole nodes
+//! city       callers, agents, and the connector that links them to a side: the cluster or the site's island
+//! gateways   every second: client::islands::decide
+//! nodes      start, end and merge islands; may crash at any step and restart
+//! plan       the partition schedule
+//! probe      calls that measure liveness
+//! whole      the same scenarios with complete nodes
 //! ```
-//! There is a state machine for the cluster and one for each island, with the rules by which gateways and nodes act, and no Raft,
-//! files or connections around them. So a seed takes a fraction of a second instead of half a minute: what can go wrong here is the
-//! order of events on several sides, which takes many seeds to meet. Whether nodes keep the rules takes a few seeds with [whole
-//! nodes](run_whole).
+//!
+//! The cluster and each island are bare state machines, driven by the gateway and node logic
+//! without Raft, files or connections. A seed therefore takes a fraction of a second rather than
+//! half a minute, which matters because bugs in event ordering across sides need many seeds to
+//! find. A few seeds with [complete nodes](run_whole) check that real nodes follow the same logic.
 
 mod city;
 mod gateways;
@@ -47,18 +49,18 @@ use crate::report::Report;
 use crate::sim::clock::START_MS;
 use crate::workload::Dice;
 
-/// Virtual time between two looks of everybody, in ms.
+/// Length of a simulation step, in virtual milliseconds.
 const STEP: u64 = 200;
-/// Time between two looks of a gateway at the nodes.
+/// Interval at which a gateway polls the nodes.
 const LOOKS_EVERY: u64 = 1_000;
-/// A city of which nothing is heard for so long is suspect.
+/// Time after which an unreachable site becomes suspect.
 const SUSPECT_AFTER: u64 = 500;
-/// And after this it is lost.
+/// Time after which an unreachable site is lost.
 const LOST_AFTER: u64 = 3_000;
-/// Time for the last callers, and for what is still to be handed back.
+/// Time allowed for the last calls and pending merges.
 const FINISH: u64 = 120_000;
 
-/// Runs a seed, perhaps on a program with a bug.
+/// Runs a seed, optionally with an injected bug.
 pub fn run(seed: u64, mutation: Option<Mutation>) -> Outcome {
     let mut world = World::new(seed, mutation);
     let stopped = catch_unwind(AssertUnwindSafe(|| world.play(Scenario::of(seed)))).err();
@@ -68,22 +70,23 @@ pub fn run(seed: u64, mutation: Option<Mutation>) -> Outcome {
     Ran { sides, liveness, end: cluster.centre, faults, acknowledged, stopped }.judge(seed)
 }
 
-/// What came of a seed.
+/// The result of running a seed.
 struct Ran {
     sides: Sides,
     liveness: Liveness,
-    /// The state of the cluster in the end.
+    /// The cluster's final state.
     end: Centre,
     faults: BTreeMap<String, u64>,
     acknowledged: usize,
-    /// The panic that ended it.
+    /// The panic that ended the run, if any.
     stopped: Option<Box<dyn Any + Send>>,
 }
 
 impl Ran {
     fn judge(self, seed: u64) -> Outcome {
         let Self { sides, liveness, end, faults, acknowledged, stopped } = self;
-        // Safe after a panic: the state is only read. What cannot be judged is missing in the report.
+        // Safe after a panic, since the state is only read. Verdicts that cannot be computed are
+        // omitted from the report.
         let mut verdicts = catch_unwind(AssertUnwindSafe(|| sides.judge(&end))).unwrap_or_default();
         verdicts.insert(Invariant::J7, liveness.judge());
         let history = History::default();
@@ -100,20 +103,20 @@ struct World {
     dice: Dice,
     plan: Plan,
     mutation: Option<Mutation>,
-    /// Virtual time, in ms.
+    /// Virtual time in milliseconds.
     now: u64,
-    /// Log time at its beginning.
+    /// Log time at virtual time 0.
     began: LogTime,
     cluster: Applied,
     sides: Sides,
     liveness: Liveness,
     cities: Vec<City>,
     nodes: Vec<Node>,
-    /// Since when there has been no leader. None: there is one.
+    /// Start of the current leaderless period, or `None` if there is a leader.
     leaderless: Option<u64>,
-    /// Since when the leader has heard nothing of a city.
+    /// For each site, the time since which the leader has been unable to reach it.
     silent: [Option<u64>; CITIES.len()],
-    /// Parts of islands that are on their way, with the time of their arrival.
+    /// Delayed merge parts, with their arrival times.
     late: Vec<(u64, Submission)>,
     faults: BTreeMap<String, u64>,
     acknowledged: usize,
@@ -130,7 +133,7 @@ impl World {
         Self {
             nodes: nodes.collect(),
             cities: CITIES.map(|city| City::new(seed, setup::site(city))).into(),
-            // Somewhere in a quarter of an hour.
+            // Start at a random point in a 15-minute interval.
             began: LogTime(START_MS + 1_000 * dice.below(900)),
             faults: BTreeMap::from([(Scenario::of(seed).fault().to_owned(), plan.cuts())]),
             dice,
@@ -164,7 +167,7 @@ impl World {
         }
     }
 
-    /// Whether the cluster is whole again, and nobody calls.
+    /// Returns whether all islands have merged and no contacts remain.
     fn is_quiet(&self) -> bool {
         let (contacts, ..) = self.cluster.centre.counts();
         contacts == 0
@@ -203,7 +206,7 @@ impl World {
 
     // -- The cluster ----------------------------------------------------------------------------------
 
-    /// Commits a command, and applies it.
+    /// Commits and applies a command.
     fn enter(&mut self, submission: Submission) -> Answer {
         let is_part = matches!(submission.command, Command::Cluster(ClusterCommand::Adopt { .. }));
         let before = is_part.then(|| self.cluster.centre.clone());
@@ -213,7 +216,8 @@ impl World {
         answer
     }
 
-    /// What a leader does: it says for how long there was none, and which cities it does not hear, and lets time pass.
+    /// Performs the leader's duties: announces leaderless gaps, reports unreachable sites and
+    /// advances time.
     fn lead(&mut self) {
         let now = self.now;
         let may_lead = |node: &&Node| {
@@ -260,13 +264,13 @@ impl World {
         let all = all.into_iter().map(|command| Submission::new(principal.clone(), command));
         let late = self.late.extract_if(.., |(at, _)| *at <= now).map(|(_, part)| part);
         for submission in all.chain(late).collect::<Vec<_>>() {
-            // Nobody waits for the answers.
+            // The replies are not needed.
             let _ = self.enter(submission);
         }
     }
 }
 
-/// Puts the part of a bug that is in the state machine into one.
+/// Injects the state machine part of `mutation` into `centre`.
 #[allow(unused_variables, reason = "release builds have no bugs to switch on")]
 fn change(mutation: Option<Mutation>, centre: &mut Centre) {
     #[cfg(any(debug_assertions, feature = "mutations"))]

@@ -1,5 +1,5 @@
-//! A node of a city that may be cut off: what it has applied of the cluster's log, and its islands, each with the log that stands in
-//! its folder.
+//! Model of a node at a site that may be partitioned: its applied cluster state and its islands,
+//! each with a persistent log.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use super::setup::principal;
 use crate::checks::Sides;
 use crate::history::AppliedEntry;
 
-/// A state, and the log entry that it is behind.
+/// A state and the index of the last entry applied to it.
 #[derive(Clone, Default)]
 pub(super) struct Applied {
     pub(super) centre: Centre,
@@ -26,7 +26,7 @@ pub(super) struct Applied {
 }
 
 impl Applied {
-    /// Applies an entry with one command, as it comes from the log.
+    /// Applies an entry with a single command, encoded as in the log.
     pub(super) fn apply(&mut self, stamp: LogTime, submission: Submission) -> Arc<AppliedEntry> {
         self.index += 1;
         let mut events = Vec::new();
@@ -43,7 +43,7 @@ impl Applied {
         })
     }
 
-    /// The same state, read from a snapshot.
+    /// Returns a copy of the state, round-tripped through a snapshot.
     fn restored(&self) -> Self {
         let mut bytes = Vec::new();
         self.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
@@ -52,10 +52,10 @@ impl Applied {
     }
 }
 
-/// A city that serves its own callers, as one node has it.
+/// An island hosted by one node.
 pub(super) struct Island {
     pub(super) epoch: u64,
-    /// Where its log begins.
+    /// The state from which the island's log starts.
     first: Applied,
     log: Vec<(LogTime, Submission)>,
     pub(super) now: Applied,
@@ -63,7 +63,7 @@ pub(super) struct Island {
 }
 
 impl Island {
-    /// It goes on from this state.
+    /// Creates an island that starts from `first`.
     pub(super) fn new(epoch: u64, first: Applied) -> Self {
         Self { epoch, now: first.clone(), first, log: Vec::new(), records: Vec::new() }
     }
@@ -82,7 +82,8 @@ impl Island {
         entry
     }
 
-    /// Its node was started again, and applies its log once more. `change`: what is other in its state machine than it should be.
+    /// Replays the log after a node restart. `change` injects a bug into the restored state
+    /// machine.
     pub(super) fn start_again(&mut self, sides: &mut Sides, change: impl Fn(&mut Centre)) {
         self.now = self.first.restored();
         change(&mut self.now.centre);
@@ -94,23 +95,23 @@ impl Island {
         }
     }
 
-    /// Whether it takes commands.
+    /// Returns whether the island accepts commands.
     pub(super) fn serves(&self) -> bool {
         self.now.centre.island().is_some_and(|own| own.over.is_none())
     }
 
-    /// Whether its city has done without it.
+    /// Returns whether the site has moved on without this island.
     pub(super) fn is_passed_over(&self, cluster: &Centre) -> bool {
         self.now.centre.is_passed_over(cluster)
     }
 
-    /// Whether it has calls that the cluster lacks, and with which the next island has to go on.
+    /// Returns whether the island has unmerged calls from which the next island must continue.
     pub(super) fn is_needed(&self, cluster: &Centre) -> bool {
         let is_whole = cluster.given_back_by(self.epoch).is_some_and(|known| known.whole);
         !is_whole && !self.is_passed_over(cluster)
     }
 
-    /// All that it can hand back by now.
+    /// Returns all merge parts available so far.
     pub(super) fn parts(&self) -> Vec<ClusterCommand> {
         let Some(mut back) = HandBack::new(&self.now.centre) else { return Vec::new() };
         let full = self.records.iter().filter_map(|record| back.add(record));
@@ -129,21 +130,21 @@ impl Island {
 
 pub(super) struct Node {
     pub(super) id: NodeId,
-    /// Its city, by position.
+    /// Index of the node's site.
     pub(super) city: usize,
-    /// By how much it is behind the cluster, in ms.
+    /// Lag behind the cluster, in milliseconds.
     pub(super) lag: u64,
-    /// When it fell, and when it runs again. None: it runs.
+    /// Crash and restart times, or `None` while the node is running.
     pub(super) down: Option<Range<u64>>,
-    /// When it heard of a leader with a majority last.
+    /// Time at which the node last confirmed a quorum.
     pub(super) heard: u64,
-    /// Since when it has heard of one without a pause.
+    /// Time since which the node has had an uninterrupted quorum.
     pub(super) since: u64,
-    /// What it has of the cluster's log while it hears of none.
+    /// The cluster state as last applied, kept while the node has no quorum.
     pub(super) applied: Option<Applied>,
-    /// Those that the cluster does not have whole, as far as it knows, the oldest first.
+    /// Islands that the node does not know to be fully merged, oldest first.
     pub(super) islands: Vec<Island>,
-    /// What it has to report to the cluster.
+    /// Pending reports to the cluster.
     pub(super) reports: Vec<Submission>,
 }
 
@@ -157,7 +158,7 @@ impl Node {
         principal(&format!("node-{}", self.id))
     }
 
-    /// Where clients reach it.
+    /// Returns the node's client address.
     pub(super) fn address(&self) -> String {
         format!("node-{}", self.id)
     }
@@ -170,7 +171,7 @@ impl Node {
         self.islands.iter_mut().find(|island| island.epoch == epoch)
     }
 
-    /// What it says on its own account.
+    /// Wraps `command` in a submission from the node's own principal.
     pub(super) fn say(&self, command: impl Into<Command>) -> Submission {
         Submission::new(self.principal(), command.into())
     }

@@ -1,4 +1,4 @@
-//! What nodes do for a city that is cut off. They may fall in each step, and go on where they were.
+//! Node behaviour during island mode. A node may crash at any step and resumes after a restart.
 
 use acd::command::{ClusterCommand, SiteCommand};
 use acd::event::SiteState;
@@ -8,18 +8,18 @@ use super::node::{Applied, Island, Node};
 use super::setup;
 use super::{STEP, World, change};
 
-/// The latest that a part of an island arrives which was on its way for long.
+/// Maximum delay of a late merge part.
 const LATE_MAX: u64 = 30_000;
-/// The longest time for all nodes to tell a new leader which streams have ended.
+/// Maximum time for all nodes to report their lost streams to a new leader.
 const SETTLES_WITHIN: u64 = 10_000;
 
 impl World {
-    /// What a node knows of the cluster.
+    /// Returns a node's view of the cluster state.
     pub(super) fn applied<'a>(&'a self, node: &'a Node) -> &'a Applied {
         node.applied.as_ref().unwrap_or(&self.cluster)
     }
 
-    /// Whether a node knows that its city is among the others again.
+    /// Returns whether a node sees its site as active.
     pub(super) fn is_in_service(&self, node: &Node) -> bool {
         let site = self.applied(node).centre.site(&self.cities[node.city].site);
         site.is_some_and(|site| site.state == SiteState::Active)
@@ -29,7 +29,7 @@ impl World {
         self.nodes.iter().position(|node| node.address() == address)
     }
 
-    /// A node hears a majority, or keeps what it has applied.
+    /// Updates a node's quorum status, freezing its applied state if it has no quorum.
     pub(super) fn hear(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         let hears = |time| self.plan.has_majority(node.city, time);
@@ -43,7 +43,7 @@ impl World {
         }
     }
 
-    /// A node tells the cluster which streams and sessions are gone, soon after it can.
+    /// Sends a node's reports of lost streams and sessions, shortly after that becomes possible.
     pub(super) fn report(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         if node.runs() && node.applied.is_none() && self.dice.percent(30) {
@@ -53,7 +53,7 @@ impl World {
         }
     }
 
-    /// Whether a node falls at this moment, with this probability in percent.
+    /// Crashes a node with probability `percent`, and returns whether it crashed.
     fn falls(&mut self, at: usize, when: &str, percent: u64) -> bool {
         if !self.dice.percent(percent) {
             return false;
@@ -71,7 +71,7 @@ impl World {
         true
     }
 
-    /// Starts a node again, and has it look after its islands.
+    /// Restarts a crashed node when due, and runs its island maintenance.
     pub(super) fn tend(&mut self, at: usize) {
         let (now, stamp, mutation) = (self.now, self.stamp(), self.mutation);
         let node = &mut self.nodes[at];
@@ -110,8 +110,8 @@ impl World {
         }
     }
 
-    /// Hands back the next part of a node's oldest island. It may be lost, come late, come again, or come before the one that it
-    /// follows.
+    /// Sends the next merge part of a node's oldest island. Parts may be lost, delayed, duplicated
+    /// or reordered.
     fn hand_back(&mut self, at: usize) {
         let node = &self.nodes[at];
         let Some(island) = node.islands.first() else { return };
@@ -149,7 +149,8 @@ impl World {
         self.falls(at, "node_falls_while_it_hands_back", 3);
     }
 
-    /// Has a node begin an island, or tell which one serves there. None: it does not answer.
+    /// Starts an island at a node and returns its epoch, or that of the island already serving.
+    /// Returns `None` if the node does not respond.
     pub(super) fn begin(&mut self, address: &str) -> Option<u64> {
         let at = self.find(address)?;
         if let Some(island) = self.nodes[at].islands.iter().find(|island| island.serves()) {
@@ -161,7 +162,7 @@ impl World {
         let (stamp, epoch) = (self.stamp(), self.dice.next() | 1);
         let node = &mut self.nodes[at];
         let applied = node.applied.clone()?;
-        // The line may have been cut again before the last one was handed back.
+        // The link may have failed again before the previous island was merged.
         let last = node.islands.last().filter(|last| last.is_needed(&applied.centre));
         let first = last.map(|island| island.now.clone());
         let mut island = Island::new(epoch, first.unwrap_or(applied));
@@ -173,7 +174,7 @@ impl World {
         (!self.falls(at, "node_falls_before_it_names_its_island", 10)).then_some(epoch)
     }
 
-    /// Has a node end its island. Returns whether the cluster has all of it.
+    /// Ends a node's island. Returns whether it has been fully merged.
     pub(super) fn end(&mut self, address: &str, epoch: u64) -> bool {
         let Some(at) = self.find(address) else { return false };
         let node = &self.nodes[at];

@@ -1,14 +1,15 @@
-//! When the lines of cities are cut, and who has the majority then.
+//! The partition schedule, and which side has a quorum at each time.
 
 use std::ops::Range;
 
 use super::setup::{CITIES, NODES};
 use crate::workload::Dice;
 
-/// Time between the last cut and the last customer.
+/// Time from the last partition to the last call.
 const AFTERWARDS: u64 = 15_000;
 
-/// Of so many seeds, one has a line that flaps, and one a city that has the majority alone, as one of two cities has it.
+/// Period of the seed variants. In each period, one seed has a flapping link, and one has a site
+/// that holds a quorum alone, as in a two-site cluster.
 const KINDS: u64 = 5;
 const FLAPS: u64 = 3;
 const HAS_MAJORITY: u64 = 4;
@@ -16,14 +17,14 @@ const HAS_MAJORITY: u64 = 4;
 /// Time that the real leader needs to hand over after it has lost one link.
 const TRANSFER_AFTER: u64 = 8_000;
 
-/// The kind of network faults of a seed.
+/// The kind of network fault that a seed injects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Scenario {
-    /// Sites are cut off for long enough to start islands.
+    /// Sites are partitioned for long enough to start islands.
     Islands,
     /// Only the link between the leader's site and one other site fails.
     PartialPartition,
-    /// Sites are cut off for long enough to be lost, but not to start islands.
+    /// Sites are partitioned for long enough to be lost, but not to start islands.
     ShortOutages,
 }
 
@@ -36,7 +37,7 @@ impl Scenario {
         }
     }
 
-    /// The name under which the report counts this scenario's cuts.
+    /// Returns the name under which the report counts this scenario's partitions.
     pub(super) fn fault(self) -> &'static str {
         match self {
             Self::Islands => "cut_off",
@@ -51,18 +52,19 @@ struct LinkCut {
     leader: usize,
     site: usize,
     time: Range<u64>,
-    /// When the third site takes over the leadership. None: it is not eligible, so only session placement can help.
+    /// When the third site takes over leadership, or `None` if it is not eligible, in which case
+    /// only session placement can help.
     transfer_at: Option<u64>,
 }
 
-/// The plan of a seed. Times are virtual, in ms.
+/// The fault schedule of a seed. Times are virtual milliseconds.
 pub(super) struct Plan {
-    /// The votes of each city.
+    /// Number of votes per site.
     votes: [usize; CITIES.len()],
-    /// Cities that are cut off, by their position.
+    /// Partitions, as site index and interval.
     cuts: Vec<(usize, Range<u64>)>,
     links: Vec<LinkCut>,
-    /// When the last customer has called.
+    /// Time at which customers stop calling.
     pub(super) busy_until: u64,
 }
 
@@ -95,8 +97,11 @@ impl Plan {
         Self { votes: votes(), cuts, links, busy_until: from + AFTERWARDS }
     }
 
-    /// One city is cut off for long enough to serve itself, often again soon after it is back. Sometimes another one is cut off
-    /// meanwhile, and then nobody has a majority. If the city has that alone, it goes on, and the others serve themselves.
+    /// Plans partitions of one site that last long enough for island mode, often recurring soon
+    /// after the site returns.
+    ///
+    /// Sometimes a second site is partitioned at the same time, leaving no quorum. If the first
+    /// site holds a quorum alone, it continues and the others become islands.
     fn with_islands(seed: u64, dice: &mut Dice) -> Self {
         let count = CITIES.len() as u64;
         let city = dice.below(count);
@@ -127,12 +132,12 @@ impl Plan {
         Self { votes, cuts, links: Vec::new(), busy_until: last + AFTERWARDS }
     }
 
-    /// Whether the line of a city is cut.
+    /// Returns whether a site is partitioned.
     fn is_cut(&self, city: usize, at: u64) -> bool {
         self.cuts.iter().any(|(cut, time)| *cut == city && time.contains(&at))
     }
 
-    /// Whether two cities reach each other.
+    /// Returns whether two sites can reach each other.
     pub(super) fn has_line(&self, city: usize, other: usize, at: u64) -> bool {
         let is_down = self
             .link_cut(at)
@@ -144,7 +149,8 @@ impl Plan {
         self.links.iter().find(|cut| cut.time.contains(&at))
     }
 
-    /// The leader's site during a partial partition. None: any site with a quorum may lead.
+    /// Returns the leader's site during a partial partition, or `None` if any site with a quorum
+    /// may lead.
     pub(super) fn leader(&self, at: u64) -> Option<usize> {
         let cut = self.link_cut(at)?;
         match cut.transfer_at.is_some_and(|transfer_at| transfer_at <= at) {
@@ -153,14 +159,14 @@ impl Plan {
         }
     }
 
-    /// The times at which a link fails or heals.
+    /// Returns the times at which a link fails or heals.
     pub(super) fn changes(&self) -> impl Iterator<Item = u64> {
         let cuts = self.cuts.iter().map(|(_, time)| time);
         let links = self.links.iter().map(|cut| &cut.time);
         cuts.chain(links).flat_map(|time| [time.start, time.end])
     }
 
-    /// Whether a site reaches a leader that has a quorum.
+    /// Returns whether a site can reach a leader that has a quorum.
     pub(super) fn has_majority(&self, city: usize, at: u64) -> bool {
         if let Some(leader) = self.leader(at) {
             return self.has_line(city, leader, at);
@@ -171,13 +177,13 @@ impl Plan {
         2 * reached > all
     }
 
-    /// The number of cuts, for the report.
+    /// Returns the number of partitions, for the report.
     pub(super) fn cuts(&self) -> u64 {
         (self.cuts.len() + self.links.len()) as u64
     }
 }
 
-/// The number of voters at each site.
+/// Returns the number of voters at each site.
 fn votes() -> [usize; CITIES.len()] {
     CITIES.map(|city| NODES.into_iter().filter(|node| *node == city).count())
 }

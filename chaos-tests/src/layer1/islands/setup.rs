@@ -1,4 +1,5 @@
-//! The centre of the runs with islands: three cities that may serve themselves, and two queues for everybody.
+//! Centre configuration for island runs: three sites with island mode enabled, and two shared
+//! queues.
 
 use acd::command::{ClusterCommand, Command, ConfigCommand, Put, SiteCommand, Submission};
 use acd::config::{
@@ -12,25 +13,25 @@ use acd::time::Millis;
 use super::plan::Scenario;
 use super::probe;
 
-/// The cities of the nodes, by number from 1 on. No city has a majority.
+/// Site of each node, starting with node 1. No site holds a quorum alone.
 pub(super) const NODES: [&str; 5] = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
 pub(super) const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
-/// Time without a majority after which a city serves its own callers.
+/// Time without a quorum after which a site enters island mode.
 pub(super) const ISLAND_AFTER: Millis = Millis::seconds(10);
-/// Time for which a city that is back is held before it gets work.
+/// Hold time before a returning site gets work.
 const RETURN_AFTER: Millis = Millis::seconds(4);
 /// The hold in scenarios about returning sites. It exceeds the liveness bound, so that an idle returning site is detected.
 const LONG_RETURN_AFTER: Millis = Millis::seconds(30);
 
-/// The queue to which customers come, and the one to which agents transfer them.
+/// The queue at which customers arrive. Agents transfer them to `SERVICE`.
 pub(super) const SALES: &str = "sales";
 pub(super) const SERVICE: &str = "service";
 
 const ADMIN: &str = "olena";
 const AGENTS: usize = 3;
 
-// All ids here are slugs, and slugs are proper labels.
+// All IDs here are slugs, and every slug is a valid label.
 
 pub(super) fn site(city: &str) -> SiteId {
     SiteId::new(city).expect("a slug")
@@ -48,18 +49,18 @@ fn label(text: &str) -> Label {
     Label::new(text).expect("a slug")
 }
 
-/// The connector of a city.
+/// Returns the principal of a site's connector.
 pub(super) fn connector(site: &SiteId) -> PrincipalId {
     principal(&format!("edge-{site}"))
 }
 
-/// Who works in a city.
+/// Returns a site's agents.
 pub(super) fn agents(site: &SiteId) -> Vec<AgentId> {
     let id = |number| AgentId::new(&format!("agent-{site}-{number}")).expect("a slug");
     (1..=AGENTS).map(id).chain([probe::agent(site)]).collect()
 }
 
-/// The first commands of the cluster, in their order.
+/// Returns the cluster's initial commands, in order.
 pub(super) fn commands(scenario: Scenario, level: u32) -> Vec<Submission> {
     let init = ClusterCommand::Init {
         cluster: label("test"),
@@ -70,14 +71,14 @@ pub(super) fn commands(scenario: Scenario, level: u32) -> Vec<Submission> {
     };
     let mut all: Vec<Command> = vec![init.into()];
     all.extend(configuration(scenario));
-    // The first one is there.
+    // `Init` has already added the first node.
     for city in &NODES[1..] {
         all.push(SiteCommand::AddNode { site: site(city) }.into());
     }
     all.into_iter().map(|command| Submission::new(principal(ADMIN), command)).collect()
 }
 
-/// What an administrator says then.
+/// Returns the administrator's configuration commands.
 pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
     let hold = if scenario == Scenario::Islands { RETURN_AFTER } else { LONG_RETURN_AFTER };
     let mut all: Vec<Command> = Vec::new();

@@ -1,5 +1,5 @@
-//! The load: agents of all cities with their desktops, and front ends that put
-//! contacts in. Each uses a node of its own city.
+//! The workload: agents with desktops at every site, and ingresses that enqueue contacts. Each
+//! client uses a node at its own site.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -31,23 +31,23 @@ use crate::layer2::transport::{ProcessTransport, admin};
 use crate::workload::Transport;
 
 pub(super) const AGENTS_PER_CITY: usize = 20;
-/// Time limit of an answer to a front end.
+/// Timeout for an ingress's request.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// Tries of a front end for a command that must succeed.
+/// Number of attempts for an ingress command that must succeed.
 const TRIES: u32 = 60;
 const AGAIN_AFTER: Duration = Duration::from_millis(200);
-/// Contacts that a front end claims after its streams are open again: the latest ones.
+/// Number of recent contacts that an ingress claims after reopening its streams.
 const HELD_MAX: usize = 500;
 /// Time limit for serving all contacts at the end.
 const SERVED_WITHIN: Duration = Duration::from_secs(30);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// Interval at which agents away from home are called back.
+/// Interval at which agents connected to another site are asked to move home.
 const CALLED_AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// The channel of all contacts: an agent has several at a time, and they need no bridge.
+/// Channel of all contacts. An agent handles several chats at once, and they need no bridge.
 const CHANNEL: Channel = Channel::Chat;
 const QUEUE: &str = "service";
 
-/// All nodes in the order in which clients of a city try them: those of the city first.
+/// Returns all nodes in the order in which a site's clients try them, local nodes first.
 pub(super) fn nodes_from(city: usize) -> Vec<u64> {
     let mut all = nodes_of(city);
     all.extend(nodes().filter(|node| !nodes_of(city).contains(node)));
@@ -58,7 +58,7 @@ fn principal(name: &str) -> Result<PrincipalId, Rejection> {
     PrincipalId::new(name)
 }
 
-/// The commands that configure the centre.
+/// Returns the commands that configure the centre.
 fn commands() -> Result<Vec<Command>, Rejection> {
     let mut all: Vec<Command> = Vec::new();
     for city in CITIES {
@@ -72,7 +72,7 @@ fn commands() -> Result<Vec<Command>, Rejection> {
     let mut config = QueueConfig::new(QueueId::new(QUEUE)?, Label::new(QUEUE)?);
     config.channels = Channels::of(&[CHANNEL]);
     config.wrap_up = Millis::ZERO;
-    // Whoever comes to work elsewhere is next, however few contacts come in.
+    // With round robin, an agent who logs in elsewhere is next, however low the arrival rate.
     config.strategy = Strategy::RoundRobin;
     all.push(ConfigCommand::PutQueue { config, expected: None }.into());
     for city in CITIES {
@@ -102,7 +102,7 @@ struct Floor {
 }
 
 impl Floor {
-    /// Asks one node once.
+    /// Submits a command to one node, without retrying.
     async fn ask(&self, client: &str, node: u64, submission: Submission) -> Outcome {
         let operation = self.recorder.called(client, node, submission.clone());
         let answer = self.transport.submit(node, submission);
@@ -111,7 +111,7 @@ impl Floor {
         outcome
     }
 
-    /// Asks one node after the other until one answers.
+    /// Tries each node in turn until one replies.
     async fn insist(&self, client: &str, nodes: &[u64], submission: Submission) -> Option<Outcome> {
         for turn in 0..TRIES {
             let node = nodes[turn as usize % nodes.len()];
@@ -124,9 +124,10 @@ impl Floor {
         None
     }
 
-    /// Opens a front end's streams at the nodes of its city, and claims its contacts. Waits until a
-    /// restarted node serves: before that, the node reports all streams as lost, and would include
-    /// new ones.
+    /// Opens an ingress's streams at its site's nodes and claims its contacts.
+    ///
+    /// Waits until a restarted node is serving, because until then the node reports all of its
+    /// streams as lost, including new ones.
     async fn attach(&self, principal: &PrincipalId, city: usize, held: &VecDeque<ContactId>) {
         let own = nodes_from(city);
         for node in nodes_of(city) {
@@ -151,10 +152,10 @@ impl Floor {
         }
     }
 
-    /// Runs a front end until the end of the load.
+    /// Runs an ingress until the workload ends.
     async fn front_end(self, city: usize, mut homeward: watch::Receiver<u64>) {
         let name = format!("edge-{}", CITIES[city]);
-        // Cannot fail: names of cities are slugs.
+        // Cannot fail: site names are slugs.
         let Ok(principal) = principal(&name) else { return };
         let own = nodes_from(city);
         let mut held = VecDeque::new();
@@ -167,7 +168,7 @@ impl Floor {
         while !self.is_over.load(Ordering::Relaxed) {
             ticks.tick().await;
             while calls.try_join_next().is_some() {}
-            // A lost city has also lost the streams at its nodes.
+            // A lost site has also lost the streams at its nodes.
             if homeward.has_changed().unwrap_or(false) {
                 homeward.mark_unchanged();
                 self.attach(&principal, city, &held).await;
@@ -188,7 +189,7 @@ impl Floor {
     }
 }
 
-/// A new contact of a front end. Its id begins with the front end's name.
+/// Builds the command that enqueues a new contact, whose ID starts with the ingress's name.
 fn contact(ingress: &PrincipalId, contact: ContactId) -> Option<Submission> {
     let enqueue = Enqueue::new(contact, QueueId::new(QUEUE).ok()?, CHANNEL);
     Some(Submission::new(ingress.clone(), ContactCommand::Enqueue(enqueue).into()))
@@ -197,15 +198,15 @@ fn contact(ingress: &PrincipalId, contact: ContactId) -> Option<Submission> {
 pub(super) struct Load {
     floor: Floor,
     front_ends: JoinSet<()>,
-    /// The agents' sessions. They end when this is dropped.
+    /// Agent sessions, which end on drop.
     _sessions: JoinSet<()>,
-    /// For each agent, whether the session is in the home city.
+    /// For each agent, whether the session is at the home site.
     at_home: Vec<watch::Receiver<bool>>,
     go_home: watch::Sender<u64>,
 }
 
 impl Load {
-    /// Configures a centre, and starts agents and front ends.
+    /// Configures the centre and starts the agents and ingresses.
     pub(super) async fn begin(
         transport: &Arc<ProcessTransport>,
         recorder: &Recorder,
@@ -248,14 +249,13 @@ impl Load {
         Ok(Self { floor, front_ends, _sessions: sessions, at_home, go_home })
     }
 
-    /// Calls all agents home who are logged in elsewhere, and waits until their sessions are open
-    /// there.
+    /// Moves all agents back to their home site and waits until their sessions are open there.
     pub(super) async fn all_at_home(&self, within: Duration) -> Result<(), Trouble> {
         let until = Instant::now() + within;
         let mut called: Option<Instant> = None;
         loop {
-            // Agents who were just opening a session elsewhere, or found no node at home yet, are
-            // called again.
+            // Repeat the request for agents who were just opening a session elsewhere or found no
+            // local node yet.
             if called.is_none_or(|at| at.elapsed() >= CALLED_AGAIN_AFTER) {
                 self.go_home.send_modify(|round| *round += 1);
                 called = Some(Instant::now());
@@ -272,7 +272,7 @@ impl Load {
         }
     }
 
-    /// Ends the arrivals, and waits until all contacts are served, up to the time limit.
+    /// Stops arrivals and waits until all contacts are served or the time limit expires.
     pub(super) async fn end(mut self) {
         self.floor.is_over.store(true, Ordering::Relaxed);
         while self.front_ends.join_next().await.is_some() {}

@@ -1,16 +1,15 @@
-//! Measures failover: the leader's city is lost again and again under load. The time runs until an
-//! agent elsewhere is offered a contact from elsewhere.
+//! Measures failover time by repeatedly taking down the leader's site under load.
 //!
-//! It starts just before the first process is killed or the wires are cut. It ends with the first
-//! offer that a live session at a node of another city receives, of a contact that also came in at
-//! another city. The next leader must have made the offer: its log index is after the start of that
-//! leader's term. Offers that were on their way when the city was lost do not count.
+//! The clock starts just before the first process is killed or the links are cut. It stops when a
+//! live session at another site receives an offer for a contact that also arrived at another site.
+//! The offer must come from the next leader, that is, have a log index after the start of its term;
+//! offers already in flight do not count.
 //!
-//! Measured is also the time until all agents of the lost city have received an offer elsewhere. They have the desktops of
-//! the crate `client`, which look for another node by themselves.
+//! A second measurement is the time until every agent of the lost site has received an offer
+//! elsewhere. Agents use the `client` crate's desktop, which fails over automatically.
 //!
-//! All invariants are judged over the whole run, as in any run of layer 2: no acknowledged contact
-//! is lost, and none is offered to two agents.
+//! All invariants are checked over the whole run, as in any layer 2 run: no acknowledged contact is
+//! lost, and none is offered to two agents.
 
 mod centre;
 mod session;
@@ -40,16 +39,19 @@ use crate::layer1::Outcome;
 use crate::report::Report;
 use crate::workload::{Seen, Transport, Watch};
 
-/// Contacts per second at which failover is measured. An agent needs some 0.4 s for one, and has up to
-/// three at a time. So with one city lost, the others still serve all.
+/// Arrival rate for failover measurements, in contacts per second.
+///
+/// An agent handles up to three contacts at once, each for about 0.4 s, so the remaining sites can
+/// carry the full load.
 pub const CONTACTS_PER_SECOND: u64 = 60;
-/// Time limit for the first offer, and for those to all agents of the lost city; after it the loss counts as one without.
+/// Time limit for the first offer, and for offers to all agents of the lost site. Beyond it, the
+/// loss is recorded as having no offer.
 const OFFERS_WITHIN: Duration = Duration::from_secs(60);
-/// Time the load continues after the last healing.
+/// Time for which the workload continues after the last healing.
 const GOES_ON: Duration = Duration::from_secs(1);
-/// Time limit for all agents to be back at home.
+/// Time limit for all agents to return to their home site.
 const HOME_WITHIN: Duration = Duration::from_secs(60);
-/// Load time before a city is lost: at least this, at most twice as much.
+/// Minimum time under load before a site loss. The maximum is twice this.
 const LOAD_BEFORE: Duration = Duration::from_secs(2);
 
 /// How the leader's city is lost.
@@ -66,41 +68,42 @@ pub enum How {
 
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Decides when the city is lost.
+    /// Seed for the timing of the site losses.
     pub seed: u64,
     pub times: u32,
-    /// The round trip between cities, in ms, at most 80.
+    /// Round-trip time between sites, in milliseconds. At most 80.
     pub rtt_ms: u64,
     pub how: How,
-    /// Contacts that come in, in all cities together.
+    /// Total arrival rate across all sites.
     pub contacts_per_second: u64,
-    /// The program whose nodes are lost. None: this one.
+    /// The binary under test, or `None` for the current one.
     pub program: Option<PathBuf>,
-    /// The folder for the history. None: it is kept only if the run fails.
+    /// Directory for the history. If `None`, the history is kept only on failure.
     pub keep: Option<PathBuf>,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Measured {
-    /// The round trip between cities, in ms.
+    /// Round-trip time between sites, in milliseconds.
     pub rtt_ms: u64,
-    /// The nodes' profile: city, metro or wan.
+    /// The nodes' timing profile: city, metro or wan.
     pub profile: &'static str,
-    /// The way in which the leader's city was lost.
+    /// How the leader's site was taken down.
     pub how: How,
     /// Approximate number of contacts per second.
     pub contacts_per_second: u64,
     #[serde(flatten)]
     pub times: Times,
-    /// The report of the run of layer 2.
+    /// Report of the underlying layer 2 run.
     pub run: Report,
 }
 
-/// Measures failover. The outcome is that of the whole run.
+/// Measures failover time. Also returns the outcome of the whole run.
 ///
 /// # Errors
 ///
-/// If there is no daemon, or the cluster cannot be founded. Later failures are in the outcome.
+/// Returns an error if the daemon is missing or the cluster cannot be bootstrapped. Later failures
+/// are reported in the outcome.
 pub fn measure(settings: &Settings) -> Result<(Measured, Outcome), Trouble> {
     let folder = kept::Folder::new(settings.keep.as_deref())?;
     let daemon = match &settings.program {
@@ -195,7 +198,7 @@ async fn run(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result<(Ran
     Ok((Ran { history, faults, chronicle, stopped }, notes))
 }
 
-/// Loses the leader's city once, and brings it back.
+/// Takes down the leader's site once and restores it.
 async fn lose_once(
     settings: &Settings,
     number: u32,
@@ -204,7 +207,7 @@ async fn lose_once(
     notes: &Notes,
     losses: &mut Losses,
 ) -> Result<(), Trouble> {
-    // At a random time, so that losses are not in step with heartbeats.
+    // Randomise the timing, so that losses are not in phase with heartbeats.
     let mut dice = crate::workload::Dice::new(settings.seed, &format!("loss {number}"));
     sleep(LOAD_BEFORE + Duration::from_micros(dice.below(LOAD_BEFORE.as_micros() as u64))).await;
     let leader = injector.one_leads().await?;
@@ -226,12 +229,13 @@ async fn lose_once(
         led_elsewhere(watch, city).await;
         let since = Instant::now();
         notes.wait_until(|notes| notes.offered_elsewhere_since(since, city)).await;
-        // When only the network is lost, its agents still reach its nodes, and stay.
+        // In a pure network partition, the site's agents still reach their local nodes and stay
+        // there.
         if settings.how != How::BlackHole {
             notes.wait_until(|notes| notes.its_agents(&loss).is_some()).await;
         }
     };
-    // The notes show what was not offered in time.
+    // Ignore the timeout: missing offers show up in `notes`.
     let _ = timeout_at(at + OFFERS_WITHIN, goes_on).await;
     match settings.how {
         How::Kill => injector.start(nodes_of(city))?,
@@ -242,14 +246,14 @@ async fn lose_once(
     load.all_at_home(HOME_WITHIN).await
 }
 
-/// Waits until a node of another city has begun to lead, as the log tells a node there.
+/// Waits until `watch` shows that a node outside `city` has started a term.
 async fn led_elsewhere(mut watch: impl Watch, city: usize) {
     let begins = |event: &Event| matches!(event, Event::TermStarted { leader, .. } if city_of(leader.0) != city);
     loop {
         match watch.next().await {
             Seen::Entry { events, .. } if events.iter().any(begins) => return,
             Seen::Entry { .. } | Seen::Listed { .. } => {}
-            // Any offer from now on will do.
+            // Without the watch, accept any offer from now on.
             Seen::Compacted | Seen::Ended => return,
         }
     }

@@ -1,4 +1,5 @@
-//! An agent at work: a desktop as agents have it, who is ready, accepts every offer, talks and ends the wrap-up.
+//! A simulated agent using the real desktop client: goes ready, accepts every offer, talks, and
+//! completes wrap-up.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -22,21 +23,21 @@ use crate::layer2::transport::ProcessTransport;
 
 /// Length of a conversation.
 const TALK: Duration = Duration::from_millis(300);
-/// Time limit of a request: longer than any loss here.
+/// Request timeout, longer than any outage in this test.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub(super) struct Desk {
     principal: PrincipalId,
     agent: Agent,
-    /// The nodes in the order in which the desktop prefers them.
+    /// Nodes in the desktop's order of preference.
     nodes: Vec<u64>,
     desktop: Desktop,
     notes: Notes,
-    /// Whether there is a session at a node of the agent's city.
+    /// Whether the session is at the agent's home site.
     is_home: watch::Sender<bool>,
-    /// The stages of offers for which something is asked already, so that it is asked only once.
+    /// The (token, stage) pairs already acted on, so that each request is sent only once.
     known: BTreeSet<(u64, i32)>,
-    /// What the agent will ask for, and when.
+    /// Scheduled requests.
     plans: Timeline<Request>,
 }
 
@@ -49,7 +50,7 @@ impl Desk {
         is_home: watch::Sender<bool>,
     ) -> Result<Self, Trouble> {
         let mut nodes = nodes_from(agent.city);
-        // Agents of a city are spread over its nodes.
+        // Spread a site's agents across its nodes.
         let there = nodes_of(agent.city).len();
         nodes[..there].rotate_left(agent.number % there);
         let endpoints = transport.endpoints(&principal, agent.city, &nodes)?;
@@ -58,12 +59,12 @@ impl Desk {
         Ok(Self { principal, agent, nodes, desktop, notes, is_home, known, plans })
     }
 
-    /// The city of the session.
+    /// Returns the site of the current session.
     fn city(&self) -> Option<usize> {
         self.desktop.endpoint().map(|at| city_of(self.nodes[at]))
     }
 
-    /// Works until the end of the load. `homeward` changes when all agents are called home.
+    /// Runs until the workload ends. A change of `homeward` moves the agent back to the home site.
     pub(super) async fn work(mut self, mut homeward: watch::Receiver<u64>) {
         loop {
             while let Some(request) = self.plans.due(Instant::now()) {
@@ -83,7 +84,8 @@ impl Desk {
     }
 
     fn ask(&mut self, request: Request) {
-        // An agent has a few requests at a time, and the desktop takes a thousand.
+        // Cannot overflow: an agent has only a few pending requests, and the desktop allows a
+        // thousand.
         let _ = self.desktop.ask(request);
     }
 
@@ -107,7 +109,7 @@ impl Desk {
                 self.desktop.reopen();
             }
             DesktopNews::Broken { endpoint, why } => self.tell(format_args!("{endpoint}: {why}")),
-            // After a loss, others may have the contact.
+            // After a site loss, another agent may have the contact.
             DesktopNews::Answered { request, result: Err(why), .. } => {
                 self.tell(format_args!("{why}: {request:?}"));
             }
@@ -121,7 +123,7 @@ impl Desk {
         self.notes.tell(format!("{}: {what}", self.principal));
     }
 
-    /// Notes an offer at the moment it is received.
+    /// Records an offer with its time of receipt.
     fn note(&self, item: &Item) {
         let at = Instant::now();
         let from = |city: &usize| item.contact.starts_with(&format!("edge-{}:", CITIES[*city]));

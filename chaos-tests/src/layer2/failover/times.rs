@@ -1,4 +1,4 @@
-//! Times at which offers were received, and the failover time of each loss.
+//! Offer receipt times, and the failover time of each site loss.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,14 +16,14 @@ use crate::layer2::net::city_of;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Loss {
-    /// The moment just before.
+    /// The instant just before the loss.
     pub(super) at: Instant,
-    /// That moment in ms since the history began.
+    /// The same instant, in milliseconds since the history began.
     pub(super) at_ms: u64,
     pub(super) city: usize,
 }
 
-/// An agent, by the home city and the number there.
+/// An agent, identified by home site and index within it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Agent {
     pub(super) city: usize,
@@ -35,16 +35,16 @@ pub(super) struct Agent {
 pub(super) struct Offer {
     pub(super) at: Instant,
     pub(super) agent: Agent,
-    /// Index of the city of the session's node.
+    /// Site index of the session's node.
     pub(super) session: usize,
-    /// Index of the city where the contact came in.
+    /// Index of the site at which the contact arrived.
     pub(super) anchor: usize,
     pub(super) contact: ContactId,
     pub(super) token: OfferToken,
 }
 
 impl Offer {
-    /// Whether both session and contact are outside the city.
+    /// Returns whether both the session and the contact are outside `city`.
     fn is_elsewhere(&self, city: usize) -> bool {
         self.session != city && self.anchor != city
     }
@@ -61,26 +61,28 @@ struct Inner {
 #[derive(Default)]
 struct Shared {
     inner: Mutex<Inner>,
-    /// Wakes whoever waits for an offer.
+    /// Notified on every offer.
     offered: Notify,
 }
 
-/// All losses and offers, and what agents were refused. Clones share them.
+/// Shared record of all site losses, offers and rejected agent requests.
 #[derive(Clone, Default)]
 pub(super) struct Notes(Arc<Shared>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Times {
-    /// The longest in ms. None: after one loss there was no offer.
+    /// Maximum failover time in milliseconds, or `None` if some loss was not followed by an offer.
     pub worst_ms: Option<u64>,
-    /// The median in ms; of two middle values the higher one.
+    /// Median failover time in milliseconds, using the upper of two middle values.
     pub median_ms: Option<u64>,
-    /// Each in ms, in the order of the losses. None: there was no offer.
+    /// Failover time of each loss in milliseconds, or `None` if no offer followed.
     pub each_ms: Vec<Option<u64>>,
-    /// After each loss, the time in ms until all agents of the lost city had received an offer in another one. None: some
-    /// have not, as when they still reach their nodes.
+    /// For each loss, the milliseconds until every agent of the lost site had received an offer at
+    /// another site. `None` if some did not, for example because they could still reach their local
+    /// nodes.
     pub its_agents_ms: Vec<Option<u64>>,
-    /// The time in ms that all agents took to log in before the first loss. It shows how busy the machine is.
+    /// Milliseconds that all agents took to log in before the first loss. Indicates the machine's
+    /// load.
     pub logged_in_ms: u64,
 }
 
@@ -90,21 +92,21 @@ impl Notes {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        // Consistent after every statement, so also after a panic.
+        // Ignore poisoning: the data is consistent after every statement.
         self.0.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes how long all agents took to log in while nothing was wrong.
+    /// Records how long all agents took to log in without faults.
     pub(super) fn logged_in(&self, took: Duration) {
         self.inner().logged_in = took;
     }
 
-    /// Notes for people what happened to an agent now.
+    /// Records a timestamped, human-readable agent event.
     pub(super) fn tell(&self, what: String) {
         self.inner().chronicle.push((Instant::now(), what));
     }
 
-    /// What happened to agents, and when.
+    /// Returns the recorded agent events with their times.
     pub(super) fn chronicle(&self) -> Vec<(Instant, String)> {
         self.inner().chronicle.clone()
     }
@@ -118,10 +120,10 @@ impl Notes {
         self.0.offered.notify_waiters();
     }
 
-    /// Waits until an offer makes this true.
+    /// Waits until `is_so` holds, re-evaluating it after every offer.
     pub(super) async fn wait_until(&self, is_so: impl Fn(&Self) -> bool) {
         loop {
-            // It hears of all offers from here on.
+            // Register before checking, so that no offer is missed.
             let offered = self.0.offered.notified();
             if is_so(self) {
                 return;
@@ -130,14 +132,15 @@ impl Notes {
         }
     }
 
-    /// Whether a session elsewhere has received an offer of a contact from elsewhere since then.
+    /// Returns whether an offer whose session and contact are both outside `city` was received at
+    /// or after `since`.
     pub(super) fn offered_elsewhere_since(&self, since: Instant, city: usize) -> bool {
         let inner = self.inner();
         let late = inner.offers.iter().rev().take_while(|offer| offer.at >= since);
         late.into_iter().any(|offer| offer.is_elsewhere(city))
     }
 
-    /// The time from a loss until all agents of the city have received an offer elsewhere.
+    /// Returns the time from `loss` until all of the site's agents had received an offer elsewhere.
     pub(super) fn its_agents(&self, loss: &Loss) -> Option<Duration> {
         let inner = self.inner();
         let agents = (0..AGENTS_PER_CITY).map(|number| {
@@ -151,7 +154,7 @@ impl Notes {
         Some(all?.into_iter().max()?.duration_since(loss.at))
     }
 
-    /// The failover times. The log shows which offers belong to the term of the next leader.
+    /// Computes the failover times, using the log to identify offers from the next leader's term.
     pub(super) fn times(&self, history: &History) -> Times {
         let losses = self.inner().losses.clone();
         let its_agents = losses.iter().map(|loss| self.its_agents(loss));
@@ -246,11 +249,11 @@ mod tests {
     }
 
     #[test]
-    fn an_offer_of_the_lost_leader_that_comes_late_does_not_count() {
+    fn late_offer_from_lost_leader_is_ignored() {
         let notes = Notes::new();
         let at = Instant::now();
         notes.logged_in(Duration::from_millis(700));
-        // City 0 is kyiv with nodes 1 and 4; lviv has 2 and 5.
+        // Site 0 is kyiv, with nodes 1 and 4; lviv has nodes 2 and 5.
         notes.lost(Loss { at, at_ms: 100, city: 0 });
         let receive = |after, session, anchor, name, token| {
             notes.offered(Offer {
@@ -289,14 +292,14 @@ mod tests {
         };
         assert_eq!(times, expected);
 
-        // Without a next leader there is no time, and so no longest one.
+        // Without a next leader there is no failover time, and hence no maximum.
         history.written_at.insert(8, 90);
         let times = notes.times(&history);
         assert_eq!((times.worst_ms, times.median_ms, times.each_ms), (None, None, vec![None]));
     }
 
     #[test]
-    fn the_agents_of_a_lost_city_work_again_when_the_last_one_has_an_offer_elsewhere() {
+    fn agent_recovery_time_ends_with_last_agents_offer() {
         let (notes, at) = (Notes::new(), Instant::now());
         let loss = Loss { at, at_ms: 100, city: 0 };
         let receive = |after, number, session| {

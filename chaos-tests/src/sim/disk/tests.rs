@@ -18,7 +18,7 @@ fn read_all(disk: &SimDisk, path: &str) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// The content of a file after a power cut, over many seeds.
+/// Returns the distinct contents of a file after a power cut, across many seeds.
 fn outcomes(write: fn(&SimDisk)) -> Vec<Option<Vec<u8>>> {
     let mut seen = Vec::new();
     for seed in 0..64 {
@@ -37,7 +37,7 @@ fn outcomes(write: fn(&SimDisk)) -> Vec<Option<Vec<u8>>> {
 }
 
 #[test]
-fn synced_bytes_and_names_outlive_a_power_cut() {
+fn synced_file_and_name_survive_power_cut() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"ab", true);
         disk.sync_folder("folder").expect("synced");
@@ -46,7 +46,7 @@ fn synced_bytes_and_names_outlive_a_power_cut() {
 }
 
 #[test]
-fn a_file_whose_name_was_not_synced_may_be_gone() {
+fn file_with_unsynced_name_may_be_lost() {
     let left = outcomes(|disk| write_all(disk, "folder/file", b"ab", true));
     assert_eq!(left, [None, Some(b"ab".to_vec())]);
 }
@@ -61,7 +61,7 @@ fn unsynced_bytes_may_be_lost_or_torn() {
 }
 
 #[test]
-fn a_file_written_over_may_be_neither_old_nor_new() {
+fn overwritten_file_may_be_neither_old_nor_new() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"old", true);
         disk.sync_folder("folder").expect("synced");
@@ -71,7 +71,7 @@ fn a_file_written_over_may_be_neither_old_nor_new() {
 }
 
 #[test]
-fn a_synced_file_renamed_over_another_is_old_or_new() {
+fn rename_of_synced_file_is_atomic() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"old", true);
         disk.sync_folder("folder").expect("synced");
@@ -82,7 +82,7 @@ fn a_synced_file_renamed_over_another_is_old_or_new() {
 }
 
 #[test]
-fn a_killed_process_loses_no_bytes() {
+fn killed_process_loses_no_bytes() {
     run(1, |world| async move {
         let disk = SimDisk::new(&world, NODE);
         write_all(&disk, "file", b"ab", false);
@@ -92,11 +92,11 @@ fn a_killed_process_loses_no_bytes() {
 }
 
 #[test]
-fn a_crash_at_a_change_leaves_the_rest_undone() {
+fn crash_at_change_prevents_later_changes() {
     run(1, |world| async move {
         let disk = SimDisk::new(&world, NODE);
         let inner = disk.clone();
-        // The fourth change, after create, write and sync, is the sync of the folder.
+        // The fourth change, after create, write and sync, is the directory sync.
         disk.crash_at_change(4);
         let life = world.life(NODE);
         let work = world.spawn_on(NODE, async move {
@@ -112,7 +112,7 @@ fn a_crash_at_a_change_leaves_the_rest_undone() {
 }
 
 #[test]
-fn a_full_disk_and_a_failing_one_say_so() {
+fn full_and_failing_disks_return_errors() {
     run(1, |world| async move {
         let disk = SimDisk::new(&world, NODE);
         disk.set_capacity(3);

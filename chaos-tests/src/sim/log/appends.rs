@@ -1,4 +1,4 @@
-//! Times of appends, by which the checks know when something could first be seen.
+//! Append times, which the checks use as the earliest time at which an entry was visible.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -8,17 +8,17 @@ use node::raft::{Entry, LogId, Payload};
 
 use crate::sim::{Host, lock};
 
-/// The appends to all logs, with their times. Clones share them.
+/// Shared record of the appends to all logs, with their times.
 #[derive(Clone, Default)]
 pub struct Appends(Arc<Mutex<Noted>>);
 
 #[derive(Default)]
 struct Noted {
-    /// The time at which each entry first appeared in any log, in virtual time.
+    /// Virtual time at which each entry first appeared in any log.
     first: BTreeMap<LogId, Duration>,
-    /// The last entry of each log. A crash may have removed some since.
+    /// Last index of each log. A crash may have truncated the log since.
     reached: BTreeMap<Host, u64>,
-    /// The last entry of each log when a membership first appeared in any log.
+    /// Last index of each log at the time when a membership first appeared in any log.
     at_membership: BTreeMap<LogId, BTreeMap<Host, u64>>,
 }
 
@@ -37,19 +37,19 @@ impl Appends {
         }
     }
 
-    /// Notes that a snapshot replaced all entries up to this one.
+    /// Records that a snapshot has replaced all entries up to `upto`.
     pub(super) fn note_purge(&self, host: Host, upto: u64) {
         let mut noted = lock(&self.0);
         let reached = noted.reached.entry(host).or_default();
         *reached = upto.max(*reached);
     }
 
-    /// The time at which an entry was first appended. None: no recording log has it.
+    /// Returns the time at which an entry was first appended, or `None` if no recorded log has it.
     pub fn first(&self, entry: LogId) -> Option<Duration> {
         lock(&self.0).first.get(&entry).copied()
     }
 
-    /// The last entry of each log when this membership first appeared in any of them.
+    /// Returns the last index of each log at the time when `membership` first appeared in any log.
     pub fn reached(&self, membership: LogId) -> BTreeMap<Host, u64> {
         lock(&self.0).at_membership.get(&membership).cloned().unwrap_or_default()
     }

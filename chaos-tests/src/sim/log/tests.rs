@@ -31,7 +31,7 @@ fn last(log: &SimLog) -> Option<u64> {
 }
 
 #[test]
-fn an_append_can_be_read_at_once_and_is_durable_after_the_fsync() {
+fn append_is_readable_immediately_and_durable_after_fsync() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         append(&mut log, 0..3).await;
@@ -46,7 +46,7 @@ fn an_append_can_be_read_at_once_and_is_durable_after_the_fsync() {
 }
 
 #[test]
-fn a_power_cut_keeps_what_was_synced_and_a_prefix_of_the_rest() {
+fn power_cut_keeps_synced_entries_and_unsynced_prefix() {
     let mut seen = Vec::new();
     for seed in 0..64 {
         let left = run(seed, |world| async move {
@@ -63,12 +63,12 @@ fn a_power_cut_keeps_what_was_synced_and_a_prefix_of_the_rest() {
     }
     seen.sort();
     seen.dedup();
-    // Nothing, half of the append, or all of it. A later cut also leaves half.
+    // None, half or all of the append survives. Keeping the later truncation also leaves half.
     assert_eq!(seen, [Some(1), Some(2), Some(3)]);
 }
 
 #[test]
-fn a_killed_process_loses_nothing_of_its_log() {
+fn killed_process_loses_no_entries() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         append(&mut log, 0..2).await;
@@ -78,7 +78,7 @@ fn a_killed_process_loses_nothing_of_its_log() {
 }
 
 #[test]
-fn a_vote_is_saved_only_once_it_is_durable() {
+fn save_vote_returns_only_when_durable() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         log.set_fsync(SECOND..SECOND);
@@ -90,7 +90,7 @@ fn a_vote_is_saved_only_once_it_is_durable() {
 }
 
 #[test]
-fn a_vote_that_is_not_persisted_is_forgotten() {
+fn unpersisted_vote_is_lost_in_crash() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         log.set_mutations(Mutations { vote_not_persisted: true, ..Mutations::default() });
@@ -102,7 +102,7 @@ fn a_vote_that_is_not_persisted_is_forgotten() {
 }
 
 #[test]
-fn a_crash_at_an_append_comes_before_its_fsync_and_nothing_after_it() {
+fn crash_at_append_precedes_fsync_and_stops_task() {
     run(1, |world| async move {
         let log = SimLog::new(&world, NODE);
         let life = world.life(NODE);
@@ -123,7 +123,7 @@ fn a_crash_at_an_append_comes_before_its_fsync_and_nothing_after_it() {
 }
 
 #[test]
-fn a_limited_read_returns_at_least_one_entry() {
+fn limited_read_returns_at_least_one_entry() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         append(&mut log, 0..10).await;
@@ -135,7 +135,7 @@ fn a_limited_read_returns_at_least_one_entry() {
 }
 
 #[test]
-fn a_failing_disk_fails_writes() {
+fn failing_disk_fails_writes() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         log.fail_writes(Some(io::ErrorKind::StorageFull));
@@ -149,7 +149,7 @@ fn a_failing_disk_fails_writes() {
 }
 
 #[test]
-fn a_disk_that_stalls_takes_writes_and_ends_reads_and_fsyncs_afterwards() {
+fn stall_accepts_writes_but_delays_reads_and_fsyncs() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
         log.stall(true);

@@ -1,4 +1,4 @@
-//! The network's controls for tests: links, cuts and resets.
+//! Test controls for the network: links, cuts and resets.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
@@ -9,7 +9,7 @@ use super::{Backlog, Gone, Link, Net, Network, SimConnector, SimListener, wake};
 use crate::sim::{Host, World, lock};
 
 impl Network {
-    /// A network over which every host reaches every other.
+    /// Creates a fully connected network.
     pub fn new(world: &World) -> Self {
         let net = Arc::new(Mutex::new(Net {
             rng: world.rng(),
@@ -34,12 +34,12 @@ impl Network {
         network
     }
 
-    /// Opens connections from a host.
+    /// Returns a connector that dials from `host`.
     pub fn connector(&self, host: Host) -> SimConnector {
         SimConnector { network: self.clone(), host }
     }
 
-    /// Listens on a port of a host, until the listener is dropped or the host crashes.
+    /// Listens on a host's port until the listener is dropped or the host crashes.
     pub fn listen(&self, host: Host, port: u16) -> io::Result<SimListener> {
         let life = self.world.life_acting_for(host);
         if !self.world.is_alive(life) {
@@ -56,32 +56,32 @@ impl Network {
         Ok(SimListener { network: self.clone(), address, life, timer: None })
     }
 
-    /// Sets the default for links that are not set one by one.
+    /// Sets the properties of links that are not configured individually.
     pub fn set_default_link(&self, link: Link) {
         self.net().default_link = link;
     }
 
-    /// Sets one direction, for segments sent from now on.
+    /// Configures one direction of a link, for segments sent from now on.
     pub fn set_link(&self, from: Host, to: Host, link: Link) {
         self.world.event(format_args!("link {from} to {to}: {link:?}"));
         self.net().links.insert((from, to), link);
     }
 
-    /// The last time at which a late segment was read that a host had sent by `sent_by`: a host
-    /// that is gone may still be heard for a while.
+    /// Returns the last time at which a late segment, sent by `from` no later than `sent_by`, was
+    /// read. A host's segments may still arrive after it is gone.
     pub fn last_heard(&self, from: Host, sent_by: Duration) -> Option<Duration> {
         let net = self.net();
         let late = net.late.iter().filter(|late| late.from == from && late.sent_at <= sent_by);
         late.map(|late| late.read_at).max()
     }
 
-    /// Sets one direction back to the default.
+    /// Resets one direction of a link to the default.
     pub fn reset_link(&self, from: Host, to: Host) {
         self.world.event(format_args!("link {from} to {to}: as by default"));
         self.net().links.remove(&(from, to));
     }
 
-    /// Cuts one direction. Cuts add up: each needs a [`heal`](Self::heal) of its own.
+    /// Cuts one direction of a link. Cuts nest: each needs its own [`heal`](Self::heal).
     pub fn cut(&self, from: Host, to: Host) {
         self.world.event(format_args!("cut {from} to {to}"));
         let now = self.world.now();
@@ -132,7 +132,7 @@ impl Network {
         self.net().is_cut(from, to)
     }
 
-    /// Resets all connections between two hosts, as a firewall does that has lost their state.
+    /// Resets all connections between two hosts, like a firewall that has lost its state.
     pub fn reset(&self, one: Host, other: Host) {
         self.world.event(format_args!("reset between {one} and {other}"));
         let now = self.world.now();
@@ -149,7 +149,7 @@ impl Network {
         wake(wakers);
     }
 
-    /// The number of connections with at least one open end.
+    /// Returns the number of connections with at least one open end.
     pub fn connections(&self) -> usize {
         self.net().connections.len()
     }
@@ -176,7 +176,7 @@ impl Network {
                     continue;
                 }
                 connection.ends[end].gone = Some(Gone::Crashed);
-                // The crashed sender cannot send the missing segments again.
+                // A crashed sender cannot retransmit the missing segments.
                 let pipe = &mut connection.pipes[end];
                 pipe.segments.retain(|s| s.arrives_at.is_some());
                 let peer = &mut connection.ends[1 - end];

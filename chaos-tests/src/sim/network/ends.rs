@@ -1,4 +1,4 @@
-//! The ends of connections in nodes and clients: connectors, listeners and streams.
+//! Connection endpoints for nodes and clients: connectors, listeners and streams.
 
 use std::future::poll_fn;
 use std::io;
@@ -109,7 +109,7 @@ impl Network {
     }
 }
 
-/// Accepts the connections to one address.
+/// Accepts connections at one address.
 pub struct SimListener {
     pub(super) network: Network,
     pub(super) address: String,
@@ -118,7 +118,7 @@ pub struct SimListener {
 }
 
 impl SimListener {
-    /// The address it listens on.
+    /// Returns the listen address.
     pub fn address(&self) -> &str {
         &self.address
     }

@@ -15,7 +15,7 @@ async fn connect(network: &Network, from: Host, to: &str) -> io::Result<BoxByteS
     network.connector(from).connect(to).await
 }
 
-/// A connection from A to B, with both ends.
+/// Opens a connection from A to B and returns both ends.
 async fn pair(network: &Network) -> (BoxByteStream, BoxByteStream) {
     let mut listener = network.listen(B, 7101).expect("a free port");
     let opened = connect(network, A, "node-2:7101").await.expect("connected");
@@ -29,7 +29,7 @@ async fn within<F: Future + Send>(limit: Duration, f: F) -> Option<F::Output> {
 }
 
 #[test]
-fn bytes_arrive_in_order_after_the_delay_and_an_end_after_them() {
+fn bytes_and_eof_arrive_in_order_after_delay() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -44,7 +44,7 @@ fn bytes_arrive_in_order_after_the_delay_and_an_end_after_them() {
         let link = Link::default();
         let took = world.now() - began;
         assert!(took >= link.delay && took <= link.delay + link.jitter, "{took:?}");
-        // The other half is still open.
+        // The reverse direction is still open.
         b.write_all(b"x").await.expect("written");
         assert_eq!(a.read_u8().await.expect("read"), b'x');
         drop((a, b));
@@ -53,7 +53,7 @@ fn bytes_arrive_in_order_after_the_delay_and_an_end_after_them() {
 }
 
 #[test]
-fn a_slow_link_carries_so_many_bytes_a_second_and_a_short_message_waits_for_its_queue_only() {
+fn rate_limit_bounds_throughput_and_short_message_delay() {
     run(2, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -78,7 +78,7 @@ fn a_slow_link_carries_so_many_bytes_a_second_and_a_short_message_waits_for_its_
 }
 
 #[test]
-fn a_lost_segment_delays_all_that_follows_it() {
+fn lost_segment_delays_later_segments() {
     run(3, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -96,7 +96,7 @@ fn a_lost_segment_delays_all_that_follows_it() {
 }
 
 #[test]
-fn a_one_way_cut_lets_the_other_direction_pass() {
+fn one_way_cut_leaves_reverse_direction_open() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -108,14 +108,14 @@ fn a_one_way_cut_lets_the_other_direction_pass() {
         network.heal(A, B);
         let healed = world.now();
         assert_eq!(b.read_u8().await.expect("read"), b'a');
-        // The pauses between retransmissions had become long.
+        // The retransmission timeout has backed off.
         let late = world.now() - healed;
         assert!(late > SECOND && late < 10 * SECOND, "{late:?}");
     });
 }
 
 #[test]
-fn a_partition_passes_no_end_of_a_connection() {
+fn partition_blocks_connection_close() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (a, mut b) = pair(&network).await;
@@ -129,7 +129,7 @@ fn a_partition_passes_no_end_of_a_connection() {
 }
 
 #[test]
-fn cuts_add_up() {
+fn cuts_nest() {
     run(1, |world| async move {
         let network = Network::new(&world);
         network.cut(A, B);
@@ -142,7 +142,7 @@ fn cuts_add_up() {
 }
 
 #[test]
-fn opening_over_a_cut_link_hangs_and_succeeds_after_it_heals() {
+fn connect_over_cut_link_hangs_until_healed() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let _listener = network.listen(B, 7101).expect("a free port");
@@ -163,7 +163,7 @@ fn opening_over_a_cut_link_hangs_and_succeeds_after_it_heals() {
 }
 
 #[test]
-fn nobody_listens_on_a_crashed_host_until_it_starts_again() {
+fn crashed_host_refuses_connections_until_restarted() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let mut old = network.listen(B, 7101).expect("a free port");
@@ -178,7 +178,7 @@ fn nobody_listens_on_a_crashed_host_until_it_starts_again() {
 }
 
 #[test]
-fn a_crash_resets_connections_of_those_it_can_reach() {
+fn crash_resets_reachable_peers() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, b) = pair(&network).await;
@@ -191,7 +191,7 @@ fn a_crash_resets_connections_of_those_it_can_reach() {
 }
 
 #[test]
-fn a_reset_from_between_breaks_both_ends() {
+fn middlebox_reset_breaks_both_ends() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -202,7 +202,7 @@ fn a_reset_from_between_breaks_both_ends() {
 }
 
 #[test]
-fn who_cannot_be_told_of_a_crash_learns_when_it_writes_after_the_heal() {
+fn partitioned_peer_detects_crash_on_write_after_heal() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, _b) = pair(&network).await;
@@ -218,7 +218,7 @@ fn who_cannot_be_told_of_a_crash_learns_when_it_writes_after_the_heal() {
 }
 
 #[test]
-fn a_full_window_holds_the_writer_back() {
+fn full_window_blocks_writer() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -231,7 +231,7 @@ fn a_full_window_holds_the_writer_back() {
 }
 
 #[test]
-fn without_acknowledgements_a_writer_stops_at_its_window() {
+fn writer_blocks_at_window_without_acknowledgements() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
@@ -246,7 +246,7 @@ fn without_acknowledgements_a_writer_stops_at_its_window() {
 }
 
 #[test]
-fn a_paused_host_takes_connections_up_to_its_backlog() {
+fn paused_host_accepts_connections_up_to_backlog() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let mut listener = network.listen(B, 7101).expect("a free port");

@@ -18,14 +18,14 @@ use tokio::sync::oneshot;
 use super::{BLOCKING_DELAY_MAX, BoxedTask, Entered, Host, Shell, Task, World, virtual_nanos};
 use crate::sim::{lock, mix};
 
-/// A runtime of many hosts in one thread on virtual time.
+/// A single-threaded runtime that runs many hosts in virtual time.
 pub struct NodeRuntime {
     inner: SimRuntime,
     world: World,
 }
 
 impl NodeRuntime {
-    /// A runtime whose randomness comes from a seed.
+    /// Creates a runtime whose randomness derives from `seed`.
     pub fn with_seed(seed: u64) -> Self {
         Self { inner: SimRuntime::with_seed(seed), world: World::new(seed) }
     }
@@ -43,9 +43,8 @@ impl fmt::Debug for NodeRuntime {
 
 impl Drop for NodeRuntime {
     fn drop(&mut self) {
-        // Destructors of tasks read clocks and cancel timers, so they run inside the runtime, in
-        // the lives that they belong to. Tasks spawned by a destructor are dropped in the next
-        // round.
+        // Task destructors read clocks and cancel timers, so run them inside the runtime, in their
+        // own lives. Tasks spawned by a destructor are dropped in the next round.
         let world = self.world.clone();
         world.state().over = true;
         self.inner.block_on(async {
@@ -78,13 +77,13 @@ impl Drop for NodeRuntime {
     }
 }
 
-/// A handle to a task's result. Dropping it lets the task continue.
+/// A handle to a task's result. Dropping it detaches the task.
 pub struct NodeJoinHandle<T> {
     receiver: oneshot::Receiver<T>,
     task: Arc<Task>,
 }
 
-/// The reason why a task has no result.
+/// Why a task produced no result.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NodeJoinError {
     #[error("task panicked: {0}")]
@@ -108,13 +107,13 @@ impl<T> Future for NodeJoinHandle<T> {
     }
 }
 
-/// An instant of a host's monotonic clock, in nanoseconds. Instants of different hosts cannot be
-/// compared.
+/// An instant on a host's monotonic clock, in nanoseconds. Instants from different hosts are not
+/// comparable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeInstant(u64);
 
 impl NodeInstant {
-    /// Nanoseconds since the clock's own start.
+    /// Returns the nanoseconds since the clock's origin.
     pub fn nanos(self) -> u64 {
         self.0
     }
@@ -127,7 +126,7 @@ impl fmt::Debug for NodeInstant {
 }
 
 fn nanos(duration: Duration) -> u64 {
-    // Callers pass long durations for "never"; 584 years are enough.
+    // Callers pass huge durations to mean "never", so saturate at 584 years.
     u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX)
 }
 
@@ -162,7 +161,7 @@ impl SubAssign<Duration> for NodeInstant {
 impl Sub for NodeInstant {
     type Output = Duration;
 
-    /// Zero if the other is later, as with [`std::time::Instant`].
+    /// Saturates at zero if `rhs` is later, like [`std::time::Instant`].
     fn sub(self, rhs: Self) -> Duration {
         Duration::from_nanos(self.0.saturating_sub(rhs.0))
     }
@@ -177,7 +176,7 @@ impl Instant for NodeInstant {
     }
 }
 
-/// A sleep until a deadline on the clock of the host that began it.
+/// A future that sleeps until a deadline on the clock of the host that created it.
 pub struct NodeSleep {
     world: World,
     host: Host,
@@ -218,7 +217,7 @@ pub struct NodeTimeout<F> {
     sleep: NodeSleep,
 }
 
-/// The deadline came first.
+/// Error returned when a timeout expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("deadline has elapsed")]
 pub struct Elapsed;
@@ -243,7 +242,7 @@ impl AsyncRuntime for NodeRuntime {
     type Timeout<R, T: Future<Output = R> + OptionalSend> = NodeTimeout<T>;
     type ThreadLocalRng = SmallRng;
 
-    /// Spawns a task of the running life. If that life has ended, as in a destructor, the task
+    /// Spawns a task in the running life. If that life has ended, as in a destructor, the task
     /// never runs.
     #[track_caller]
     fn spawn<T>(future: T) -> NodeJoinHandle<T::Output>
@@ -259,7 +258,7 @@ impl AsyncRuntime for NodeRuntime {
             let outcome = future.await;
             // A task that crashed its own host must not report a result.
             if observer.is_alive(life) {
-                // Nothing may wait for the result.
+                // The join handle may have been dropped.
                 let _ = sender.send(outcome);
             }
         });
@@ -281,7 +280,7 @@ impl AsyncRuntime for NodeRuntime {
                 h.tasks.insert(id, task.clone());
             }
         });
-        // The runtime below sees only the end of the shell. Results take another way.
+        // The underlying runtime sees only the shell complete; the result goes through the channel.
         drop(SimRuntime::spawn(Shell { world, task: task.clone() }));
         NodeJoinHandle { receiver, task }
     }
@@ -317,8 +316,8 @@ impl AsyncRuntime for NodeRuntime {
         matches!(join_error, NodeJoinError::Panic(_))
     }
 
-    /// Random numbers from the running host's own stream, so that they do not depend on how many
-    /// numbers other hosts draw.
+    /// Returns a generator from the running host's own stream, so that it is independent of other
+    /// hosts' draws.
     #[track_caller]
     fn thread_rng() -> SmallRng {
         let world = World::current();
@@ -330,19 +329,20 @@ impl AsyncRuntime for NodeRuntime {
         SmallRng::seed_from_u64(mix(mix(world.seed(), host.stream()), draw))
     }
 
-    // Channels and the mutex are used as they are: they wake in the order of waiting, without a
+    // The channels and mutex are reused unchanged: they wake waiters in FIFO order and need no
     // runtime.
     type Mpsc = <SimRuntime as AsyncRuntime>::Mpsc;
     type Watch = <SimRuntime as AsyncRuntime>::Watch;
     type Oneshot = <SimRuntime as AsyncRuntime>::Oneshot;
     type Mutex<T: OptionalSend + 'static> = <SimRuntime as AsyncRuntime>::Mutex<T>;
 
-    /// A runtime of seed 0. The number of threads is ignored: there is always one.
+    /// Creates a runtime with seed 0. The thread count is ignored, since there is always one
+    /// thread.
     fn new(_threads: usize) -> Self {
         Self::with_seed(0)
     }
 
-    /// Runs a future as code outside all nodes. Panics as soon as any task has panicked.
+    /// Runs a future outside all nodes. Panics as soon as any task has panicked.
     fn block_on<F, T>(&mut self, future: F) -> T
     where
         F: Future<Output = T>,
@@ -362,8 +362,8 @@ impl AsyncRuntime for NodeRuntime {
         }))
     }
 
-    /// Runs the work in one step, after a wait for a thread. Then waits for the duration that
-    /// [`SimDisk`](super::SimDisk) charged, before it returns the result.
+    /// Runs `f` in a single step after a simulated wait for a thread, then delays the result by the
+    /// time that [`SimDisk`](super::SimDisk) charged.
     fn spawn_blocking<F, T>(f: F) -> impl Future<Output = Result<T, io::Error>> + Send
     where
         F: FnOnce() -> T + Send + 'static,

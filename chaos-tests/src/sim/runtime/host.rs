@@ -39,7 +39,7 @@ impl fmt::Display for Host {
     }
 }
 
-/// The text is not the name of a host.
+/// Error returned when a string is not a valid host name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no host is called {0:?}")]
 pub struct UnknownHost(pub String);

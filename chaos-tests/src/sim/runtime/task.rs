@@ -1,4 +1,4 @@
-//! A task, which is polled only while its life lasts and its host runs.
+//! A task that is polled only while its life lasts and its host is not paused.
 
 use std::future::Future;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -14,7 +14,7 @@ pub(super) type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 pub(super) struct Task {
     pub id: u64,
     pub life: Life,
-    /// `None` while the task is polled, and after its end.
+    /// `None` while the task is being polled and after it has ended.
     pub future: Mutex<Option<BoxedTask>>,
     pub waker: Mutex<Option<Waker>>,
     /// Whether the task was woken while its host was paused.
@@ -22,7 +22,7 @@ pub(super) struct Task {
     pub panic: Mutex<Option<String>>,
 }
 
-/// The future that the runtime below polls for a task.
+/// The wrapper future that the underlying runtime polls for a task.
 pub(super) struct Shell {
     pub world: World,
     pub task: Arc<Task>,

@@ -12,7 +12,7 @@ use crate::sim::clock::START_MS;
 const NODE: Host = Host::Node(1);
 const SECOND: Duration = Duration::from_secs(1);
 
-/// Counts its ticks, 100 a second.
+/// Returns a future that increments `counter` 100 times per second.
 fn ticking(counter: &Arc<AtomicU64>) -> impl Future<Output = ()> + Send + use<> {
     let counter = counter.clone();
     async move {
@@ -24,12 +24,12 @@ fn ticking(counter: &Arc<AtomicU64>) -> impl Future<Output = ()> + Send + use<> 
 }
 
 #[test]
-fn a_crashed_node_runs_nothing() {
+fn crashed_node_runs_no_tasks() {
     run(1, |world| async move {
         let counter = Arc::new(AtomicU64::new(0));
         let other = Arc::new(AtomicU64::new(0));
         let task = world.spawn_on(NODE, ticking(&counter));
-        // Tasks spawned by a task end with the same life.
+        // Child tasks end with the same life.
         let inner = ticking(&counter);
         world.spawn_on(NODE, async move { drop(NodeRuntime::spawn(inner)) });
         world.spawn_on(Host::Node(2), ticking(&other));
@@ -45,7 +45,7 @@ fn a_crashed_node_runs_nothing() {
 }
 
 #[test]
-fn a_crash_drops_what_its_tasks_hold_at_once_and_in_the_life_that_ends() {
+fn crash_drops_tasks_immediately_in_ending_life() {
     struct Witness(Arc<Mutex<Vec<(Life, bool)>>>);
     impl Drop for Witness {
         fn drop(&mut self) {
@@ -72,7 +72,7 @@ fn a_crash_drops_what_its_tasks_hold_at_once_and_in_the_life_that_ends() {
 }
 
 #[test]
-fn a_node_may_crash_itself_and_somebody_may_wait_for_it() {
+fn node_can_crash_itself_and_be_awaited() {
     run(1, |world| async move {
         let life = world.life(NODE);
         let inner = world.clone();
@@ -89,7 +89,7 @@ fn a_node_may_crash_itself_and_somebody_may_wait_for_it() {
 }
 
 #[test]
-fn a_paused_node_resumes_where_it_was() {
+fn paused_node_resumes_where_it_stopped() {
     run(1, |world| async move {
         let counter = Arc::new(AtomicU64::new(0));
         world.spawn_on(NODE, ticking(&counter));
@@ -100,14 +100,14 @@ fn a_paused_node_resumes_where_it_was() {
         assert_eq!(counter.load(Ordering::Relaxed), at_pause);
         world.resume(NODE);
         world.sleep(SECOND).await;
-        // One late tick, then the normal rate: missed ticks are not made up for.
+        // One late tick, then the normal rate: missed ticks are skipped.
         let since = counter.load(Ordering::Relaxed) - at_pause;
         assert!((98..=101).contains(&since), "{since}");
     });
 }
 
 #[test]
-fn the_clock_of_a_paused_node_goes_on() {
+fn clock_advances_while_node_is_paused() {
     run(1, |world| async move {
         let before = world.within(NODE, NodeInstant::now);
         world.pause(NODE);
@@ -118,7 +118,7 @@ fn the_clock_of_a_paused_node_goes_on() {
 }
 
 #[test]
-fn drift_shows_in_sleeps_instants_and_wall_time() {
+fn drift_affects_sleeps_instants_and_wall_time() {
     run(1, |world| async move {
         let wall = SimWallClock::new(&world, NODE);
         assert_eq!(wall.now_ms(), START_MS);
@@ -135,7 +135,7 @@ fn drift_shows_in_sleeps_instants_and_wall_time() {
 }
 
 #[test]
-fn a_change_of_drift_moves_sleeps_under_way() {
+fn drift_change_adjusts_pending_sleeps() {
     run(1, |world| async move {
         let sleeper = world.within(NODE, || NodeRuntime::sleep(10 * SECOND));
         let task = world.spawn_on(NODE, sleeper);
@@ -147,7 +147,7 @@ fn a_change_of_drift_moves_sleeps_under_way() {
 }
 
 #[test]
-fn a_wall_clock_jumps_and_the_monotonic_one_does_not_notice() {
+fn wall_clock_jump_leaves_monotonic_clock_unchanged() {
     run(1, |world| async move {
         let wall = SimWallClock::new(&world, NODE);
         let before = world.within(NODE, NodeInstant::now);
@@ -159,7 +159,7 @@ fn a_wall_clock_jumps_and_the_monotonic_one_does_not_notice() {
 }
 
 #[test]
-fn blocking_work_runs_after_a_moment_and_takes_what_it_cost() {
+fn blocking_work_is_delayed_and_takes_charged_time() {
     run(1, |world| async move {
         let inner = world.clone();
         let work = move || {
@@ -173,7 +173,7 @@ fn blocking_work_runs_after_a_moment_and_takes_what_it_cost() {
 }
 
 #[test]
-fn a_panic_of_any_task_fails_the_run() {
+fn panic_in_any_task_fails_run() {
     let outcome = catch_unwind(|| {
         run(1, |world| async move {
             world.spawn_on(NODE, async { panic!("a bug") });
@@ -186,7 +186,7 @@ fn a_panic_of_any_task_fails_the_run() {
 }
 
 #[test]
-fn the_same_seed_gives_the_same_run_and_another_one_another() {
+fn run_is_determined_by_seed() {
     let fingerprint = |seed| {
         run(seed, |world| async move {
             for node in 1..=3 {

@@ -1,4 +1,4 @@
-//! Deadlines: none fires before it is due, and time in which nobody could be heard does not count.
+//! Deadline checks: no deadline fires early, and leaderless time does not count.
 
 use acd::channel::{Channel, Channels};
 use acd::command::{
@@ -18,7 +18,7 @@ use crate::story::{
 };
 
 #[test]
-fn an_offer_that_rings_in_vain_while_nobody_leads_is_noticed() {
+fn detects_rona_during_leaderless_gap() {
     let mut story = Story::new();
     story.ready("ada");
     story.call("c-1");
@@ -30,12 +30,12 @@ fn an_offer_that_rings_in_vain_while_nobody_leads_is_noticed() {
     let mut history = story.end();
     assert_good(&history);
 
-    // The next leader does not announce the silence.
+    // The next leader does not announce the gap.
     let mut silent = history.clone();
     change(&mut silent, term, &BOTH, |entry| entry.events.clear());
     assert_bad(&silent, Invariant::I11);
 
-    // The leader announces it, but the deadline fires all the same.
+    // The leader announces the gap, but the deadline fires anyway.
     change(&mut history, term, &BOTH, |entry| {
         let ended = ContactEvent::OfferEnded { token, agent: agent("ada"), end: OfferEnd::Rona };
         entry.events.insert(0, Event::Contact { contact: contact("c-1"), what: ended });
@@ -43,7 +43,7 @@ fn an_offer_that_rings_in_vain_while_nobody_leads_is_noticed() {
     assert_bad(&history, Invariant::I11);
 }
 
-/// A call is offered to an agent who has nothing but a phone.
+/// Returns a history in which a call is offered to a phone-only agent.
 fn offered_by_phone() -> Story {
     let mut story = Story::new();
     for to in 2..=acd::limits::CLUSTER_VERSION_MAX {
@@ -58,7 +58,7 @@ fn offered_by_phone() -> Story {
 }
 
 #[test]
-fn a_phone_that_is_in_another_call_ends_its_offer_by_a_decline() {
+fn busy_phone_ends_offer_by_decline() {
     let mut story = offered_by_phone();
     let (contact, token) = (contact("c-1"), story.token("c-1"));
     let (principal, roles) = (principal("desk"), Roles::of(&[Role::Gateway]));
@@ -78,7 +78,7 @@ fn a_phone_that_is_in_another_call_ends_its_offer_by_a_decline() {
 }
 
 #[test]
-fn an_offer_ends_before_its_time_only_if_the_phone_that_answers_it_rang_in_vain() {
+fn offer_ends_early_only_on_reported_no_answer() {
     let mut story = offered_by_phone();
     let (contact, token) = (contact("c-1"), story.token("c-1"));
     story.pass(500);
@@ -96,7 +96,7 @@ fn an_offer_ends_before_its_time_only_if_the_phone_that_answers_it_rang_in_vain(
 }
 
 #[test]
-fn a_call_that_waits_for_its_front_end_is_closed_before_its_time_only_if_the_customer_talks() {
+fn stranded_call_closes_early_only_if_customer_is_talking() {
     let mut story = Story::new();
     for to in 2..=acd::limits::CLUSTER_VERSION_MAX {
         story.must("olena", ClusterCommand::RaiseVersion { to });
@@ -107,7 +107,7 @@ fn a_call_that_waits_for_its_front_end_is_closed_before_its_time_only_if_the_cus
     story.call("c-1");
     let (contact, token) = (contact("c-1"), story.token("c-1"));
     story.must("ada", WorkCommand::Accept { contact: contact.clone(), token });
-    // The front end connects them, and nobody hears of it.
+    // The ingress bridges the call, but the cluster never learns of it.
     story.must("node-1", AgentCommand::SessionLost { agent: agent("ada"), epoch });
     story.must("node-1", ContactCommand::Detach { ingress, node });
     let talks = vec![HeldContact { contact, token: Some(token) }];
@@ -122,7 +122,7 @@ fn a_call_that_waits_for_its_front_end_is_closed_before_its_time_only_if_the_cus
 }
 
 #[test]
-fn an_e_mail_that_an_agent_loses_before_its_time_is_noticed() {
+fn detects_email_taken_from_agent_early() {
     let mut story = Story::new();
     for to in 2..=acd::limits::CLUSTER_VERSION_MAX {
         story.must("olena", ClusterCommand::RaiseVersion { to });
@@ -137,7 +137,7 @@ fn an_e_mail_that_an_agent_loses_before_its_time_is_noticed() {
     let (contact, token) = (contact("m-1"), story.token("m-1"));
     story.must("ada", WorkCommand::Accept { contact: contact.clone(), token });
     story.must("node-1", AgentCommand::SessionLost { agent: agent("ada"), epoch });
-    // As long as the settings have it.
+    // Wait for the configured timeout.
     story.pass(600_000);
     story.tick();
     let lost = story.index;
@@ -149,7 +149,7 @@ fn an_e_mail_that_an_agent_loses_before_its_time_is_noticed() {
 }
 
 #[test]
-fn a_silence_after_an_entry_that_the_next_leader_commits_is_noticed() {
+fn detects_gap_after_entry_committed_by_next_leader() {
     for gap_ms in [5_000, 0] {
         let mut story = Story::new();
         story.ready("ada");
@@ -165,7 +165,7 @@ fn a_silence_after_an_entry_that_the_next_leader_commits_is_noticed() {
 }
 
 #[test]
-fn silences_of_which_none_is_long_add_up() {
+fn short_gaps_add_up() {
     let mut story = Story::new();
     for _ in 0..4 {
         let from = story.recorder().now();

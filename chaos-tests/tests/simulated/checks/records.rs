@@ -1,4 +1,4 @@
-//! The records on the disks of nodes.
+//! Checks of the records on the nodes' disks.
 
 use acd::command::{ClusterCommand, ContactCommand, Enqueue, Submission};
 use acd::event::{AgentEvent, ContactEvent, Event};
@@ -14,7 +14,7 @@ use proto::erased::hashed;
 use super::{BOTH, served};
 use crate::story::{Story, assert_bad, assert_good, call, change, contact, principal, verdict};
 
-/// Adds the records that the log of a history should make to each node's disk.
+/// Adds the records implied by the history's log to each node's disk.
 fn with_records(mut history: History) -> History {
     let mut records = Vec::new();
     for act in &history.runs[0].acts {
@@ -47,7 +47,7 @@ fn with_records(mut history: History) -> History {
     history
 }
 
-/// A history in which one node's records are changed.
+/// Returns a history in which `change` has modified one node's records.
 fn with_other_records(change: impl Fn(&mut FinalNode, &mut FinalRecords)) -> History {
     let mut history = with_records(served().0.end());
     let node = &mut history.ending.as_mut().expect("it ended").nodes[1];
@@ -58,7 +58,7 @@ fn with_other_records(change: impl Fn(&mut FinalNode, &mut FinalRecords)) -> His
 }
 
 #[test]
-fn records_that_are_lost_repeated_changed_or_invented_are_noticed() {
+fn detects_lost_duplicated_altered_or_invented_records() {
     assert_good(&with_records(served().0.end()));
     let edited = |edit: &dyn Fn(&mut Vec<LoggedRecord>)| {
         assert_bad(&with_other_records(|_, kept| edit(&mut kept.records)), Invariant::I1);
@@ -80,7 +80,8 @@ fn records_that_are_lost_repeated_changed_or_invented_are_noticed() {
     });
 }
 
-/// Two customers hang up. Then the first one is erased; nodes still have the records of both.
+/// Returns a history in which two customers hang up and the first is then erased. The nodes still
+/// have both records.
 fn erased() -> History {
     let mut story = Story::new();
     for caller in ["anna", "bohdan"] {
@@ -103,7 +104,7 @@ fn erased() -> History {
 }
 
 #[test]
-fn an_erased_customer_who_stays_and_another_one_who_goes_are_noticed() {
+fn detects_incomplete_or_excessive_erasure() {
     let without = |callers: &[&str], has_erased| {
         let mut history = erased();
         for node in &mut history.ending.as_mut().expect("it ended").nodes {
@@ -116,7 +117,7 @@ fn an_erased_customer_who_stays_and_another_one_who_goes_are_noticed() {
         }
         history
     };
-    // A node takes its time.
+    // A node may not have applied the erasure yet.
     assert_good(&without(&[], false));
     assert_good(&without(&["anna"], false));
     assert_good(&without(&["anna"], true));
@@ -125,7 +126,7 @@ fn an_erased_customer_who_stays_and_another_one_who_goes_are_noticed() {
 }
 
 #[test]
-fn a_log_that_is_purged_before_its_records_are_safe_is_noticed() {
+fn detects_log_purged_before_records_are_durable() {
     let edited = |edit: &dyn Fn(&mut FinalNode, &mut FinalRecords)| {
         assert_bad(&with_other_records(edit), Invariant::I5);
     };

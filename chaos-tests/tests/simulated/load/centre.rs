@@ -1,4 +1,4 @@
-//! A cluster of three cities, which records its events.
+//! A three-site cluster that records its events.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -21,12 +21,12 @@ use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 pub use test_support::principal;
 
-/// The cities: node n is in the n-th.
+/// The sites, in order of node ID.
 pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// The principal that acts for the agents.
 pub const DESK: &str = "desk";
 
-/// All events with the stamps of their entries, as the first node applied them.
+/// All events, with the stamps of their entries, as applied by the first node.
 #[derive(Clone, Default)]
 pub struct Record(Arc<Mutex<Vec<(LogTime, Event)>>>);
 
@@ -72,7 +72,7 @@ pub fn edge(city: &str) -> PrincipalId {
     principal(&format!("edge-{city}"))
 }
 
-/// Waits until the condition is true, for two virtual minutes at most.
+/// Waits up to two virtual minutes for a condition.
 pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
     for _ in 0..2_400 {
         if is_so() {
@@ -84,13 +84,13 @@ pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
 }
 
 impl Centre {
-    /// A founded cluster with front ends and a server for desktops.
+    /// Bootstraps a cluster with ingresses and a desktop server.
     pub async fn open(world: &World) -> Self {
         let network = Network::new(world);
         let record = Record::default();
         let observers = {
             let record = record.clone();
-            // All nodes apply the same entries, so the first one is enough.
+            // All nodes apply the same entries, so observing the first is enough.
             Arc::new(move |node| {
                 Arc::new(Notes((node == 1).then(|| record.clone()))) as Arc<dyn Observer>
             })
@@ -133,7 +133,7 @@ impl Centre {
         self.carry_out(1, principal(ADMIN), command.into()).await;
     }
 
-    /// Adds a queue of messages, which need no bridge, with agents of its own.
+    /// Adds a queue with dedicated agents. It carries messages, which need no bridge.
     pub async fn put_queue(&self, name: &str, site_policy: SitePolicy, agents_per_city: usize) {
         let config = QueueConfig {
             channels: Channels::of(&[Channel::Message]),

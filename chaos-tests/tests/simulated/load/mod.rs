@@ -1,5 +1,5 @@
-//! Real nodes of three cities under load, on virtual time: the spread of contacts over cities, and
-//! the return of sessions from a node that dies. There are no other faults.
+//! Real nodes at three sites under load, in virtual time: distribution of contacts across sites,
+//! and session reconnection after a node dies. No other faults are injected.
 
 mod centre;
 mod policies;

@@ -1,4 +1,4 @@
-//! The spread of a queue's contacts over cities, whatever city they come from.
+//! Site policies: how a queue distributes its contacts across sites, regardless of their origin.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -16,21 +16,21 @@ use openraft_rt::AsyncRuntime;
 
 use super::centre::{CITIES, Centre, DESK, agent, edge, principal, queue, site, until};
 
-/// Agents of each queue in each city.
+/// Number of agents per queue and site.
 const AGENTS: usize = 3;
-/// Handling time of a contact: three agents take five contacts a second.
+/// Handling time per contact, so that three agents handle five contacts per second.
 const HANDLING: Duration = Duration::from_millis(600);
 const LOAD: Duration = Duration::from_secs(10);
 const SPILL_AFTER: Millis = Millis(2_000);
-/// Shares of the cities, in tenths.
+/// Site shares, in tenths.
 const SHARES: [u32; 3] = [5, 3, 2];
 
-/// Interval of contacts in each city, in ms. The first two queues get more than the first city's
-/// agents can take, the last queue fewer than any city's.
+/// Arrival interval per queue and site, in milliseconds. The first two queues overload the first
+/// site; the last is below every site's capacity.
 const PACES: [(&str, [u64; 3]); 3] =
     [("any", [100, 250, 500]), ("local", [120, 500, 500]), ("shares", [300, 900, 900])];
 
-/// All events of a load in all three cities.
+/// Runs the load at all three sites and returns all events.
 fn happened() -> Vec<(LogTime, Event)> {
     run(11, |world: World| async move {
         let centre = Arc::new(Centre::open(&world).await);
@@ -74,7 +74,7 @@ async fn log_in(centre: &Centre, node: u64, agent: AgentId) {
     centre.carry_out(node, principal(DESK), ready.into()).await;
 }
 
-/// Puts in contacts of one city for one queue.
+/// Enqueues one site's contacts for one queue.
 async fn come(centre: Arc<Centre>, node: u64, city: &'static str, name: &'static str, pace: u64) {
     let pace = Duration::from_millis(pace);
     let count = LOAD.as_millis() / pace.as_millis();
@@ -126,8 +126,8 @@ struct Counts {
     chosen: u32,
 }
 
-/// Walks through the events of one queue. `look` sees each offer, with the waiting contacts and the
-/// free agents, longest idle first.
+/// Replays one queue's events. `look` is called for each offer, with the waiting contacts and the
+/// available agents, longest idle first.
 fn walk(
     happened: &[(LogTime, Event)],
     name: &str,
@@ -183,7 +183,7 @@ fn walk(
 }
 
 #[test]
-fn each_policy_spreads_contacts_over_cities_as_it_says() {
+fn each_site_policy_distributes_contacts_as_documented() {
     let happened = happened();
     any_is_one_queue_for_all_cities(&happened);
     local_first_keeps_contacts_at_home_for_its_time(&happened);
@@ -198,7 +198,7 @@ fn any_is_one_queue_for_all_cities(happened: &[(LogTime, Event)]) {
     });
     assert_eq!(counts.offers, 100 + 40 + 20);
     assert!(counts.chosen > 20, "there was something to choose: {}", counts.chosen);
-    // Only a third of the agents is in the contact's own city.
+    // Only a third of the agents are at the contact's own site.
     assert!(counts.elsewhere * 2 > counts.offers, "{} of {}", counts.elsewhere, counts.offers);
 }
 
@@ -217,7 +217,7 @@ fn local_first_keeps_contacts_at_home_for_its_time(happened: &[(LogTime, Event)]
     assert_eq!(counts.offers, 83 + 20 + 20);
     assert!(counts.spilled > 5 && counts.elsewhere > 5, "{} spilled", counts.spilled);
     assert!(counts.elsewhere <= counts.spilled);
-    // Cities with fewer contacts than agents keep all their contacts.
+    // Sites with spare capacity keep all their contacts.
     let sent: BTreeSet<_> = happened
         .iter()
         .filter_map(|(_, event)| match event {
@@ -238,7 +238,7 @@ fn shares_are_kept_at_every_moment(happened: &[(LogTime, Event)]) {
             let city = site(city);
             let had = before.by_site.get(&city).copied().unwrap_or_default();
             let has = had + u32::from(city == *at);
-            // Each city is at most one contact away from its share.
+            // Each site is within one contact of its share.
             let (is, should) = (has * all, offers * share);
             assert!(is.abs_diff(should) <= all, "{contact}: {city} has {has} of {offers}");
         }

@@ -1,4 +1,4 @@
-//! A node dies with all its sessions, and they come back at the others.
+//! Reconnect storm: a node dies, and all its sessions reconnect to the other nodes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,19 +21,21 @@ use proto::api::v1::desktop_request::{Open, Request};
 
 use super::centre::{CITIES, Centre, DESK, agent, principal, until};
 
-/// Sessions at the node that dies. `quorumcall bench --lose-node` tests 10,000, in real time.
+/// Number of sessions at the node that dies. `quorumcall bench --lose-node` tests 10,000 in real
+/// time.
 const SESSIONS: usize = 300;
-/// Sessions over one connection.
+/// Number of sessions per connection.
 const PER_CONNECTION: usize = 100;
-/// Log-ins that a node admits per second, after an initial burst of as many as it has in progress.
+/// Logins that a node admits per second, after an initial burst of `AT_ONCE`, its concurrency
+/// limit.
 const PER_SECOND: u64 = 1_000;
 const AT_ONCE: u64 = 64;
 const QUEUE: &str = "storm";
-/// Random pause of desktops before they come back, in ms: much shorter than the time to admit them
-/// all.
+/// Maximum reconnect jitter of desktops, in milliseconds. Much shorter than the time needed to
+/// admit them all.
 const JITTER_MS: usize = 20;
 
-/// The connections of one server of desktops: several to each node.
+/// A desktop server with several connections to each node.
 struct Server {
     channels: BTreeMap<(u64, usize), Channel<NodeRuntime>>,
 }
@@ -60,14 +62,14 @@ impl Server {
         Self { channels: places.map(channel).collect() }
     }
 
-    /// Opens a session at this node, and returns when it ends.
+    /// Opens a session at `node` and returns when it ends.
     async fn keep_session(&self, node: u64, number: usize) {
         let channel = self.channels[&(node, number / PER_CONNECTION)].clone();
         let origin = hyper::Uri::from_static("https://quorumcall");
         let mut client = DesktopClient::with_origin(channel, origin);
         let open = Request::Open(Open { agent: who(number).as_str().to_owned() });
         let open = DesktopRequest { tag: 0, request: Some(open) };
-        // The desktop sends nothing else, but keeps its side open.
+        // The desktop sends nothing more, but keeps its half of the stream open.
         let requests = stream::iter([open]).chain(stream::pending());
         let Ok(events) = client.session(requests).await else { return };
         let mut events = events.into_inner();
@@ -83,7 +85,7 @@ fn who(number: usize) -> acd::ids::AgentId {
     agent(QUEUE, CITIES[number % 3], number / 3)
 }
 
-/// A desktop: stays at one node while that lives, then tries the others in turn.
+/// Runs a desktop that stays at its home node until that fails, then tries the others in turn.
 async fn desktop(server: Arc<Server>, home: u64, number: usize) {
     server.keep_session(home, number).await;
     let mut others: Vec<u64> = (1..=3).filter(|node| *node != home).collect();
@@ -95,7 +97,8 @@ async fn desktop(server: Arc<Server>, home: u64, number: usize) {
     }
 }
 
-/// The number of agents with a session at a living node, and of those who have lost theirs.
+/// Returns the numbers of agents with a session at a live node and of agents who have lost their
+/// session.
 fn counts(centre: &Centre, at: u64, dead: Option<u64>) -> (usize, usize) {
     let counts = centre.cluster.read(at, |state| {
         let agents = || state.tables().agents();
@@ -111,7 +114,7 @@ fn counts(centre: &Centre, at: u64, dead: Option<u64>) -> (usize, usize) {
 }
 
 #[test]
-fn sessions_of_a_node_that_dies_come_back_at_the_others_at_a_bounded_rate() {
+fn sessions_of_dead_node_reconnect_at_bounded_rate() {
     run(12, |world: World| async move {
         let centre = Centre::open(&world).await;
         centre.put_queue(QUEUE, SitePolicy::Any, SESSIONS / 3).await;
@@ -138,7 +141,7 @@ fn sessions_of_a_node_that_dies_come_back_at_the_others_at_a_bounded_rate() {
     });
 }
 
-/// Checks that sessions of one connection were admitted in order.
+/// Checks that the sessions of each connection were admitted in order.
 fn assert_order(record: &[(LogTime, Event)]) {
     let numbers: BTreeMap<_, _> = (0..SESSIONS).map(|number| (who(number), number)).collect();
     let logged_in = record.iter().filter_map(|(_, event)| match event {
@@ -153,7 +156,7 @@ fn assert_order(record: &[(LogTime, Event)]) {
     assert_eq!(last.len(), SESSIONS.div_ceil(PER_CONNECTION));
 }
 
-/// Checks that no node admitted more log-ins than its rate allows, in any interval.
+/// Checks that no node exceeded its login rate in any interval.
 fn assert_rate(record: &[(LogTime, Event)], expected: usize) {
     let mut by_node: BTreeMap<u64, Vec<LogTime>> = BTreeMap::new();
     for (stamp, event) in record {
@@ -166,7 +169,7 @@ fn assert_rate(record: &[(LogTime, Event)], expected: usize) {
         for (first, from) in stamps.iter().enumerate() {
             for (last, to) in stamps.iter().enumerate().skip(first) {
                 let (took, within) = ((last - first) as u64 + 1, to.since(*from).0 + 1);
-                // Log-ins in progress may have been admitted earlier than their entries show.
+                // Logins in progress may have been admitted before their entries' stamps.
                 let most = 2 * AT_ONCE + within * PER_SECOND / 1_000;
                 assert!(took <= most, "node {node} took {took} in {within} ms");
             }

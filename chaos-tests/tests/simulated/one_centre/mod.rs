@@ -1,5 +1,5 @@
-//! A cluster of state machines alone: one takes the commands, a second applies the same log. It can
-//! have deliberate bugs, which the checks must notice.
+//! A cluster of bare state machines: one executes commands, and a second applies the same log. It
+//! supports injected bugs, which the checks must detect.
 
 mod play;
 
@@ -28,22 +28,22 @@ use test_support::MORNING;
 
 const CITIES: [&str; 3] = ["kyiv", "lviv", "odesa"];
 
-/// The deliberate bug.
+/// The injected bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Broken {
     Nothing,
-    /// Answers before the entry is durable, and sometimes loses it.
+    /// Replies before the entry is durable, and sometimes loses the entry.
     LosesAcknowledged,
     /// An entry is applied twice.
     AppliesTwice,
     SkipsInWatches,
-    /// The part of a mutation in the state machine.
+    /// The state machine part of a mutation.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     Bug(Mutation),
 }
 
 impl Broken {
-    /// Puts the bug into a replica's state machine. A restored one has none.
+    /// Injects the bug into a replica's state machine. A restored state machine starts without it.
     #[allow(unused_variables, reason = "release builds have no bugs to switch on")]
     fn put_into(self, replica: &mut Replica) {
         #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -68,10 +68,10 @@ struct State {
     index: u64,
     replicas: Vec<Replica>,
     pending: VecDeque<(Submission, oneshot::Sender<Outcome>)>,
-    /// Events by index, for watches that resume.
+    /// Events by index, for resuming watches.
     told: BTreeMap<u64, Arc<Vec<Event>>>,
     watches: Vec<(u64, mpsc::UnboundedSender<Seen>)>,
-    /// Nodes that cannot be reached, with the end of that time.
+    /// Unreachable nodes, with their recovery times.
     down: BTreeMap<u64, u64>,
     over: bool,
 }
@@ -155,7 +155,7 @@ impl OneCentre {
         LogTime(MORNING + self.recorder.now())
     }
 
-    /// Applies an entry to all replicas, and sends its events to all watches.
+    /// Applies an entry to all replicas and sends its events to all watches.
     fn entry(
         &self,
         state: &mut State,
@@ -167,7 +167,7 @@ impl OneCentre {
         let shown: Vec<Submission> = batch.iter().map(|(s, _)| s.clone()).collect();
         let lost = state.broken == Broken::LosesAcknowledged && state.roll(40) == 0;
         if lost {
-            // The answer that the entry would have had, taken from a copy. No replica applies it.
+            // Compute the reply on a copy of the state. No replica applies the entry.
             let mut copy = restored(&state.replicas[0].centre);
             let (answers, ..) = apply(&mut copy, index, stamp, &submissions);
             answer(index, &mut batch, &answers);
@@ -213,7 +213,7 @@ impl OneCentre {
         self.entry(state, vec![(Submission::new(node, command.into()), None)]);
     }
 
-    /// Applies submissions in sequence, and injects faults.
+    /// Applies submissions in order and injects faults.
     async fn run(self: Arc<Self>, troubles: bool) {
         let node = NodeId(1);
         loop {
@@ -223,7 +223,7 @@ impl OneCentre {
                 return;
             }
             if troubles && self.state().roll(1_500) == 0 {
-                // There is no leader for a while.
+                // Simulate a leaderless period.
                 let silence = 800 + self.state().roll(3_000);
                 let from = self.recorder.now();
                 SimRuntime::sleep(Duration::from_millis(silence)).await;
@@ -304,7 +304,7 @@ impl OneCentre {
         }
     }
 
-    /// Restores one replica, or both, from a snapshot.
+    /// Restores one or both replicas from a snapshot.
     fn restart(&self, state: &mut State) {
         let (at, broken) = (state.roll(3), state.broken);
         for replica in state.replicas.iter_mut() {
@@ -319,7 +319,7 @@ impl OneCentre {
     }
 }
 
-/// Encodes and decodes a submission, as a log file would.
+/// Round-trips a submission through the codec, as the log would.
 fn through_codec(submission: &Submission) -> Submission {
     let bytes = codec::encode_submission(submission);
     codec::decode_submission(&bytes).expect("what was encoded is decoded")

@@ -1,4 +1,4 @@
-//! Plays one seed, from the founding to the end.
+//! Runs one seed from bootstrap to the end.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -18,7 +18,7 @@ use openraft_rt_sim::SimRuntime;
 
 use super::{Broken, CITIES, MORNING, OneCentre, Replica, State};
 
-/// The first commands of the cluster.
+/// Returns the cluster's initial commands.
 fn founding() -> Vec<Submission> {
     let admin = PrincipalId::new("olena").expect("a slug");
     let site = |city: &str| SiteId::new(city).expect("a slug");
@@ -95,7 +95,7 @@ pub fn play(seed: u64, broken: Broken) -> History {
         SimRuntime::spawn(transport.clone().run(false));
         recorder.healed();
         floor.finish::<SimRuntime>(Duration::from_secs(50)).await;
-        // Time for the commands in flight at the end.
+        // Let in-flight commands complete.
         SimRuntime::sleep(Duration::from_secs(3)).await;
         let mut state = transport.state();
         state.over = true;

@@ -1,4 +1,5 @@
-//! The gateway of a city. It talks to nodes as the real one does; only its streams are single calls.
+//! A site's simulated gateway. It talks to nodes as the real one does, except that it uses
+//! individual calls instead of long-lived streams.
 
 use std::time::Duration;
 
@@ -22,16 +23,16 @@ use crate::sim::{NodeRuntime, lock};
 
 /// The pause between two rounds of commands.
 const PAUSE: Duration = Duration::from_millis(400);
-/// Time limit for a node to say what it knows. The others answer at once.
+/// Timeout for a node's island status. Reachable nodes respond immediately.
 const SAID_WITHIN: Duration = Duration::from_millis(300);
-/// Time limit for the beginning and the end of an island.
+/// Timeout for starting or ending an island.
 const CHANGED_WITHIN: Duration = Duration::from_secs(35);
 
 pub(super) struct Gateway<'a> {
     run: &'a Run,
     city: City,
     connector: PrincipalId,
-    /// A node of its city that hears a majority.
+    /// A local node that has a quorum.
     near: Option<u64>,
 }
 
@@ -41,7 +42,7 @@ impl<'a> Gateway<'a> {
         Self { run, city: City::new(seed, site), connector, near: None }
     }
 
-    /// Works until the run is over. Returns the number of acknowledged commands.
+    /// Runs the gateway until the end of the run. Returns the number of acknowledged commands.
     pub(super) async fn work(mut self) -> usize {
         let (mut looks_at, mut acknowledged) = (0, 0);
         while !self.run.is_over.get() {
@@ -56,13 +57,13 @@ impl<'a> Gateway<'a> {
         acknowledged
     }
 
-    /// The service of a node that begins and ends islands.
+    /// Returns a client for a node's `Islands` service.
     fn islands(&self, node: u64) -> IslandsClient<Channel<NodeRuntime>> {
         let channel = self.run.transport.channel(&self.connector, node);
         IslandsClient::with_origin(channel, Uri::from_static("https://quorumcall"))
     }
 
-    /// Looks at the nodes, and decides.
+    /// Polls the nodes and acts on the decision.
     async fn look(&mut self) {
         let asked = (1..=NODES.len() as u64).map(|node| {
             let mut islands = self.islands(node);
@@ -106,7 +107,8 @@ impl<'a> Gateway<'a> {
         }
     }
 
-    /// People of the city act, and their side answers. Returns the number of acknowledged commands.
+    /// Runs the site's users for one round and submits their commands. Returns the number of
+    /// acknowledged commands.
     async fn serve(&mut self) -> usize {
         let run = self.run;
         let is_busy = run.is_busy.get();
@@ -141,7 +143,7 @@ impl<'a> Gateway<'a> {
             None => self.city.be_apart(is_busy),
             Some(index) if island.is_none() => {
                 self.city.carried_out = Some(run.now());
-                // People see what they did.
+                // Provide read-your-writes consistency.
                 if let Some(node) = run.cluster.node(node) {
                     let applied = node.state().wait_applied(index);
                     let _ = NodeRuntime::timeout(ANSWERED_WITHIN, applied).await;
@@ -154,7 +156,7 @@ impl<'a> Gateway<'a> {
     }
 }
 
-/// Nodes have their numbers as addresses here.
+/// Parses a node address, which in this simulation is the node ID.
 fn number(address: &str) -> u64 {
     address.parse().expect("a number")
 }

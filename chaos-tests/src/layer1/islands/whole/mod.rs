@@ -1,10 +1,10 @@
-//! The same with whole nodes, as they run elsewhere: with Raft, files and connections, on virtual time.
+//! Island scenarios with complete nodes, including Raft, files and connections, in virtual time.
 //!
 //! ```text
-//!  0 s   five nodes in three cities found a cluster; it is configured
-//!        one city is cut off with its connector, once or twice; its nodes lose power, or are killed
-//!        or only the link between the leader's site and another one fails, or a site is cut off briefly
-//!        all is healed; all callers are served, and the cluster has all of each island
+//!  0 s   five nodes at three sites bootstrap a cluster, which is then configured
+//!        one site and its connector are partitioned once or twice, and its nodes lose power or are killed;
+//!        or only the link between the leader's site and another site fails; or a site is partitioned briefly
+//!        all faults heal, all callers are served, and every island is fully merged
 //! ```
 
 mod gateway;
@@ -39,21 +39,21 @@ use crate::sim::{Host, Network, NodeRuntime, World, lock, run};
 use crate::transport::SimTransport;
 use crate::workload::Dice;
 
-/// Time limit for founding.
+/// Time limit for bootstrap.
 const FOUNDED_WITHIN: Duration = Duration::from_secs(20);
-/// Time limit for a command of the administrator.
+/// Timeout for a submitted command.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(2);
-/// Time limit for a city that is cut off to serve itself, although its nodes fall.
+/// Time limit for a partitioned site to enter island mode despite node crashes.
 const SERVES_WITHIN: Duration = Duration::from_secs(60);
-/// Time for the last callers, and for what is still to be handed back.
+/// Time allowed for the last calls and pending merges.
 const FINISHED_WITHIN: Duration = Duration::from_secs(90);
 
-/// Runs a seed with whole nodes, perhaps with a bug.
+/// Runs a seed with complete nodes, optionally with an injected bug.
 pub fn run_whole(seed: u64, mutation: Option<Mutation>) -> Outcome {
     let seen = Arc::new(Mutex::new(Seen::default()));
     let shared = seen.clone();
     let test = move |world: World| simulate(world, seed, mutation, shared);
-    // Safe after a panic: what was seen is only read.
+    // Safe after a panic, since the observations are only read.
     let ran = catch_unwind(AssertUnwindSafe(|| run(seed, test)));
     let ((faults, acknowledged), stopped) = match ran {
         Ok(ran) => (ran, None),
@@ -63,7 +63,7 @@ pub fn run_whole(seed: u64, mutation: Option<Mutation>) -> Outcome {
     Ran { sides, liveness, end, faults, acknowledged, stopped }.judge(seed)
 }
 
-/// Runs the whole simulation. Returns what happened, by name, and the number of acknowledged commands.
+/// Runs the simulation. Returns the fault counts by name and the number of acknowledged commands.
 async fn simulate(
     world: World,
     seed: u64,
@@ -98,25 +98,25 @@ async fn simulate(
     (faults, acknowledged.into_iter().sum())
 }
 
-/// What the parts of a run share.
+/// State shared by the tasks of a run.
 struct Run {
     world: World,
     network: Network,
     cluster: Arc<Cluster>,
     transport: SimTransport,
     seen: Arc<Mutex<Seen>>,
-    /// Whether customers still call.
+    /// Whether customers are still calling.
     is_busy: Cell<bool>,
     is_over: Cell<bool>,
 }
 
 impl Run {
-    /// Virtual time, in ms.
+    /// Returns the virtual time in milliseconds.
     fn now(&self) -> u64 {
         self.world.now().as_millis() as u64
     }
 
-    /// Log time, about.
+    /// Returns the approximate log time.
     fn log_time(&self) -> LogTime {
         LogTime(START_MS).plus(Millis(self.now()))
     }
@@ -133,7 +133,7 @@ impl Run {
         }
     }
 
-    /// Injects the seed's faults, heals them, and ends the run. Returns what happened, by name.
+    /// Injects the seed's faults, heals them, and ends the run. Returns the fault counts by name.
     async fn trouble(&self, seed: u64) -> BTreeMap<String, u64> {
         let scenario = Scenario::of(seed);
         let (cuts, falls) = match scenario {
@@ -151,7 +151,7 @@ impl Run {
         counts.map(|(name, times)| (name.to_owned(), times)).into()
     }
 
-    /// Cuts one site off from the leader's site for long, or from all sites briefly.
+    /// Partitions one site from the leader's site for a long time, or from all sites briefly.
     async fn cut_without_island(&self, scenario: Scenario, dice: &mut Dice) {
         pause(dice, 3_000, 5_000).await;
         let leader = NODES[self.cluster.leader().expect("no fault so far") as usize - 1];
@@ -168,7 +168,7 @@ impl Run {
         pause(dice, 3_000, 6_000).await;
     }
 
-    /// The nodes and connectors of the matching sites.
+    /// Returns the node and connector hosts of the matching sites.
     fn hosts(&self, is_included: impl Fn(&str) -> bool) -> Vec<Host> {
         let nodes = (1..).map(Host::Node).zip(NODES);
         let connector = |city| (self.transport.host(&setup::connector(&setup::site(city))), city);
@@ -189,13 +189,14 @@ impl Run {
         lock(&self.seen).liveness.record_change(self.now());
     }
 
-    /// Cuts one site off once or twice while its nodes crash. Returns the numbers of cuts and crashes.
+    /// Partitions one site once or twice while its nodes crash. Returns the numbers of partitions
+    /// and crashes.
     async fn force_islands(&self, seed: u64) -> (u64, u64) {
         let mut dice = Dice::new(seed, "lines");
         let city = CITIES[dice.below(CITIES.len() as u64) as usize];
         let nodes: Vec<u64> =
             (1..).zip(NODES).filter(|(_, at)| *at == city).map(|(node, _)| node).collect();
-        // Most seeds have only one cut, as the second one takes as long again.
+        // Most seeds have a single partition, since a second one doubles the run time.
         let (cuts, is_cut) = (1 + u64::from(dice.percent(30)), Cell::new(true));
         let cutting = async {
             pause(&mut dice, 6_000, 9_000).await;
@@ -209,7 +210,7 @@ impl Run {
         (cuts, falls)
     }
 
-    /// Cuts the lines of a city until it has served itself for a while.
+    /// Partitions a site until it has run as an island for a while.
     async fn cut_off(&self, city: &str, dice: &mut Dice) {
         let (inside, outside) = (self.hosts(|at| at == city), self.hosts(|at| at != city));
         let has_served = async {
@@ -219,7 +220,7 @@ impl Run {
         self.partition([&inside, &outside], has_served).await;
     }
 
-    /// Has one of these nodes fall now and then for as long as there are cuts, and starts it again. Returns how often.
+    /// Crashes and restarts random `nodes` while `is_cut` is set. Returns the number of crashes.
     async fn fall(&self, nodes: &[u64], seed: u64, is_cut: &Cell<bool>) -> u64 {
         let (mut dice, mut falls) = (Dice::new(seed, "falls"), 0);
         loop {
@@ -242,7 +243,7 @@ impl Run {
     }
 }
 
-/// Waits for a random time between these, in ms.
+/// Sleeps for a random time between `least` and `most` milliseconds.
 async fn pause(dice: &mut Dice, least: u64, most: u64) {
     NodeRuntime::sleep(Duration::from_millis(dice.between(least, most))).await;
 }

@@ -1,4 +1,4 @@
-//! What the nodes of a run apply, for the checks and for those who look at the state.
+//! Observes the entries that nodes apply, for the checks and the simulated gateways.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -17,11 +17,11 @@ use crate::sim::lock;
 pub(super) struct Seen {
     pub(super) sides: Sides,
     pub(super) liveness: Liveness,
-    /// The state of the cluster behind the last entry that any node has applied.
+    /// The cluster's state after the latest entry that any node has applied.
     pub(super) cluster: Centre,
-    /// The index of that entry.
+    /// Index of the latest applied entry.
     last: u64,
-    /// The states of islands, by epoch.
+    /// Island states, by epoch.
     pub(super) islands: BTreeMap<u64, Centre>,
 }
 
@@ -29,7 +29,7 @@ impl Seen {
     fn applied(&mut self, index: u64, entry: Applied<'_>) {
         let own = entry.centre.island();
         if own.is_none() && index <= self.last {
-            return; // By another node.
+            return; // Already seen from another node.
         }
         let decoded = entry
             .submissions
@@ -57,13 +57,13 @@ impl Seen {
         }
     }
 
-    /// Whether a city serves itself.
+    /// Returns whether any island is serving.
     pub(super) fn has_island(&self) -> bool {
         let mut own = self.islands.values().filter_map(Centre::island);
         own.any(|own| own.over.is_none())
     }
 
-    /// Whether nobody calls, and the cluster has all of each island.
+    /// Returns whether no contacts remain and every island is fully merged.
     pub(super) fn is_quiet(&self) -> bool {
         let is_whole = |epoch| self.cluster.given_back_by(epoch).is_some_and(|known| known.whole);
         self.cluster.counts().0 == 0 && self.islands.keys().all(|epoch| is_whole(*epoch))
