@@ -1,6 +1,6 @@
-//! An Asterisk for one test, with its own files: several run at the same time.
+//! A per-test Asterisk instance with its own files, so that several can run concurrently.
 //!
-//! It is Debian's, unpacked into the cache by `.ci/install`, and runs there after a change of root.
+//! It is Debian's build, unpacked into the cache by `.ci/install` and run there under `chroot`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -19,27 +19,27 @@ use tempfile::TempDir;
 use crate::audio;
 use crate::phone::Phone;
 
-/// Time limit for Asterisk to start. It takes a second; a busy machine may need longer.
+/// Startup timeout. Asterisk normally starts in a second, but a busy machine may need longer.
 const BOOT: Duration = Duration::from_secs(120);
-/// Interval at which its console is asked.
+/// Polling interval for the Asterisk CLI.
 const LOOK_AGAIN: Duration = Duration::from_millis(20);
-/// Host number of the first public phone in the network of an Asterisk.
+/// Host number of the first PSTN phone in an Asterisk's subnet.
 const CALLERS: u8 = 128;
-/// Host number of the first agent's phone.
+/// Host number of the first agent phone.
 const PHONES: u8 = 31;
-/// Lines of the log that are printed when a test fails.
+/// Number of log lines printed when a test fails.
 const LOG_LINES: usize = 150;
 
-/// The samples that users are told to install. Tests run with the same files.
+/// The sample files that users install. Tests run with the same files.
 const SAMPLES: [(&str, &str); 3] = [
     ("ari.conf", include_str!("../../deploy/asterisk/ari-quorumcall.conf")),
     ("extensions.conf", include_str!("../../deploy/asterisk/extensions-quorumcall.conf")),
     ("http.conf", include_str!("../../deploy/asterisk/http-quorumcall.conf")),
 ];
-/// Templates, which must come before the sections that use them.
+/// PJSIP templates, which must precede the sections that use them.
 const SAMPLE_PHONES: &str = include_str!("../../deploy/asterisk/pjsip-quorumcall.conf");
 
-/// Empty files: Asterisk complains of each that is missing.
+/// Files that are created empty, because Asterisk complains if they are missing.
 const EMPTY: [&str; 9] = [
     "acl.conf",
     "ccss.conf",
@@ -52,13 +52,13 @@ const EMPTY: [&str; 9] = [
     "websocket_client.conf",
 ];
 
-/// The reason why this machine has no Asterisk, if so.
+/// Returns the reason why Asterisk is unavailable on this machine, if it is.
 pub(crate) fn missing() -> Option<String> {
     let root = root();
     (!root.exists()).then(|| format!("there is no {}: .ci/install gets it", root.display()))
 }
 
-/// Debian's own reason, if `.ci/install` looked for an Asterisk and Debian has none today.
+/// Returns the reason that `.ci/install` recorded if Debian currently ships no Asterisk.
 pub(crate) fn not_in_debian() -> Option<String> {
     fs::read_to_string(root().with_extension("missing")).ok()
 }
@@ -67,8 +67,8 @@ fn root() -> PathBuf {
     test_support::cache().join("asterisk")
 }
 
-/// What Asterisk's documentation says of settings: modules do not load without it. The rest of it would take four fifths of
-/// the processor time of a start.
+/// Extracts the configuration documentation, without which modules do not load. Parsing the rest
+/// would take 80% of the CPU time at startup.
 fn documentation() -> io::Result<String> {
     let whole = root().join("usr/share/asterisk/documentation/core-en_US.xml");
     let whole = fs::read_to_string(whole)?;
@@ -78,22 +78,22 @@ fn documentation() -> io::Result<String> {
     Ok(format!("<docs xmlns:xi=\"http://www.w3.org/2001/XInclude\">{settings}</docs>"))
 }
 
-/// Removes the files of old tests that were killed.
+/// Removes old directories left behind by killed tests.
 fn remove_old(folders: &Path) {
     const OLD: Duration = Duration::from_secs(24 * 3600);
     for folder in fs::read_dir(folders).into_iter().flatten().flatten() {
         let changed = folder.metadata().and_then(|found| found.modified());
         if changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > OLD)) {
-            let _ = fs::remove_dir_all(folder.path()); // Another test may be doing the same.
+            let _ = fs::remove_dir_all(folder.path()); // Another test may be removing it too.
         }
     }
 }
 
-/// The configuration of an Asterisk, on top of the samples for users in `deploy/asterisk`. Their
-/// contexts for phones and lines are `from-agents` and `from-trunk` here.
+/// Asterisk configuration, built on the user samples in `deploy/asterisk`. The contexts for phones
+/// and trunks are `from-agents` and `from-trunk`.
 ///
-/// Each Asterisk has a network of its own, `127.0.N.0/24`: itself at `.10`, agents' phones from
-/// `.31`, and callers of the public network from `.128`.
+/// Each Asterisk has its own subnet, `127.0.N.0/24`: Asterisk itself at `.10`, agent phones from
+/// `.31`, and PSTN callers from `.128`.
 #[derive(Clone, Debug)]
 pub struct Config {
     name: String,
@@ -105,7 +105,7 @@ pub struct Config {
 }
 
 impl Config {
-    /// An Asterisk with this name. The ids of its channels begin with it.
+    /// Creates the configuration of an Asterisk called `name`, which also prefixes its channel IDs.
     pub fn new(name: &str, network: u8) -> Self {
         let mut config = Self {
             name: name.to_owned(),
@@ -135,7 +135,7 @@ impl Config {
         for (file, text) in lab.into_iter().chain(SAMPLES) {
             let text = text.replace("NAME", name).replace("ADDRESS", &address);
             let text = text.replace("NETWORK", &format!("127.0.{network}"));
-            // Fills in the placeholders, as users do.
+            // Fill in the placeholders, as a user would.
             let text =
                 text.replace("from-internal", "from-agents").replace("CHANGE-ME", "lab-only");
             config = config.append(file, &text);
@@ -147,14 +147,14 @@ impl Config {
         Ipv4Addr::new(127, 0, self.network, host).into()
     }
 
-    /// Adds an agent's phone, with the number by which colleagues reach it. `*45` with this number
-    /// has a lamp that shows the device state `Stasis:ready-NAME`.
+    /// Adds an agent phone with the extension `number`. `*45` followed by that number is a BLF hint
+    /// for the device state `Stasis:ready-NAME`.
     pub fn phone(self, name: &str, number: &str) -> Self {
         let address = self.next_phone();
         self.any_phone(name, number, &format!("contact = sip:{name}@{address}:5060"))
     }
 
-    /// As [`phone`](Self::phone), but it can only be called while it is registered
+    /// Like [`phone`](Self::phone), but the phone is reachable only while registered
     /// ([`Phone::register`]).
     pub fn registering_phone(self, name: &str, number: &str) -> Self {
         self.any_phone(name, number, "max_contacts = 1\nremove_existing = yes")
@@ -189,7 +189,7 @@ impl Config {
         )
     }
 
-    /// Adds a number that leads to a queue. By default 600 leads to `support` and 601 to `sales`.
+    /// Routes `number` to `queue`. By default, 600 routes to `support` and 601 to `sales`.
     pub fn queue(self, number: &str, queue: &str) -> Self {
         let line = format!(
             "[queues]\nexten => {number},1,Gosub(quorumcall-queue,${{EXTEN}},1({queue}))\n"
@@ -197,7 +197,8 @@ impl Config {
         self.append("extensions.conf", &line)
     }
 
-    /// Adds a trunk to the Asterisk of another city: phones there are `PJSIP/PHONE@CITY` here.
+    /// Adds a trunk to another site's Asterisk, whose phones are then reachable as
+    /// `PJSIP/PHONE@CITY`.
     pub fn city(self, name: &str, network: u8) -> Self {
         self.append(
             "pjsip.conf",
@@ -210,19 +211,19 @@ impl Config {
         )
     }
 
-    /// Sets the voice of the music on hold, by default `music`.
+    /// Sets the voice of the music on hold. Defaults to `music`.
     pub fn music(mut self, voice: &str) -> Self {
         self.music = voice.into();
         self
     }
 
-    /// Adds a sound file, such as `queue-thankyou` or `digits/1`. Its name is also its voice.
+    /// Adds a prompt, such as `queue-thankyou` or `digits/1`. Its name is also its voice.
     pub fn sound(mut self, name: &str, length: Duration) -> Self {
         self.sounds.push((name.into(), length));
         self
     }
 
-    /// Appends text to a configuration file. Existing sections are continued.
+    /// Appends text to a configuration file. Existing sections are extended.
     pub fn append(mut self, file: &str, text: &str) -> Self {
         let whole = self.files.entry(file.into()).or_default();
         whole.push('\n');
@@ -230,11 +231,11 @@ impl Config {
         self
     }
 
-    /// Replaces a text everywhere in a configuration file.
+    /// Replaces every occurrence of `from` in a configuration file.
     ///
     /// # Panics
     ///
-    /// If the file does not have the text.
+    /// Panics if the file does not contain `from`.
     pub fn change(mut self, file: &str, from: &str, to: &str) -> Self {
         let whole = self.files.entry(file.into()).or_default();
         assert!(whole.contains(from), "{file} has no {from}");
@@ -249,7 +250,7 @@ impl Config {
     }
 }
 
-/// A running Asterisk. Dropping it ends it; if the test fails, its log is printed.
+/// A running Asterisk, killed on drop. Its log is printed if the test fails.
 pub struct Asterisk {
     config: Config,
     folder: TempDir,
@@ -262,18 +263,18 @@ impl Asterisk {
     ///
     /// # Panics
     ///
-    /// If it does not boot.
+    /// Panics if Asterisk fails to boot.
     pub fn start(config: Config) -> Self {
         let mut asterisk = Self::set_up(config);
         asterisk.start_again();
         asterisk
     }
 
-    /// Writes the files of an Asterisk, which [`Self::start_again`] starts.
+    /// Writes an Asterisk's files without starting it. Use [`Self::start_again`] to start it.
     ///
     /// # Panics
     ///
-    /// If the cache is not writable.
+    /// Panics if the cache is not writable.
     pub fn set_up(config: Config) -> Self {
         let folders = root().join("tmp");
         remove_old(&folders);
@@ -308,7 +309,7 @@ impl Asterisk {
         Ok(())
     }
 
-    /// A path inside the changed root.
+    /// Returns a path as seen inside the chroot.
     fn inside(&self, path: &str) -> String {
         let folder = self.folder.path().file_name().unwrap_or_default().to_string_lossy();
         format!("/tmp/{folder}{path}")
@@ -321,23 +322,23 @@ impl Asterisk {
         program
     }
 
-    /// Starts it after [`Self::set_up`], [`Self::kill`] or [`Self::stop`], and waits until it has
-    /// booted.
+    /// Starts Asterisk after [`Self::set_up`], [`Self::kill`] or [`Self::stop`], and waits until it
+    /// has booted.
     ///
     /// # Panics
     ///
-    /// If it does not boot.
+    /// Panics if Asterisk fails to boot.
     pub fn start_again(&mut self) {
         assert!(self.process.is_none(), "{} runs", self.config.name);
         let console =
             File::create(self.folder.path().join("log/console")).expect("a file for the console");
         let socket = self.folder.path().join("run/asterisk.ctl");
-        let _ = fs::remove_file(&socket); // The one that died left it.
+        let _ = fs::remove_file(&socket); // A killed instance leaves its socket behind.
         let mut start = self.program();
         start.arg("-f").stdout(console.try_clone().expect("a second handle")).stderr(console);
         self.process = Some(start.spawn().expect("chroot"));
         let began = Instant::now();
-        // The first command that reaches it waits for the end of the start.
+        // The first command that reaches Asterisk blocks until startup is complete.
         while !socket.exists() || !self.cli("core waitfullybooted").contains("fully booted") {
             let ended = self.process.as_mut().and_then(|process| process.try_wait().ok().flatten());
             assert!(
@@ -349,17 +350,17 @@ impl Asterisk {
         }
     }
 
-    /// Runs a command of Asterisk's console, such as `core show channels`, and returns its output.
+    /// Runs an Asterisk CLI command, such as `core show channels`, and returns its output.
     pub fn cli(&self, command: &str) -> String {
         let output = self.program().args(["-rx", command]).output().expect("chroot");
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    /// A folder for `PATH`: there, the program `asterisk` is the console of this Asterisk.
+    /// Returns a directory for `PATH` in which `asterisk` runs this instance's CLI.
     ///
     /// # Panics
     ///
-    /// If the cache is not writable.
+    /// Panics if the cache is not writable.
     pub fn console(&self) -> PathBuf {
         let folder = self.folder.path().join("bin");
         fs::create_dir_all(&folder).expect("the cache is writable");
@@ -374,11 +375,11 @@ impl Asterisk {
         folder
     }
 
-    /// Changes a configuration file of the running Asterisk, and reloads the module that reads it.
+    /// Edits a configuration file of the running Asterisk and reloads `module`.
     ///
     /// # Panics
     ///
-    /// If the file does not have the text `from`.
+    /// Panics if the file does not contain `from`.
     pub fn change(&self, file: &str, from: &str, to: &str, module: &str) {
         let path = self.folder.path().join("etc").join(file);
         let text = fs::read_to_string(&path).expect("a configuration file");
@@ -387,14 +388,14 @@ impl Asterisk {
         self.cli(&format!("module reload {module}"));
     }
 
-    /// Waits until the Asterisk of another city, or a phone with regular checks, answers this one.
+    /// Waits until another site's Asterisk, or a qualified phone, is reachable.
     ///
     /// # Panics
     ///
-    /// If it does not.
+    /// Panics on timeout.
     pub fn until_reaches(&self, name: &str) {
-        /// Good answers in a row. A check from before the other side was there may still fail soon
-        /// after.
+        /// Required number of consecutive successes. A qualify sent before the peer was up may
+        /// still fail shortly afterwards.
         const STEADY: usize = 10;
 
         let began = Instant::now();
@@ -416,11 +417,11 @@ impl Asterisk {
         }
     }
 
-    /// Waits until the Asterisk of another city, or a phone with regular checks, has missed one.
+    /// Waits until another site's Asterisk, or a qualified phone, is marked unreachable.
     ///
     /// # Panics
     ///
-    /// If it goes on answering.
+    /// Panics on timeout.
     pub fn until_misses(&self, name: &str) {
         let began = Instant::now();
         while !has_status(&self.cli("pjsip show contacts"), name, "Unavail") {
@@ -429,11 +430,11 @@ impl Asterisk {
         }
     }
 
-    /// Waits until its log has this text.
+    /// Waits until the Asterisk log contains `text`.
     ///
     /// # Panics
     ///
-    /// If the text does not appear in time.
+    /// Panics on timeout.
     pub fn until_logs(&self, text: &str) {
         let began = Instant::now();
         while !fs::read_to_string(self.folder.path().join("log/full"))
@@ -444,15 +445,15 @@ impl Asterisk {
         }
     }
 
-    /// Kills it as a power cut does (SIGKILL).
+    /// Kills Asterisk with SIGKILL, simulating a power cut.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
-            let _ = process.kill(); // It may have ended by itself.
+            let _ = process.kill(); // The process may already have exited.
             let _ = process.wait();
         }
     }
 
-    /// Stops it as an administrator does (SIGTERM), and waits until it has ended.
+    /// Stops Asterisk with SIGTERM and waits for it to exit.
     pub fn stop(&mut self) {
         self.signal("TERM");
         if let Some(mut process) = self.process.take() {
@@ -460,7 +461,7 @@ impl Asterisk {
         }
     }
 
-    /// Sends it a signal: `STOP` makes it hang, `CONT` lets it continue.
+    /// Sends Asterisk a signal, such as `STOP` to freeze it or `CONT` to resume it.
     pub fn signal(&self, signal: &str) {
         if let Some(process) = &self.process {
             let sent =
@@ -469,59 +470,59 @@ impl Asterisk {
         }
     }
 
-    /// Switches on an agent's phone from [`Config::phone`].
+    /// Switches on an agent phone that was added with [`Config::phone`].
     ///
     /// # Panics
     ///
-    /// If there is no such phone, or it is on already.
+    /// Panics if there is no such phone or it is already on.
     pub fn phone(&self, name: &str) -> Phone {
         let number = self.config.phones.iter().position(|phone| phone == name);
         let number = number.unwrap_or_else(|| panic!("{} has no phone {name}", self.config.name));
         Phone::new(name, self.config.address(PHONES + number as u8), self.sip())
     }
 
-    /// Switches on a phone in the public network. The first one also gets the calls to all outside
-    /// numbers.
+    /// Switches on a PSTN phone. The first one also receives the calls to all external numbers.
     pub fn caller(&self, name: &str) -> Phone {
         Phone::new(name, self.config.address(self.callers.fetch_add(1, Relaxed)), self.sip())
     }
 
-    /// The address for calls.
+    /// Returns the SIP address.
     pub fn sip(&self) -> SocketAddr {
         SocketAddr::new(self.config.address(10), 5060)
     }
 
-    /// The address of ARI, for the user `quorumcall` with the password `lab-only`.
+    /// Returns the ARI address. The user is `quorumcall` and the password is `lab-only`.
     pub fn ari(&self) -> SocketAddr {
         SocketAddr::new(self.config.address(10), 8088)
     }
 
-    /// The folder of its configuration files.
+    /// Returns the configuration directory.
     pub fn etc(&self) -> PathBuf {
         self.folder.path().join("etc")
     }
 
-    /// The folder of its recordings.
+    /// Returns the recordings directory.
     pub fn recordings(&self) -> PathBuf {
         self.folder.path().join("spool/recording")
     }
 
-    /// The last lines of its log.
+    /// Returns the last lines of the Asterisk logs.
     pub fn log(&self) -> String {
         let mut text = String::new();
         for file in ["console", "full"] {
             let log = fs::read(self.folder.path().join("log").join(file)).unwrap_or_default();
             let log = String::from_utf8_lossy(&log);
-            // That is only about the documentation that it was not given.
+            // Skip warnings about the documentation that was stripped.
             let lines: Vec<_> = log.lines().filter(|line| !line.contains(" xmldoc.c: ")).collect();
             let last = lines[lines.len().saturating_sub(LOG_LINES)..].join("\n");
-            let _ = writeln!(text, "== {}, {file}:\n{last}", self.config.name); // into memory
+            // Writing to a `String` cannot fail.
+            let _ = writeln!(text, "== {}, {file}:\n{last}", self.config.name);
         }
         text
     }
 }
 
-/// Whether a phone or city has this status in the console's list of contacts.
+/// Returns whether a phone or trunk has `status` in the CLI's contact list.
 fn has_status(contacts: &str, name: &str, status: &str) -> bool {
     let (name, status) = (format!(" {name}/"), format!(" {status} "));
     contacts.lines().any(|line| line.contains(&name) && line.contains(&status))

@@ -1,8 +1,8 @@
-//! Voices in G.711 that can be told apart, even when several are mixed.
+//! Synthetic G.711 voices that remain distinguishable when mixed.
 //!
-//! A voice is one or two tones, whose frequencies fill a packet of 20 ms with whole periods. So all
-//! packets of a voice are the same, and the Goertzel algorithm separates the tones of a mixture
-//! without leakage.
+//! A voice is one or two tones, each with a whole number of periods per 20 ms packet. All packets
+//! of a voice are therefore identical, and the Goertzel algorithm separates a mixture without
+//! spectral leakage.
 
 use std::collections::VecDeque;
 use std::f32::consts::TAU;
@@ -13,38 +13,38 @@ use std::{fs, io};
 
 use tokio::sync::Notify;
 
-/// Samples in a packet: 20 ms at 8 kHz.
+/// Samples per packet: 20 ms at 8 kHz.
 pub(crate) const SAMPLES: usize = 160;
-/// Distance between the tones: one period per packet.
+/// Spacing between tones: one period per packet.
 const STEP_HZ: usize = 50;
-/// Tones of voices with a single tone: 300 to 1,750 Hz.
+/// Tones used by single-tone voices: 300 to 1,750 Hz.
 const SINGLE: std::ops::Range<usize> = 6..36;
-/// Tones that the other voices use in pairs: 1,800 to 3,350 Hz, 496 pairs.
+/// Tones that the remaining voices use in pairs: 1,800 to 3,350 Hz, giving 496 pairs.
 const PAIRED: std::ops::Range<usize> = 36..68;
-/// Amplitude of a tone, out of 32,767. Six voices at once do not clip.
+/// Amplitude of a tone, out of 32,767. Six simultaneous voices do not clip.
 const AMPLITUDE: f32 = 5000.0;
-/// The weakest tone that counts. Rounding errors of G.711 stay far below.
+/// Detection threshold for a tone, well above G.711 quantisation noise.
 const AUDIBLE: f32 = 1000.0;
-/// Packets that must agree before a voice counts as heard: between two sounds, a packet has parts
-/// of both.
+/// Number of consecutive packets that must agree before a voice counts as heard, since a packet at
+/// a transition contains parts of both sounds.
 const AGREEING: usize = 3;
-/// A packet without any sound.
+/// A packet of silence.
 const SILENT: [u8; SAMPLES] = [0xff; SAMPLES];
-/// Time without a packet after which there is silence.
+/// Time without packets after which a stream counts as silent.
 const SILENCE: Duration = Duration::from_millis(300);
 
-/// RTP's payload types.
+/// RTP payload types.
 const PCMU: u8 = 0;
 const TELEPHONE_EVENT: u8 = 101;
 const KEYS: &[u8] = b"0123456789*#";
 
-/// A set of tones, with one bit for each number of periods in a packet.
+/// A set of tones, as a bit mask indexed by periods per packet.
 type Tones = u128;
 
-/// All voices of this process and their tones, in the order of first use.
+/// All voices in this process and their tones, in order of first use.
 static VOICES: Mutex<Vec<(String, Tones)>> = Mutex::new(Vec::new());
 
-/// The tones of the voice with this number.
+/// Returns the tones of the voice with index `voice`.
 fn tones(voice: usize) -> Tones {
     if voice < SINGLE.len() {
         return 1 << (SINGLE.start + voice);
@@ -60,7 +60,7 @@ fn tones(voice: usize) -> Tones {
     panic!("there are no more voices: let some calls share theirs");
 }
 
-/// A packet of the voice with this name.
+/// Returns one packet of the voice `name`.
 pub(crate) fn voice(name: &str) -> [u8; SAMPLES] {
     let mut voices = VOICES.lock().unwrap_or_else(PoisonError::into_inner);
     let known = voices.iter().find(|(known, _)| known == name).map(|(_, tones)| *tones);
@@ -78,14 +78,14 @@ pub(crate) fn voice(name: &str) -> [u8; SAMPLES] {
     })
 }
 
-/// The audible tones in a packet.
+/// Returns the audible tones in a packet.
 fn audible(samples: &[i16; SAMPLES]) -> Tones {
     let samples = samples.map(f32::from);
     let tones = (SINGLE.start..PAIRED.end).filter(|&tone| strength(&samples, tone) > AUDIBLE);
     tones.fold(0, |tones, tone| tones | 1 << tone)
 }
 
-/// The names of the voices with these tones, in alphabetical order.
+/// Returns the names of the voices contained in `audible`, in alphabetical order.
 fn names(audible: Tones) -> Vec<String> {
     let voices = VOICES.lock().unwrap_or_else(PoisonError::into_inner);
     let heard = voices.iter().filter(|(_, tones)| audible & tones == *tones);
@@ -94,7 +94,7 @@ fn names(audible: Tones) -> Vec<String> {
     names
 }
 
-/// The amplitude of a tone, by Goertzel's algorithm.
+/// Measures the amplitude of a tone with the Goertzel algorithm.
 fn strength(samples: &[f32; SAMPLES], tone: usize) -> f32 {
     let turn = 2.0 * (TAU * tone as f32 / SAMPLES as f32).cos();
     let (mut last, mut before) = (0.0, 0.0);
@@ -104,7 +104,7 @@ fn strength(samples: &[f32; SAMPLES], tone: usize) -> f32 {
     (last * last + before * before - turn * last * before).max(0.0).sqrt() * 2.0 / SAMPLES as f32
 }
 
-/// Constant that is added before the logarithm (ITU-T G.711, µ-law).
+/// Bias added before taking the logarithm (ITU-T G.711, µ-law).
 const BIAS: i32 = 0x84;
 
 fn encode(sample: i16) -> u8 {
@@ -121,31 +121,32 @@ fn decode(byte: u8) -> i16 {
     if byte & 0x80 == 0 { level } else { -level }
 }
 
-/// The sound of one call, both ways (RFC 3550 and, for keys, RFC 4733).
+/// The bidirectional RTP stream of one call (RFC 3550), including DTMF (RFC 4733).
 pub(crate) struct Stream {
-    /// The id of its call.
+    /// The ID of the stream's call.
     pub call: Arc<str>,
-    /// Notified of each packet.
+    /// Notified on every received packet.
     pub news: Arc<Notify>,
-    /// Whether sound is sent: not while a phone holds or is held.
+    /// Whether audio is sent. False while either side holds the call.
     pub sends: bool,
-    /// Whether sound is heard: not while a phone holds, though an Asterisk still sends.
+    /// Whether received audio is heard. False while this phone holds the call, although Asterisk
+    /// keeps sending.
     pub hears: bool,
-    /// Whether the microphone is off, so that silence is sent.
+    /// Whether the microphone is muted, so that silence is sent.
     pub mute: bool,
-    /// Packets received so far.
+    /// Number of packets received.
     pub packets: u64,
-    /// Keys that the other side pressed.
+    /// DTMF digits received.
     pub keys: String,
     voice: [u8; SAMPLES],
-    /// The last packets, with their tones once they were needed.
+    /// The most recent packets, with their lazily computed tones.
     heard: VecDeque<([u8; SAMPLES], Option<Tones>)>,
     heard_at: Instant,
     last_key: Option<u32>,
     source: u32,
     number: u16,
     time: u32,
-    /// Keys that are not pressed yet, the current one first, each with the packets for which it is held down.
+    /// Pending DTMF digits, current one first, each with its duration in packets.
     to_press: VecDeque<(u8, u16)>,
     step: u16,
 }
@@ -172,17 +173,17 @@ impl Stream {
         }
     }
 
-    /// Presses keys in sequence, each for so many packets.
+    /// Queues DTMF digits, each lasting `down` packets.
     pub fn press(&mut self, keys: &str, down: u16) {
         let code = |key| KEYS.iter().position(|&known| known == key).expect("a key of a phone");
         self.to_press.extend(keys.bytes().map(|key| (code(key) as u8, down)));
     }
 
-    /// The packet to send in these 20 ms.
+    /// Returns the packet to send in this 20 ms interval, if any.
     pub fn next(&mut self) -> Option<Vec<u8>> {
-        /// Packets that report the release of a key.
+        /// Number of end-of-event packets per digit.
         const RELEASE: u16 = 3;
-        /// Packets between two keys.
+        /// Gap between digits, in packets.
         const PAUSE: u16 = 4;
 
         if let Some(&(key, down)) = self.to_press.front() {
@@ -222,13 +223,13 @@ impl Stream {
         packet
     }
 
-    /// Takes a packet that was received.
+    /// Processes a received packet.
     pub fn take(&mut self, packet: &[u8]) {
         let Some((header, payload)) = packet.split_first_chunk::<12>() else { return };
         match header[1] & 0x7f {
             PCMU => {
                 let Ok(sound) = payload.try_into() else { return };
-                // Usually the packet equals the one before, and the tones are known.
+                // A packet usually equals the previous one, so reuse its tones.
                 let tones = self
                     .heard
                     .front()
@@ -240,7 +241,8 @@ impl Stream {
                 self.packets += 1;
             }
             TELEPHONE_EVENT if payload.len() >= 4 && payload[1] & 0x80 != 0 => {
-                // The end of a key is sent several times, with the time of its beginning.
+                // The end of a digit is sent several times, always with the digit's start
+                // timestamp.
                 let began = u32::from_be_bytes([header[4], header[5], header[6], header[7]]);
                 if self.last_key.replace(began) != Some(began) {
                     self.keys.extend(KEYS.get(usize::from(payload[0])).map(|&key| char::from(key)));
@@ -251,7 +253,7 @@ impl Stream {
         self.news.notify_waiters();
     }
 
-    /// The voices that are heard now. None between two sounds.
+    /// Returns the voices currently heard, or `None` during a transition between sounds.
     pub fn heard(&mut self) -> Option<Vec<String>> {
         if !self.hears || self.heard_at.elapsed() > SILENCE {
             return Some(Vec::new());
@@ -268,19 +270,21 @@ impl Stream {
     }
 }
 
-/// A sound of this length, as a file for Asterisk (`.ulaw`).
+/// Returns the contents of an Asterisk `.ulaw` file with the voice `name` and the given length.
 pub(crate) fn file(name: &str, length: Duration) -> Vec<u8> {
     voice(name).repeat((length.as_millis() as usize * STEP_HZ).div_ceil(1000))
 }
 
-/// The voices in a recording (`.wav` of 8 kHz and 16 bits), in sequence. Each entry is one voice,
-/// several joined by `+` in alphabetical order, or empty for silence.
+/// Returns the sequence of voices in a recording (8 kHz, 16-bit `.wav`).
+///
+/// Each entry is one voice, several voices joined by `+` in alphabetical order, or empty for
+/// silence.
 ///
 /// # Errors
 ///
-/// If the file cannot be read.
+/// Returns an error if the file cannot be read.
 pub fn recorded(file: &Path) -> io::Result<Vec<String>> {
-    /// Length of the header in files that Asterisk writes.
+    /// Size of the WAV header that Asterisk writes.
     const HEADER_BYTES: usize = 44;
 
     let file = fs::read(file)?;
@@ -299,7 +303,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn voices_are_told_apart_also_in_a_mixture() {
+    fn voices_are_distinguishable_when_mixed() {
         let voices: Vec<_> = (0..40).map(|n| format!("v{n:02}")).collect();
         for name in &voices {
             assert_eq!(names(audible(&voice(name).map(decode))), [name.as_str()]);

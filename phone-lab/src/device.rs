@@ -1,9 +1,9 @@
-//! The automatic part of a phone: its sockets, the dialogs of SIP (RFC 3261), and the packets due
+//! A phone's background machinery: its sockets, SIP dialogs (RFC 3261), and the RTP packets due
 //! every 20 ms.
 //!
-//! A phone has one socket for SIP and one for sound, however many calls it has. One task sends
-//! while there is anything to send, so an idle phone costs nothing. Requests are repeated until
-//! they are answered; repeated requests get the same answer again.
+//! A phone has one SIP socket and one RTP socket, regardless of its number of calls. A single task
+//! sends only while there is something to send, so an idle phone costs nothing. Requests are
+//! retransmitted until answered, and a retransmitted request gets the same response again.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
@@ -22,28 +22,28 @@ use crate::dialog::{Line, Stage};
 use crate::phone::{Ending, Reaction};
 use crate::sip::{self, Direction, Message};
 
-/// One packet of sound.
+/// Duration of one audio packet.
 pub(crate) const PACKET: Duration = Duration::from_millis(20);
-/// Time limit of a test's wait, far more than any machine needs.
+/// Timeout for a test's wait, far longer than any machine needs.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// Interval of checks, for waits that no event ends, as for silence.
+/// Polling interval for conditions that have no event, such as silence.
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
-/// Pause before the first repeat of an unanswered message; each further one is twice as long (RFC
-/// 3261, T1 and T2).
+/// Initial retransmission interval (T1 in RFC 3261). It doubles each time, up to `REPEAT_LONGEST`
+/// (T2).
 const REPEAT_FIRST: Duration = Duration::from_millis(500);
 const REPEAT_LONGEST: Duration = Duration::from_secs(4);
-/// Time after which the other side counts as dead (64 times T1).
+/// Transaction timeout, after which the peer is presumed dead (64 × T1).
 const REPEAT_UNTIL: Duration = Duration::from_secs(32);
-/// Number of last messages that are printed when a wait fails.
+/// Number of recent messages printed when a wait fails.
 const REMEMBERED: usize = 40;
 
-/// A number that is unique in this process, for calls, tags and branches.
+/// Returns a process-unique number for call IDs, tags and branches.
 pub(crate) fn unique() -> u32 {
     static NEXT: AtomicU32 = AtomicU32::new(1);
     NEXT.fetch_add(1, Relaxed)
 }
 
-/// A message that is repeated until it is answered.
+/// A message that is retransmitted until it is answered.
 struct Repeat {
     call: Arc<str>,
     text: String,
@@ -57,15 +57,15 @@ pub(crate) struct State {
     pub off: bool,
     pub reaction: Reaction,
     pub lines: HashMap<Arc<str>, Line>,
-    /// Incoming calls that no test has taken yet.
+    /// Incoming calls that the test has not taken yet.
     pub rings: VecDeque<Arc<str>>,
     /// Number of incoming calls.
     pub came: usize,
-    /// The last call, incoming or outgoing.
+    /// The most recent call, incoming or outgoing.
     pub last: Option<Arc<str>>,
-    /// The code of the answer to the last REGISTER.
+    /// Status code of the response to the last REGISTER.
     pub registered: Option<u16>,
-    /// Streams of sound, by the address of the other end.
+    /// RTP streams, by remote address.
     pub streams: HashMap<SocketAddr, Stream>,
     repeats: HashMap<String, Repeat>,
     log: VecDeque<String>,
@@ -76,7 +76,7 @@ impl State {
         self.lines.get_mut(id).expect("a phone that was switched off and on knows no earlier calls")
     }
 
-    /// The stream of a call, if it has one.
+    /// Returns a call's stream, if it has one.
     pub fn stream(&mut self, id: &str) -> Option<&mut Stream> {
         let address = self.lines.get(id)?.sound?;
         self.streams.get_mut(&address).filter(|stream| *stream.call == *id)
@@ -100,7 +100,7 @@ impl State {
         }
     }
 
-    /// Drops everything that was still to be sent.
+    /// Switches the phone off, ending all calls and dropping pending messages.
     pub fn cut_off(&mut self) {
         self.off = true;
         self.repeats.clear();
@@ -110,7 +110,7 @@ impl State {
         }
     }
 
-    /// Ends the repeats of the message with this key.
+    /// Stops retransmitting the message identified by `key`.
     pub fn answered(&mut self, key: &str) {
         self.repeats.remove(key);
     }
@@ -125,14 +125,14 @@ pub(crate) struct Device {
     pub name: String,
     pub address: IpAddr,
     pub pbx: SocketAddr,
-    /// Notified of incoming calls and of answers to registrations.
+    /// Notified on incoming calls and registration responses.
     pub news: Notify,
     sip: UdpSocket,
     sound: UdpSocket,
     sound_port: u16,
     pub voice: [u8; SAMPLES],
     state: Mutex<State>,
-    /// Notified when there are packets to send every 20 ms.
+    /// Notified when the sender task has work to do.
     pub busy: Notify,
 }
 
@@ -174,8 +174,8 @@ impl Device {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Calls `ask` at each notification until it returns an answer. After [`PATIENCE`] the test
-    /// fails.
+    /// Calls `ask` on every notification until it returns a value. Fails the test after
+    /// [`PATIENCE`].
     pub async fn wait<T>(
         &self,
         news: &Notify,
@@ -185,7 +185,7 @@ impl Device {
     ) -> T {
         let began = Instant::now();
         loop {
-            let woken = news.notified(); // Before asking, or the news in between is lost.
+            let woken = news.notified(); // Register first, so that no notification is missed.
             {
                 let mut state = self.state();
                 if let Some(answer) = ask(&mut state) {
@@ -195,11 +195,11 @@ impl Device {
                     self.fail(&mut state, what, at);
                 }
             }
-            let _ = timeout(LOOK_AGAIN, woken).await; // Either way it looks again.
+            let _ = timeout(LOOK_AGAIN, woken).await; // Check again whether notified or timed out.
         }
     }
 
-    /// Fails the test, and prints all that the phone knows.
+    /// Fails the test, printing the phone's state and recent messages.
     pub fn fail(&self, state: &mut State, what: &str, at: &'static Location<'static>) -> ! {
         let hears: Vec<_> = state.streams.values_mut().map(Stream::heard).collect();
         let log: Vec<_> = state.log.iter().rev().cloned().collect();
@@ -212,7 +212,7 @@ impl Device {
     async fn listen(self: Arc<Self>) {
         let mut datagram = vec![0; 65_536];
         loop {
-            // An error concerns one datagram, which the other side repeats.
+            // An error affects only one datagram, which the peer retransmits.
             let Ok((length, _)) = self.sip.recv_from(&mut datagram).await else { continue };
             let Some(message) = Message::parse(&datagram[..length]) else { continue };
             let mut state = self.state();
@@ -255,7 +255,7 @@ impl Device {
             let mut state = self.state();
             for (to, stream) in &mut state.streams {
                 if let Some(packet) = stream.next() {
-                    let _ = self.sound.try_send_to(&packet, *to); // Sound that is lost is lost.
+                    let _ = self.sound.try_send_to(&packet, *to); // Lost audio is not retransmitted.
                 }
             }
             self.repeat(&mut state);
@@ -277,7 +277,7 @@ impl Device {
             }
             let Some(Repeat { call, text, .. }) = state.repeats.remove(&key) else { continue };
             state.note('!', "no answer, given up");
-            // A request without an answer counts as answered with 408 (RFC 3261, 8.1.3.1).
+            // Treat a transaction timeout as a 408 response (RFC 3261, 8.1.3.1).
             match Message::parse(text.as_bytes()) {
                 Some(request) if !request.method.is_empty() => {
                     self.take_response(state, &request.timed_out());
@@ -290,7 +290,7 @@ impl Device {
     pub fn send(&self, state: &mut State, text: &str) {
         if !state.off {
             state.note('>', text.lines().next().unwrap_or_default());
-            let _ = self.sip.try_send_to(text.as_bytes(), self.pbx); // What is lost is sent again.
+            let _ = self.sip.try_send_to(text.as_bytes(), self.pbx); // Lost messages are retransmitted.
         }
     }
 
@@ -335,7 +335,7 @@ impl Device {
         sip::describe(self.address, self.sound_port, unique(), direction)
     }
 
-    /// A response, with the headers that it must repeat from the request.
+    /// Builds a response, copying the required headers from the request.
     pub fn response(&self, request: &Message, to: &str, code: u16, body: &str) -> String {
         let contact = self.contact();
         let mut headers: Vec<_> = request.all("Via").map(|via| ("Via", via)).collect();

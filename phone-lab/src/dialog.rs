@@ -1,5 +1,4 @@
-//! The calls of a phone in SIP (RFC 3261): messages for the acts of a test, and reactions to
-//! received messages.
+//! SIP dialogs (RFC 3261): sends messages for a test's actions and handles received messages.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::SocketAddr;
@@ -13,64 +12,64 @@ use crate::device::{Device, State, unique};
 use crate::phone::{Ending, Reaction};
 use crate::sip::{self, Direction, Message};
 
-/// Responses kept per call, for repeated requests.
+/// Number of responses cached per call, for retransmitted requests.
 const RESPONSES: usize = 4;
 
 /// The stage of a call.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Stage {
-    /// Nothing but "trying" has been received.
+    /// No response other than `100 Trying` has been received.
     New,
     Ringing,
     Up,
     Over(Ending),
 }
 
-/// The last INVITE from this side.
+/// The last INVITE sent.
 struct Sent {
-    /// Repeated in a CANCEL, and in the ACK of a refusal.
+    /// Reused in a CANCEL, and in the ACK of an error response.
     branch: String,
     uri: String,
     to: String,
     number: u32,
-    /// Whether a response was received, so that the INVITE may be cancelled.
+    /// Whether a response has been received, after which the INVITE may be cancelled.
     proceeds: bool,
     answered: bool,
 }
 
-/// A call from the phone's side.
+/// The phone's side of a call.
 pub(crate) struct Line {
     pub stage: Stage,
     pub incoming: bool,
-    /// Whether this phone holds the call.
+    /// Whether this phone has put the call on hold.
     pub holds: bool,
-    /// `From` and `To` of this side's requests.
+    /// The `From` header of outgoing requests. `there` is their `To` header.
     pub here: String,
     pub there: String,
-    /// The address for requests.
+    /// Request-URI for in-dialog requests.
     pub target: String,
     /// The received INVITE.
     pub invite: Message,
-    /// Codes of the answers to this side's requests, by `CSeq`.
+    /// Status codes of the responses to outgoing requests, by `CSeq`.
     pub answers: HashMap<String, u16>,
-    /// The final code of a transfer.
+    /// Final status code of a transfer.
     pub transferred: Option<u16>,
-    /// The other line of an attended transfer.
+    /// The consultation call of an attended transfer.
     pub consultation: Option<Arc<str>>,
-    /// The state of the watched number, in the words of RFC 4235.
+    /// Dialog state of the watched number, as defined by RFC 4235.
     pub watched: String,
     pub news: Arc<Notify>,
     pub began: Instant,
-    /// A packet that is sent instead of the phone's own voice.
+    /// An audio packet to send instead of the phone's own voice.
     pub voice: Option<[u8; SAMPLES]>,
-    /// The address from which its sound comes.
+    /// The remote RTP address.
     pub sound: Option<SocketAddr>,
     sent: Option<Sent>,
     sequence: u32,
     gave_up: bool,
-    /// The last responses by `CSeq`, for repeated requests.
+    /// Recent responses by `CSeq`, for retransmitted requests.
     responses: VecDeque<(String, String)>,
-    /// The directions of sound, as seen by the other side.
+    /// Media direction from the peer's point of view.
     other: Option<Direction>,
 }
 
@@ -100,12 +99,12 @@ impl Line {
         }
     }
 
-    /// An outgoing call.
+    /// Creates an outgoing call.
     pub fn outgoing(here: String, target: String) -> Self {
         Self::new(false, here, format!("<{target}>"), target)
     }
 
-    /// An incoming call.
+    /// Creates an incoming call.
     fn incoming(invite: Message) -> Self {
         let here = format!("{};tag={}", invite.header("To"), unique());
         let target = sip::uri(invite.header("Contact")).to_owned();
@@ -115,7 +114,7 @@ impl Line {
 }
 
 impl Device {
-    /// Sends a request within a call, and returns its `CSeq`.
+    /// Sends an in-dialog request and returns its `CSeq`.
     pub fn request_within(
         &self,
         state: &mut State,
@@ -147,7 +146,7 @@ impl Device {
         sequence
     }
 
-    /// Sends an ACK or a CANCEL, which repeat headers of the INVITE.
+    /// Sends an ACK or CANCEL, reusing the headers of the INVITE.
     fn about_invite(&self, state: &mut State, id: &str, method: &str) {
         let line = state.line(id);
         let Some(sent) = &line.sent else { return };
@@ -158,7 +157,7 @@ impl Device {
         self.request(state, id, &start, &branch, &headers, "");
     }
 
-    /// Gives up an outgoing call that is not answered yet.
+    /// Cancels an outgoing call that has not been answered.
     pub fn give_up(&self, state: &mut State, id: &str) {
         let line = state.line(id);
         if !line.gave_up {
@@ -194,7 +193,7 @@ impl Device {
         }
     }
 
-    /// Answers a request within a call.
+    /// Responds to an in-dialog request.
     fn respond(&self, state: &mut State, id: &str, request: &Message, code: u16) {
         let line = state.line(id);
         let mut body = String::new();
@@ -218,7 +217,7 @@ impl Device {
         }
     }
 
-    /// Takes an offer or an answer of SDP: the address of the sound, and its directions.
+    /// Applies an SDP offer or answer: the RTP address and media direction.
     fn take_description(&self, state: &mut State, id: &str, body: &str) {
         let Some((address, other)) = sip::described(body) else { return };
         let line = state.line(id);
@@ -232,7 +231,7 @@ impl Device {
         });
         let mut stream = known.unwrap_or_else(|| Stream::new(id.into(), news, voice, unique()));
         (stream.sends, stream.hears) = (sends, hears);
-        // A restarted Asterisk may use the port of a call that this phone still has.
+        // A restarted Asterisk may reuse the port of a call that this phone still has.
         state.streams.insert(address, stream);
         self.busy.notify_one();
     }
@@ -260,13 +259,13 @@ impl Device {
         if method == "INVITE" {
             self.take_answer(state, id, response);
         } else if let (481 | 408, Stage::Up) = (code, &line.stage) {
-            // The other side does not know this call, or is gone.
+            // The peer does not know this call or is gone.
             state.end(id, Ending { here: false, code, reason: String::new() });
         }
         state.line(id).news.notify_waiters();
     }
 
-    /// Takes a response to an INVITE from this phone.
+    /// Handles a response to an INVITE from this phone.
     fn take_answer(&self, state: &mut State, id: &str, response: &Message) {
         let code = response.code;
         let number = response.header("CSeq").split(' ').next().unwrap_or_default();
@@ -303,7 +302,7 @@ impl Device {
                 }
                 self.request(state, id, &start, &branch, &headers, "");
                 if is_new && gave_up {
-                    self.bye(state, id); // It was answered at the same moment.
+                    self.bye(state, id); // The answer crossed with the cancellation.
                 }
             }
             _ if !is_last => {}
@@ -345,7 +344,7 @@ impl Device {
                     self.take_description(state, &id, &request.body);
                 }
             }
-            // A repeat of the first INVITE, which this phone has not answered yet.
+            // A retransmission of the initial INVITE, to which this phone has not responded yet.
             "INVITE" if sequence == line.invite.header("CSeq") => {}
             "INVITE" if line.sent.as_ref().is_some_and(|sent| !sent.answered) => {
                 self.respond(state, &id, &request, 491);
@@ -374,7 +373,7 @@ impl Device {
         }
     }
 
-    /// Takes a new incoming call.
+    /// Handles a new incoming call.
     fn ring(&self, state: &mut State, id: &str, invite: Message) {
         let answers_itself = invite.all("Call-Info").any(|info| info.contains("answer-after=0"));
         let id: Arc<str> = id.into();
@@ -395,7 +394,8 @@ impl Device {
         self.news.notify_waiters();
     }
 
-    /// Takes the state of a watched number (RFC 4235), or the status line of a transfer (RFC 3515).
+    /// Handles a NOTIFY with the state of a watched number (RFC 4235) or the status of a transfer
+    /// (RFC 3515).
     fn take_notice(&self, state: &mut State, id: &str, notice: &Message) {
         let body = &notice.body;
         if notice.header("Event") == "dialog" {
@@ -410,7 +410,7 @@ impl Device {
         line.transferred = Some(code);
         line.news.notify_waiters();
         if code == 200 {
-            // Then phones hang up all lines that took part.
+            // After a successful transfer, a phone hangs up every call involved.
             let lines = [Some(id.into()), line.consultation.take()];
             for id in lines.into_iter().flatten() {
                 if state.line(&id).stage == Stage::Up {
@@ -421,7 +421,8 @@ impl Device {
     }
 }
 
-/// The key under which a final response to an INVITE is repeated until the ACK arrives.
+/// Returns the key under which a final response to an INVITE is retransmitted until its ACK
+/// arrives.
 fn acknowledged(request: &Message) -> String {
     let number = request.header("CSeq").split(' ').next().unwrap_or_default();
     format!("{} {number}", request.header("Call-ID"))

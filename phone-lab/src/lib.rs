@@ -1,4 +1,5 @@
-//! A real Asterisk, and phones that recognise the voices they hear, for tests and load runs.
+//! A real Asterisk and simulated phones that identify the voices they hear, for tests and load
+//! runs.
 //!
 //! ```no_run
 //! use phone_lab::{Asterisk, Config, with_asterisk};
@@ -24,17 +25,17 @@
 //! }
 //! ```
 //!
-//! Every wait is for an event, with a time limit that no machine needs. A test that fails prints
-//! the last messages of the phone that waited, and the log of each Asterisk.
+//! Every wait is event-driven and has a generous timeout. A failing test prints the recent messages
+//! of the waiting phone and the log of each Asterisk.
 //!
-//! Load runs start themselves with [`network::command`]. One phone can have hundreds of calls at
-//! once: [`Dial::voice`] tells them apart, and [`Call::began`] gives the time of each, however busy
-//! the program is.
+//! Load runs launch themselves with [`network::command`]. One phone can carry hundreds of
+//! concurrent calls: [`Dial::voice`] distinguishes them, and [`Call::began`] gives each call's
+//! start time regardless of process load.
 //!
-//! - [`asterisk`]: an Asterisk with phones, queues and trunks to other cities, which can be killed
-//!   and started again.
-//! - [`phone`]: a phone, its calls, and the voices heard there.
-//! - [`network`]: the isolated network in which all of it runs.
+//! - [`asterisk`]: an Asterisk with phones, queues and trunks to other sites, which can be killed
+//!   and restarted.
+//! - [`phone`]: a phone, its calls, and the voices heard on them.
+//! - [`network`]: the isolated network in which everything runs.
 
 pub mod asterisk;
 mod audio;
@@ -48,23 +49,22 @@ pub use asterisk::{Asterisk, Config};
 pub use audio::recorded;
 pub use phone::{Call, Dial, Ending, Lamp, Phone, Reaction};
 
-/// Runs the calling test in a network of its own ([`network::alone`]), if this machine has an
-/// Asterisk.
+/// Runs the calling test in its own network ([`network::alone`]) if Asterisk is installed.
 ///
 /// # Panics
 ///
-/// If the test fails, or as [`has_asterisk`].
+/// Panics if the test fails, or for the same reason as [`has_asterisk`].
 pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
     if has_asterisk() {
         network::alone(test);
     }
 }
 
-/// Whether this machine has an Asterisk. Says so if it has none.
+/// Returns whether Asterisk is installed, and reports a skip if it is not.
 ///
 /// # Panics
 ///
-/// With `CI` set, if there is none though Debian has one.
+/// Panics if `CI` is set and Asterisk is missing although Debian ships it.
 pub fn has_asterisk() -> bool {
     let Some(missing) = asterisk::missing() else { return true };
     match asterisk::not_in_debian() {

@@ -1,9 +1,8 @@
-//! A network for one test: only loopback, and gone with the last process in it.
+//! A loopback-only network for one test, removed when its last process exits.
 //!
-//! Even with every address set to loopback, an Asterisk opens a port on all addresses, and tests
-//! that run at the same time would collide. So the test's program starts itself again for this one
-//! test, in its own Linux namespaces (`unshare`) for the network and for processes. Everything that
-//! the test has started ends with it.
+//! Asterisk opens a port on all interfaces even when configured for loopback, so concurrent tests
+//! would collide. The test binary therefore re-executes itself for a single test in new Linux
+//! network and PID namespaces (`unshare`). Every process that the test starts ends with it.
 
 use std::any::type_name;
 use std::env;
@@ -12,36 +11,38 @@ use std::fs;
 use std::net::{IpAddr, SocketAddr};
 use std::process::{Command, Stdio};
 
-/// Environment variable that is set inside the network.
+/// Environment variable that is set inside the namespace.
 const INSIDE: &str = "QUORUMCALL_PHONE_LAB";
 
-/// A command that runs a program in a new network with only loopback. All processes that the
-/// program has started end with it. They also end with the thread that started this command.
+/// Returns a command that runs `program` in a new loopback-only network.
+///
+/// All processes that the program starts are killed when it exits, or when the thread that spawned
+/// the command exits.
 pub fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--kill-child"]);
-    // The shell stays, because the first process of a namespace must wait for orphans.
+    // Keep the shell as PID 1, since the first process in a namespace must reap orphans.
     command.args(["--mount-proc", "sh", "-c", "ip link set lo up && \"$0\" \"$@\"; exit $?"]);
     command.arg(program).stdin(Stdio::null());
     command
 }
 
-/// Drops all packets between two addresses, in both directions, without a reply: a cut line.
+/// Silently drops all packets between two addresses, in both directions.
 ///
 /// # Panics
 ///
-/// Outside of a test's network, so that no other firewall is changed.
+/// Panics outside a test network, so that no other firewall is modified.
 pub fn cut(one: IpAddr, other: IpAddr) {
     let way = |from, to| format!("ip saddr {from} ip daddr {to}");
     lose(&[way(one, other), way(other, one)]);
 }
 
-/// Cuts a server off, with all who are at its address, from others that listen at the same or other addresses. Each of these
-/// connects from an address that nobody else has.
+/// Partitions `server`, and all clients at its IP address, from `others`. Each of those is given as
+/// its listen address, which may share the server's IP address, and its unique source address.
 ///
 /// # Panics
 ///
-/// As [`cut`].
+/// Panics under the same conditions as [`cut`].
 pub fn cut_off(server: SocketAddr, others: &[(SocketAddr, IpAddr)]) {
     let (here, port) = (server.ip(), server.port());
     let ways = others.iter().flat_map(|(listens, comes_from)| {
@@ -62,11 +63,11 @@ fn lose(packets: &[String]) {
     nft(&format!("{chain}{}", rules.collect::<String>()));
 }
 
-/// Restores all lines that were cut.
+/// Restores all links that were cut.
 ///
 /// # Panics
 ///
-/// As [`cut`], or if none was cut.
+/// Panics under the same conditions as [`cut`], or if no link was cut.
 pub fn mend() {
     nft("delete table ip lab\n");
 }
@@ -80,7 +81,7 @@ fn nft(rules: &str) {
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
 }
 
-/// The reason why this machine cannot give a test its own network, if so.
+/// Returns the reason why this machine cannot give a test its own network, if any.
 fn obstacle() -> Option<String> {
     match command("true").output() {
         Ok(tried) if tried.status.success() => None,
@@ -92,11 +93,11 @@ fn obstacle() -> Option<String> {
     }
 }
 
-/// Runs the calling test in a network of its own, or says why that is impossible.
+/// Runs the calling test in its own network, or reports a skip if that is impossible.
 ///
 /// # Panics
 ///
-/// If the test fails, or if the function that wrote the closure is not the test.
+/// Panics if the test fails, or if the closure is not defined in the test function itself.
 pub fn alone<F: AsyncFnOnce()>(test: F) {
     if env::var_os(INSIDE).is_some() {
         let runtime =
@@ -107,7 +108,7 @@ pub fn alone<F: AsyncFnOnce()>(test: F) {
         return test_support::skip(obstacle);
     }
     let _turn = test_support::Turn::quiet();
-    // The name is `program::module::name::{{closure}}`, where the test is `module::name`.
+    // The type name is `program::module::name::{{closure}}`, and the test name is `module::name`.
     let closure = type_name::<F>();
     let name = closure.split_once("::").map_or(closure, |(_, name)| name);
     let name = name.split("::{{").next().unwrap_or(name);

@@ -1,7 +1,7 @@
-//! A phone operated by a test: SIP over UDP, G.711, and recognition of the voices on the line.
+//! A test-controlled phone: SIP over UDP, G.711, and identification of the voices on a call.
 //!
-//! Every wait is for an event, with a time limit that no machine needs. After it the test fails,
-//! and prints the phone's last messages.
+//! Every wait is event-driven and has a generous timeout, after which the test fails and prints the
+//! phone's recent messages.
 
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
@@ -16,24 +16,24 @@ use crate::device::{Device, PACKET, State, unique};
 use crate::dialog::{Line, Stage};
 use crate::sip;
 
-/// The automatic reaction of a phone to an incoming call.
+/// How a phone responds automatically to an incoming call.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub enum Reaction {
-    /// Rings, and answers at once only if the call asks for it (`Call-Info` with `answer-after=0`).
+    /// Rings, unless the call requests auto-answer (`Call-Info` with `answer-after=0`).
     #[default]
     Ring,
-    /// Rings until somebody answers, whatever the call asks for.
+    /// Rings until answered, ignoring auto-answer requests.
     RingOn,
-    /// Answers at once.
+    /// Answers immediately.
     Answer,
-    /// Refuses at once with this code: 486 is busy, 480 not available, 603 declined. A line that is
-    /// full says 503.
+    /// Rejects immediately with this status code: 486 (busy), 480 (unavailable), 603 (declined) or
+    /// 503 (trunk full).
     Refuse(u16),
-    /// Sends no answer at all.
+    /// Sends no response.
     Ignore,
 }
 
-/// An outgoing call, before it is made.
+/// Builder for an outgoing call.
 #[derive(Clone, Debug)]
 pub struct Dial {
     number: String,
@@ -43,42 +43,44 @@ pub struct Dial {
 }
 
 impl Dial {
-    /// Calls this number.
+    /// Creates a call to `number`.
     pub fn to(number: impl Into<String>) -> Self {
         Self { number: number.into(), from: None, voice: None, headers: Vec::new() }
     }
 
-    /// Sets the caller's number, by default the phone's name.
+    /// Sets the caller ID. Defaults to the phone's name.
     pub fn from(mut self, number: impl Into<String>) -> Self {
         self.from = Some(number.into());
         self
     }
 
-    /// Sets a voice for this call alone, by default the phone's. A process has some 500 voices.
+    /// Sets the voice for this call. Defaults to the phone's voice. A process supports about 500
+    /// voices.
     pub fn voice(mut self, voice: impl Into<String>) -> Self {
         self.voice = Some(voice.into());
         self
     }
 
-    /// Adds a header, which the dial plan can read.
+    /// Adds a SIP header, which the dial plan can read.
     pub fn header(mut self, name: impl Into<String>, value: impl Into<String>) -> Self {
         self.headers.push((name.into(), value.into()));
         self
     }
 }
 
-/// The end of a call.
+/// How a call ended.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ending {
-    /// Whether this phone ended it.
+    /// Whether this phone ended the call.
     pub here: bool,
-    /// The SIP code of a call that was refused or given up; 0 for one that was hung up.
+    /// SIP status code of a rejected or cancelled call, or 0 for a normal hang-up.
     pub code: u16,
-    /// The header `Reason`, if the other side sent one: `Q.850;cause=26` is "answered elsewhere".
+    /// The peer's `Reason` header, if any. For example, `Q.850;cause=26` means "answered
+    /// elsewhere".
     pub reason: String,
 }
 
-/// A phone. Methods that [`Call`] also has concern the phone's last call.
+/// A simulated phone. Methods shared with [`Call`] apply to its most recent call.
 pub struct Phone {
     device: Arc<Device>,
     tasks: [JoinHandle<()>; 3],
@@ -92,18 +94,17 @@ pub struct Call {
 }
 
 impl Phone {
-    /// Switches on a phone at an address of its own, port 5060. Its name is also the voice that the
-    /// other side hears.
+    /// Switches on a phone at `address`, port 5060. Its name is also the voice that the peer hears.
     ///
     /// # Panics
     ///
-    /// If there is a phone at this address already.
+    /// Panics if another phone already uses `address`.
     pub fn new(name: &str, address: IpAddr, pbx: SocketAddr) -> Self {
         let (device, tasks) = Device::switch_on(name, address, pbx);
         Self { device, tasks }
     }
 
-    /// Sets the automatic reaction to incoming calls.
+    /// Sets the automatic response to incoming calls.
     pub fn react(&self, reaction: Reaction) {
         self.device.state().reaction = reaction;
     }
@@ -113,7 +114,7 @@ impl Phone {
         self.dial(Dial::to(number))
     }
 
-    /// Makes a call with all its options.
+    /// Places a call with the given options.
     pub fn dial(&self, dial: Dial) -> Call {
         let device = &self.device;
         let (here, pbx) = (device.address, device.pbx);
@@ -131,7 +132,7 @@ impl Phone {
         Call { device: device.clone(), id }
     }
 
-    /// Waits for an incoming call that no test has taken yet. Calls are taken in order of arrival.
+    /// Waits for the next incoming call that the test has not taken yet, in order of arrival.
     #[track_caller]
     pub fn until_rings(&self) -> impl Future<Output = Call> + use<> {
         let device = self.device.clone();
@@ -143,18 +144,18 @@ impl Phone {
         }
     }
 
-    /// The number of incoming calls so far, whatever their outcome.
+    /// Returns the number of incoming calls so far, whatever their outcome.
     pub fn called(&self) -> usize {
         self.device.state().came
     }
 
-    /// Registers the phone's address with the Asterisk, and waits for the answer.
+    /// Registers with Asterisk and waits for the response.
     #[track_caller]
     pub fn register(&self) -> impl Future<Output = ()> + use<> {
         self.register_for(3600, Location::caller())
     }
 
-    /// Removes the registration from the Asterisk, and waits for the answer.
+    /// Unregisters from Asterisk and waits for the response.
     #[track_caller]
     pub fn unregister(&self) -> impl Future<Output = ()> + use<> {
         self.register_for(0, Location::caller())
@@ -188,7 +189,7 @@ impl Phone {
         }
     }
 
-    /// Watches a number, like the lamp beside a key.
+    /// Subscribes to the state of `number`, like a BLF key.
     pub fn watch(&self, number: &str) -> Lamp {
         let device = &self.device;
         let (name, here) = (&device.name, device.address);
@@ -204,12 +205,12 @@ impl Phone {
         Lamp(Call { device: device.clone(), id })
     }
 
-    /// Cuts the phone's power: it sends and answers nothing any more, not even a goodbye.
+    /// Cuts the phone's power. It stops sending and responding, without even a BYE.
     pub fn switch_off(&self) {
         self.device.state().cut_off();
     }
 
-    /// Restores the phone's power. It has forgotten its earlier calls.
+    /// Restores the phone's power. Earlier calls are forgotten.
     pub fn switch_on(&self) {
         let mut state = self.device.state();
         state.off = false;
@@ -218,36 +219,36 @@ impl Phone {
         state.last = None;
     }
 
-    /// The last call, incoming or outgoing.
+    /// Returns the most recent call, incoming or outgoing.
     ///
     /// # Panics
     ///
-    /// If there was none.
+    /// Panics if there has been no call.
     pub fn last(&self) -> Call {
         let id = self.device.state().last.clone();
         let id = id.unwrap_or_else(|| panic!("{}'s phone had no call", self.device.name));
         Call { device: self.device.clone(), id }
     }
 
-    /// [`Call::hears`] for the last call.
+    /// Calls [`Call::hears`] on the most recent call.
     #[track_caller]
     pub fn hears(&self) -> impl Future<Output = Vec<String>> + use<> {
         self.last().hears()
     }
 
-    /// [`Call::until_hears`] for the last call.
+    /// Calls [`Call::until_hears`] on the most recent call.
     #[track_caller]
     pub fn until_hears(&self, who: &str) -> impl Future<Output = ()> + use<> {
         self.last().until_hears(who)
     }
 
-    /// [`Call::until_silent`] for the last call.
+    /// Calls [`Call::until_silent`] on the most recent call.
     #[track_caller]
     pub fn until_silent(&self) -> impl Future<Output = ()> + use<> {
         self.last().until_silent()
     }
 
-    /// [`Call::until_over`] for the last call.
+    /// Calls [`Call::until_over`] on the most recent call.
     #[track_caller]
     pub fn until_over(&self) -> impl Future<Output = Ending> + use<> {
         self.last().until_over()
@@ -262,23 +263,23 @@ impl Drop for Phone {
     }
 }
 
-/// A lamp that shows the state of a number.
+/// A busy lamp field (BLF) that shows the state of a number.
 pub struct Lamp(Call);
 
 impl Lamp {
-    /// Waits until the lamp is lit: the number is in use.
+    /// Waits until the lamp is lit, meaning that the number is in use.
     #[track_caller]
     pub fn until_lit(&self) -> impl Future<Output = ()> + use<> {
         self.until("confirmed", Location::caller())
     }
 
-    /// Waits until the lamp blinks: the number is being called.
+    /// Waits until the lamp blinks, meaning that the number is ringing.
     #[track_caller]
     pub fn until_blinks(&self) -> impl Future<Output = ()> + use<> {
         self.until("early", Location::caller())
     }
 
-    /// Waits until the lamp is dark.
+    /// Waits until the lamp is off.
     #[track_caller]
     pub fn until_dark(&self) -> impl Future<Output = ()> + use<> {
         self.until("terminated", Location::caller())
@@ -300,12 +301,13 @@ impl Call {
         self.device.answer(&mut self.device.state(), &self.id);
     }
 
-    /// Refuses a call that rings: 486 is busy, 480 not available, 603 declined.
+    /// Rejects a ringing call with a status code: 486 (busy), 480 (unavailable) or 603 (declined).
     pub fn refuse(&self, code: u16) {
         self.device.refuse(&mut self.device.state(), &self.id, code);
     }
 
-    /// Hangs up in any state: gives up an unanswered outgoing call, and declines one that rings.
+    /// Hangs up in any state. Cancels an unanswered outgoing call and declines a ringing incoming
+    /// call.
     pub fn hang_up(&self) {
         let device = &self.device;
         let mut state = device.state();
@@ -318,13 +320,13 @@ impl Call {
         }
     }
 
-    /// Holds the call, and waits until the other side has confirmed it.
+    /// Puts the call on hold and waits for the peer to confirm.
     #[track_caller]
     pub fn hold(&self) -> impl Future<Output = ()> + use<> {
         self.set_hold(true, Location::caller())
     }
 
-    /// Resumes the call, and waits until the other side has confirmed it.
+    /// Resumes the call and waits for the peer to confirm.
     #[track_caller]
     pub fn resume(&self) -> impl Future<Output = ()> + use<> {
         self.set_hold(false, Location::caller())
@@ -335,7 +337,7 @@ impl Call {
         holds: bool,
         at: &'static Location<'static>,
     ) -> impl Future<Output = ()> + use<> {
-        /// Both sides sent a request at the same time, and one must repeat it (RFC 3261, 14.1).
+        /// Glare: both sides sent a re-INVITE at once, and one must retry (RFC 3261, 14.1).
         const PENDING: u16 = 491;
         let call = self.clone();
         async move {
@@ -366,38 +368,40 @@ impl Call {
         self.until("has an answer", at, move |state, id| state.line(id).answers.remove(&sequence))
     }
 
-    /// Presses keys in sequence (RFC 4733), each for 100 ms.
+    /// Sends DTMF digits (RFC 4733), each for 100 ms.
     pub fn press(&self, keys: &str) {
         self.device.state().stream(&self.id).expect("a call with sound").press(keys, 5);
     }
 
-    /// The same for 40 ms, as quick fingers do. Asterisk makes such keys longer before it passes them on.
+    /// Sends DTMF digits for only 40 ms each. Asterisk lengthens such digits before forwarding
+    /// them.
     pub fn tap(&self, keys: &str) {
         self.device.state().stream(&self.id).expect("a call with sound").press(keys, 2);
     }
 
-    /// Switches the microphone off, or on again. The other side gets no message.
+    /// Mutes or unmutes the microphone, without signalling the peer.
     pub fn mute(&self, mute: bool) {
         self.device.state().stream(&self.id).expect("a call with sound").mute = mute;
     }
 
-    /// Transfers the other side to a number, and waits for the answer: 202 if the Asterisk tries
-    /// it.
+    /// Blind-transfers the peer to `number` and returns the response code: 202 if Asterisk accepts
+    /// the request.
     #[track_caller]
     pub fn transfer(&self, number: &str) -> impl Future<Output = u16> + use<> {
         let to = format!("<sip:{number}@{}>", self.device.pbx);
         self.refer(to, None, None, Location::caller())
     }
 
-    /// The same for a phone that wants no news of it (RFC 4488), and hangs up once it is accepted.
+    /// Like `transfer`, but suppresses progress notifications (RFC 4488), as a phone does that
+    /// hangs up once the transfer is accepted.
     #[track_caller]
     pub fn transfer_without_news(&self, number: &str) -> impl Future<Output = u16> + use<> {
         let to = format!("<sip:{number}@{}>", self.device.pbx);
         self.refer(to, None, Some("false"), Location::caller())
     }
 
-    /// Connects the other side with that of a second call of this phone, and waits for the answer:
-    /// 202 if the Asterisk tries it.
+    /// Completes an attended transfer to the peer of `consultation` and returns the response code:
+    /// 202 if Asterisk accepts the request.
     #[track_caller]
     pub fn transfer_to(&self, consultation: &Call) -> impl Future<Output = u16> + use<> {
         let to = {
@@ -434,7 +438,8 @@ impl Call {
         self.answer_to(sequence, at)
     }
 
-    /// Waits for the result of a transfer: 200 if it worked. The phone then hangs up by itself.
+    /// Waits for the final status of a transfer. On success (200), the phone hangs up
+    /// automatically.
     #[track_caller]
     pub fn until_transferred(&self) -> impl Future<Output = u16> + use<> {
         self.until("is told of its transfer", Location::caller(), |state, id| {
@@ -442,31 +447,30 @@ impl Call {
         })
     }
 
-    /// The called number.
+    /// Returns the called number.
     pub fn number(&self) -> String {
         let mut state = self.device.state();
         let line = state.line(&self.id);
         sip::user(if line.incoming { &line.invite.uri } else { sip::uri(&line.there) }).to_owned()
     }
 
-    /// A header of the incoming call, such as `From`, which the phone shows. Empty if there is
-    /// none.
+    /// Returns a header of the incoming INVITE, such as `From`, or an empty string if it is absent.
     pub fn header(&self, name: &str) -> String {
         self.device.state().line(&self.id).invite.header(name).to_owned()
     }
 
-    /// The time at which the call was made or arrived, measured at the phone's socket, however late
-    /// the test looks.
+    /// Returns when the call was placed or received, as measured at the phone's socket rather than
+    /// when the test observes it.
     pub fn began(&self) -> Instant {
         self.device.state().line(&self.id).began
     }
 
-    /// The keys that the other side has pressed so far.
+    /// Returns the DTMF digits received so far.
     pub fn keys(&self) -> String {
         self.device.state().stream(&self.id).map(|stream| stream.keys.clone()).unwrap_or_default()
     }
 
-    /// Waits until the other side rings.
+    /// Waits until the peer is ringing.
     #[track_caller]
     pub fn until_ringing(&self) -> impl Future<Output = ()> + use<> {
         self.until_in_call("rings there", Location::caller(), |state, id| {
@@ -474,7 +478,7 @@ impl Call {
         })
     }
 
-    /// Waits until the call is over, and returns how it ended.
+    /// Waits until the call ends and returns how it ended.
     #[track_caller]
     pub fn until_over(&self) -> impl Future<Output = Ending> + use<> {
         self.until("is over", Location::caller(), |state, id| match &state.line(id).stage {
@@ -483,12 +487,13 @@ impl Call {
         })
     }
 
-    /// Whether the call is over.
+    /// Returns whether the call has ended.
     pub fn is_over(&self) -> bool {
         matches!(self.device.state().line(&self.id).stage, Stage::Over(_))
     }
 
-    /// The voices heard from now on, in alphabetical order. Empty after 0.3 s of silence.
+    /// Returns the voices in newly received audio, in alphabetical order. The list is empty after
+    /// 0.3 s of silence.
     #[track_caller]
     pub fn hears(&self) -> impl Future<Output = Vec<String>> + use<> {
         let packets = self.device.state().stream(&self.id).map_or(0, |stream| stream.packets);
@@ -499,8 +504,7 @@ impl Call {
         })
     }
 
-    /// Waits until only this voice is heard. Several at once are joined by `+`, in alphabetical
-    /// order.
+    /// Waits until exactly `who` is heard. Join several voices with `+`, in alphabetical order.
     #[track_caller]
     pub fn until_hears(&self, who: &str) -> impl Future<Output = ()> + use<> {
         let wanted = who.to_owned();
@@ -521,7 +525,7 @@ impl Call {
         })
     }
 
-    /// Waits until the other side has pressed exactly these keys.
+    /// Waits until exactly these DTMF digits have been received.
     #[track_caller]
     pub fn until_pressed(&self, keys: &str) -> impl Future<Output = ()> + use<> {
         let keys = keys.to_owned();
@@ -532,7 +536,8 @@ impl Call {
         )
     }
 
-    /// Waits for something that needs a live call: the test fails at once when the call is over.
+    /// Waits for a condition that requires a live call. Fails the test immediately if the call
+    /// ends.
     fn until_in_call<F>(
         &self,
         what: &str,

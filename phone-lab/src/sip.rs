@@ -1,4 +1,4 @@
-//! The messages of SIP (RFC 3261), as far as the phones need them.
+//! The subset of SIP messages (RFC 3261) that the phones need.
 
 use std::fmt::Write;
 use std::net::{IpAddr, SocketAddr};
@@ -8,12 +8,12 @@ use std::net::{IpAddr, SocketAddr};
 pub(crate) struct Message {
     /// The method of a request; empty for a response.
     pub method: String,
-    /// The target of a request.
+    /// The Request-URI of a request.
     pub uri: String,
-    /// The code of a response.
+    /// The status code of a response.
     pub code: u16,
     headers: Vec<(String, String)>,
-    /// The body, usually a description of a session (SDP).
+    /// The body, usually a session description (SDP).
     pub body: String,
 }
 
@@ -35,12 +35,12 @@ impl Message {
         Some(message)
     }
 
-    /// The response 408, in place of one that never came.
+    /// Converts a request that timed out into a synthetic 408 response.
     pub fn timed_out(self) -> Self {
         Self { method: String::new(), code: 408, body: String::new(), ..self }
     }
 
-    /// The first header of this name, or nothing.
+    /// Returns the first header called `name`, or an empty string.
     pub fn header(&self, name: &str) -> &str {
         self.all(name).next().unwrap_or_default()
     }
@@ -51,7 +51,7 @@ impl Message {
         of_this_name.map(|(_, value)| value.as_str())
     }
 
-    /// The start line, for people.
+    /// Returns a one-line summary for logs.
     pub fn summary(&self) -> String {
         let sequence = self.header("CSeq");
         if self.method.is_empty() {
@@ -62,42 +62,42 @@ impl Message {
     }
 }
 
-/// The address between angle brackets, without parameters.
+/// Returns the URI between angle brackets, without header parameters.
 pub(crate) fn uri(header: &str) -> &str {
     header.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map_or(header, |(uri, _)| uri)
 }
 
-/// The part of an address before the `@`.
+/// Returns the user part of a URI.
 pub(crate) fn user(uri: &str) -> &str {
     let uri = uri.strip_prefix("sip:").unwrap_or(uri);
     uri.split(['@', ';']).next().unwrap_or_default()
 }
 
-/// A parameter after an address, such as `tag`.
+/// Returns a header parameter that follows the URI, such as `tag`.
 pub(crate) fn parameter<'a>(header: &'a str, name: &str) -> Option<&'a str> {
     let behind = header.rsplit('>').next()?;
     behind.split(';').find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }
 
-/// Builds a message, with the length of its body.
+/// Serialises a message, adding `Content-Length`.
 pub(crate) fn write(start: &str, headers: &[(&str, &str)], body: &str) -> String {
     let mut text = format!("{start}\r\n");
     let kind = ("Content-Type", "application/sdp");
     for (name, value) in headers.iter().chain((!body.is_empty()).then_some(&kind)) {
-        let _ = write!(text, "{name}: {value}\r\n"); // into memory
+        let _ = write!(text, "{name}: {value}\r\n"); // Writing to a `String` cannot fail.
     }
     let _ = write!(text, "Content-Length: {}\r\n\r\n{body}", body.len());
     text
 }
 
-/// The directions of sound, from the view of the side that wrote the description.
+/// Media direction from the point of view of the SDP's author.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Direction {
     pub sends: bool,
     pub receives: bool,
 }
 
-/// An offer or an answer: G.711 µ-law, and keys as events.
+/// Builds an SDP offer or answer for G.711 µ-law with DTMF events.
 pub(crate) fn describe(address: IpAddr, port: u16, version: u32, direction: Direction) -> String {
     let direction = match (direction.sends, direction.receives) {
         (true, true) => "sendrecv",
@@ -112,7 +112,7 @@ pub(crate) fn describe(address: IpAddr, port: u16, version: u32, direction: Dire
     )
 }
 
-/// The address for the other side's sound, and its directions as seen from there.
+/// Parses the peer's RTP address and media direction from its SDP.
 pub(crate) fn described(body: &str) -> Option<(SocketAddr, Direction)> {
     let value = |start: &str| body.lines().find_map(|line| line.strip_prefix(start));
     let address = value("c=IN IP4 ")?.trim().parse().ok()?;

@@ -9,7 +9,7 @@ fn kyiv() -> Config {
 }
 
 #[test]
-fn two_phones_hear_each_other_and_music_while_one_holds() {
+fn phones_hear_each_other_and_hold_music() {
     with_asterisk(async || {
         let kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
@@ -37,7 +37,7 @@ fn two_phones_hear_each_other_and_music_while_one_holds() {
 }
 
 #[test]
-fn a_call_is_refused_or_given_up_and_the_other_side_is_told() {
+fn rejection_and_cancellation_reach_peer() {
     with_asterisk(async || {
         let kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
@@ -62,7 +62,7 @@ fn a_call_is_refused_or_given_up_and_the_other_side_is_told() {
 }
 
 #[test]
-fn a_phone_is_called_while_it_is_registered_and_answers_by_itself_if_the_call_says_so() {
+fn registered_phone_is_reachable_and_honours_auto_answer() {
     with_asterisk(async || {
         let now = "[from-agents]\nexten => 204,1,Set(__QC_ANSWER=now)\n\
                    \x20same => n,Dial(PJSIP/free,60,b(quorumcall-leg^s^1))\n";
@@ -88,7 +88,7 @@ fn a_phone_is_called_while_it_is_registered_and_answers_by_itself_if_the_call_sa
 }
 
 #[test]
-fn a_phone_sends_its_call_on() {
+fn phone_makes_blind_and_attended_transfers() {
     with_asterisk(async || {
         let kyiv = Asterisk::start(kyiv());
         let [anna, borys, olha] = ["anna", "borys", "olha"].map(|name| kyiv.phone(name));
@@ -104,7 +104,7 @@ fn a_phone_sends_its_call_on() {
         assert_eq!(first.until_transferred().await, 200);
         first.until_over().await;
 
-        // An attended transfer, after a question to the colleague.
+        // An attended transfer, after consulting the colleague.
         let back = olha.last();
         back.hold().await;
         let question = olha.call("102");
@@ -118,7 +118,7 @@ fn a_phone_sends_its_call_on() {
 }
 
 #[test]
-fn in_a_conference_everybody_hears_all_others() {
+fn conference_participants_hear_each_other() {
     with_asterisk(async || {
         let config = kyiv().append("modules.conf", "load = app_confbridge.so\n");
         let config = config.append("confbridge.conf", "[default_user]\ntype = user\nquiet = yes\n");
@@ -135,7 +135,7 @@ fn in_a_conference_everybody_hears_all_others() {
 }
 
 #[test]
-fn an_asterisk_that_was_killed_leaves_silence_and_comes_back() {
+fn killed_asterisk_leaves_silence_and_restarts() {
     with_asterisk(async || {
         let mut kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
@@ -147,7 +147,7 @@ fn an_asterisk_that_was_killed_leaves_silence_and_comes_back() {
         lost.until_silent().await;
         assert!(!lost.is_over());
 
-        // The first INVITE is lost, and is repeated.
+        // The first INVITE is lost and retransmitted.
         let call = anna.call("102");
         kyiv.start_again();
         call.until_hears("borys").await;
@@ -155,7 +155,7 @@ fn an_asterisk_that_was_killed_leaves_silence_and_comes_back() {
 }
 
 #[test]
-fn a_caller_without_a_connector_hears_music_and_one_who_is_switched_off_is_gone() {
+fn caller_hears_music_without_connector_until_switched_off() {
     with_asterisk(async || {
         let announced =
             "[from-trunk]\nexten => 700,1,Playback(queue-thankyou)\n same => n,MusicOnHold()\n";
@@ -179,7 +179,7 @@ fn a_caller_without_a_connector_hears_music_and_one_who_is_switched_off_is_gone(
 }
 
 #[test]
-fn a_recording_says_whom_it_has_and_a_lamp_what_a_phone_does() {
+fn recording_identifies_voices_and_lamp_tracks_phone() {
     with_asterisk(async || {
         let recorded_for = Duration::from_millis(500);
         let record = "[from-agents]\nexten => 202,1,MixMonitor(FOLDER/spool/recording/call.wav)\n\
@@ -206,7 +206,7 @@ fn a_recording_says_whom_it_has_and_a_lamp_what_a_phone_does() {
 
         kyiv.until_logs("End MixMonitor Recording");
         let mut voices = recorded(&kyiv.recordings().join("call.wav")).expect("a recording");
-        // On a busy machine sound may be late, which is recorded as silence.
+        // On a busy machine audio may be late, which is recorded as silence.
         voices.retain(|voice| !voice.is_empty());
         voices.dedup();
         assert_eq!(voices, ["anna+borys", "borys"]);
@@ -214,9 +214,9 @@ fn a_recording_says_whom_it_has_and_a_lamp_what_a_phone_does() {
 }
 
 #[test]
-fn phones_of_two_cities_hear_each_other() {
+fn phones_at_two_sites_hear_each_other() {
     with_asterisk(async || {
-        // As an agent, Anna is called for a contact.
+        // Extension 202 calls Anna as an agent, with a contact header.
         let dial = "[from-agents]\nexten => 201,1,Dial(PJSIP/anna@kyiv,60)\n\
                     exten => 202,1,Dial(PJSIP/anna@kyiv,60,b(for-contact^s^1))\n\
                     [for-contact]\nexten => s,1,Set(PJSIP_HEADER(add,X-QC-Contact)=pbx2-1.0)\n\
@@ -245,7 +245,7 @@ fn phones_of_two_cities_hear_each_other() {
         call.hang_up();
         ring.until_over().await;
 
-        // When the agent hangs up, nobody waits for a connector that is not there.
+        // When the agent hangs up, the call ends without waiting for the absent connector.
         lviv.until_reaches("kyiv");
         let call = lena.call("202");
         let ring = anna.until_rings().await;
@@ -257,7 +257,7 @@ fn phones_of_two_cities_hear_each_other() {
 }
 
 #[test]
-fn a_phone_has_many_calls_at_once() {
+fn phone_handles_many_concurrent_calls() {
     with_asterisk(async || {
         let direct = "[from-trunk]\nexten => 102,1,Dial(PJSIP/borys)\n";
         let kyiv = Asterisk::start(kyiv().append("extensions.conf", direct));
@@ -266,7 +266,7 @@ fn a_phone_has_many_calls_at_once() {
         let mut calls = Vec::new();
         for _ in 0..25 {
             calls.push(caller.call("102"));
-            tokio::time::sleep(Duration::from_millis(40)).await; // 25 a second
+            tokio::time::sleep(Duration::from_millis(40)).await; // 25 calls per second.
         }
         for call in &calls {
             call.until_hears("borys").await;

@@ -1,20 +1,20 @@
-//! A real Asterisk reads the samples in `deploy/asterisk`, of which the lab's own configuration is
-//! made.
+//! Runs the samples in `deploy/asterisk`, on which the lab's own configuration is built, in a real
+//! Asterisk.
 
 use std::time::Duration;
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
 #[test]
-fn without_a_connector_a_caller_hears_music_and_then_the_way_out() {
+fn caller_gets_music_then_fallback_without_connector() {
     with_asterisk(async || {
         // Play 5 s of music instead of 30.
         let config = Config::new("kyiv", 1).change("extensions.conf", "> 30]", "> 5]");
-        // This line does not say which number was called.
+        // This trunk does not pass the called number.
         let unnamed = "exten => s,1,Gosub(quorumcall-queue,${EXTEN},1(support))";
         let unnamed = format!("[from-trunk]\nexten => 700,1,Goto(s,1)\n{unnamed}\n");
         let config = config.append("extensions.conf", &unnamed);
-        // An agent has passed a caller on to a number that no phone can call.
+        // An agent has transferred a caller to a number that no phone can dial.
         let slip = "[from-trunk]\nexten => 701,1,Set(QC_TRANSFER=299)\n\
                     same => n,Set(QC_QUEUE=support)\nsame => n,Goto(quorumcall-outcome,transfer,1)\n";
         let config = config.append("extensions.conf", slip);
