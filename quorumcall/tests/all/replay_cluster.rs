@@ -10,7 +10,7 @@ use test_support::{CALL_LOG, Turn, any_call_log};
 
 use crate::released::check_keys;
 
-/// Nodes have no more than this to found a cluster in a test; a busy machine needs seconds.
+/// Sites of the replay cluster.
 const CITIES: &str = "kyiv,lviv,dnipro";
 
 /// Writes a file private to the calling test.
