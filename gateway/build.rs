@@ -1,5 +1,5 @@
-//! Makes the files that browsers load, each compressed. The script of a page has all others in it that it imports: each of them
-//! would take another round trip.
+//! Builds the compressed assets of the web app. Each page's script is bundled with its imports,
+//! which would otherwise cost a round trip each.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -10,14 +10,15 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 const PAGES: &str = "pages";
-/// The kinds of files that pages consist of, by their ends. An editor may keep others beside them.
+/// Extensions of the asset files. Other files, such as editor backups, are ignored.
 const KINDS: [&str; 4] = ["css", "html", "js", "svg"];
-/// The scripts of pages. What they import is also served by itself: browsers keep pages of earlier releases, which ask for it.
+/// Entry scripts. Their imports are also served separately, because cached pages of earlier
+/// releases request them.
 const OF_PAGES: [&str; 3] = ["agent.js", "floor.js", "wall.js"];
-/// What a line of a script may export.
+/// The declarations that a script may export.
 const EXPORTED: [&str; 4] = ["const ", "function ", "async function ", "class "];
 
-/// Texts by the names of their files. The same files give the same program.
+/// File contents by name, sorted so that the build is reproducible.
 type Files = BTreeMap<String, String>;
 
 fn main() {
@@ -44,7 +45,7 @@ fn main() {
         fs::write(&path, compressed.finish().expect("there is memory")).expect("it is writable");
         list += &format!("({:?}, include_bytes!({path:?})),\n", address(name));
     }
-    // `src/http/pages.rs` has it.
+    // Included by `src/http/pages.rs`.
     fs::write(into.join("files.rs"), format!("&[{list}]")).expect("it is writable");
 }
 
@@ -53,26 +54,27 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).expect("a text")
 }
 
-/// Where browsers find a file.
+/// Returns the URL path at which a file is served.
 fn address(name: &str) -> String {
     match name.rsplit_once('.') {
         Some(("index", "html")) => "/".to_owned(),
         Some((page, "html")) => format!("/{page}"),
         Some((_, "ftl")) => format!("/texts/{name}"),
-        // A service worker is for the folder that it comes from.
+        // A service worker's scope is the directory that it is served from.
         Some(("sw", _)) => format!("/{name}"),
         _ => format!("/pages/{name}"),
     }
 }
 
-/// A script behind all that it imports.
+/// Returns a script preceded by everything that it imports.
 fn with_imports(name: &str, files: &Files) -> String {
     let mut whole = "const SCRIPTS = {}\n".to_owned();
     add(name, files, &mut BTreeSet::new(), &mut whole);
     whole
 }
 
-/// Adds a script, unless it is there already. It becomes a function: others have the same names for something else.
+/// Appends a script to the bundle unless already added. Each script is wrapped in a function to
+/// avoid name clashes.
 fn add<'a>(name: &'a str, files: &'a Files, added: &mut BTreeSet<&'a str>, whole: &mut String) {
     if !added.insert(name) {
         return;
@@ -101,7 +103,7 @@ fn add<'a>(name: &'a str, files: &'a Files, added: &mut BTreeSet<&'a str>, whole
         &format!("SCRIPTS['{name}'] = await (async () => {{\n{body}return {{{exports}}}\n}})();\n");
 }
 
-/// The lines of a script without those that are comments, which are a third of it.
+/// Returns a script's lines without the comment lines, which make up a third of its size.
 fn code(script: &str) -> Vec<&str> {
     let (mut code, mut lines) = (Vec::new(), script.lines());
     while let Some(line) = lines.next() {

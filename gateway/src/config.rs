@@ -1,4 +1,4 @@
-//! `gateway.toml`: the configuration of a city's gateway.
+//! `gateway.toml`: the configuration of a site's gateway.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -16,46 +16,47 @@ use crate::numbers::{NumberPlan, is_number};
 use crate::outbound::Secret;
 use crate::references::References;
 
-/// The largest file that is read, in bytes.
+/// Maximum size of a configuration or password file.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// The configuration of a city's connector.
+/// The configuration of a site's Asterisk connector.
 #[derive(Clone)]
 pub struct Config {
-    /// The city of this Asterisk.
+    /// The site that this Asterisk belongs to.
     pub site: SiteId,
-    /// The address and the login of Asterisk.
+    /// Asterisk's address and credentials.
     pub asterisk: Login,
-    /// Whether it has the correction for transfers, whatever its version says.
+    /// Whether Asterisk has the transfer fix, regardless of its reported version.
     pub has_transfer_fix: bool,
-    /// The local rules for telephone numbers.
+    /// The local numbering plan.
     pub numbers: NumberPlan,
     /// The routes to phones.
     pub phones: Phones,
-    /// Music, announcements and patience for callers.
+    /// Music, announcements and timeouts for waiting callers.
     pub waiting: Waiting,
-    /// The folders of recordings, and the keys that control them.
+    /// Recording directories and DTMF controls.
     pub recordings: Recordings,
-    /// Queues, by the number that phones dial to transfer a caller there.
+    /// Queue ids, by the number that phones dial to transfer a caller to the queue.
     pub queues: BTreeMap<String, String>,
-    /// Reasons for a break, by their key.
+    /// Break reasons, by DTMF code.
     pub breaks: BTreeMap<String, String>,
-    /// Signs what a CRM is asked about callers. None: that is not signed.
+    /// The secret that signs CRM lookups, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
 }
 
-/// The services of a city's gateway: an Asterisk, programs that speak HTTP, or both.
+/// The services of a site's gateway: an Asterisk connector, the HTTP API, or both.
 #[derive(Clone)]
 pub struct Served {
-    /// The identity file for the cluster. Its principal has the role gateway, and for an Asterisk the role ingress, too.
+    /// The identity file for the cluster. Its principal needs the gateway role, and also the
+    /// ingress role for an Asterisk.
     pub identity: PathBuf,
-    /// The local address of its connections to nodes. None: the system chooses.
+    /// The source address for connections to nodes, or `None` to let the system choose.
     pub source: Option<IpAddr>,
-    /// The city. Its nodes are asked first.
+    /// The gateway's site, whose nodes are preferred.
     pub site: SiteId,
-    /// The connector's configuration. None: there is no Asterisk here.
+    /// The connector's configuration, or `None` if there is no Asterisk.
     pub connector: Option<Config>,
-    /// The HTTP API. None: it is off.
+    /// The HTTP API's configuration, or `None` if it is disabled.
     pub http: Option<HttpConfig>,
     /// The sites and queues to check against the cluster.
     pub references: References,
@@ -64,66 +65,67 @@ pub struct Served {
 /// The routes to phones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Phones {
-    /// By city: `PJSIP/{phone}`. A city without an entry has a trunk with its name:
-    /// `PJSIP/{phone}@kyiv`.
+    /// Dial string templates by site, such as `PJSIP/{phone}`. Other sites without an entry use a
+    /// trunk of the same name: `PJSIP/{phone}@kyiv`.
     pub sites: BTreeMap<String, String>,
-    /// Numbers of the public network: `PJSIP/{number}@trunk`. None: they cannot be called.
+    /// The template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if they cannot
+    /// be dialled.
     pub outside: Option<String>,
-    /// The caller id that customers see at a callback.
+    /// The caller ID shown to customers on a callback.
     pub caller_id: Option<String>,
-    /// The ringing time of an agent's phone after the agent has accepted at the desktop.
+    /// How long an agent's phone rings after the agent has accepted on the desktop.
     pub ring_for: Duration,
-    /// The ringing time of a customer's phone.
+    /// How long a customer's phone rings.
     pub ring_customers_for: Duration,
-    /// Whether agents hear a tone when a supervisor listens in.
+    /// Whether agents hear a beep when a supervisor starts monitoring.
     pub tell_when_overheard: bool,
 }
 
-/// Music, announcements and patience for callers.
+/// Music, announcements and timeouts for waiting callers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Waiting {
-    /// The class of the music. Empty: the class of the channel.
+    /// The music-on-hold class. Empty selects the channel's own class.
     pub music: String,
-    /// The interval of announcements with the place and the expected wait. None: never.
+    /// The interval between queue position announcements, or `None` to disable them.
     pub announce_every: Option<Duration>,
-    /// The key that asks for a callback.
+    /// The DTMF digit that requests a callback.
     pub callback_key: Option<String>,
-    /// The sound that offers a callback.
+    /// The prompt that offers a callback.
     pub callback_sound: Option<String>,
-    /// The time that a caller waits for the cluster before the dial plan continues.
+    /// How long a caller waits for the cluster before the dial plan continues.
     pub patience: Duration,
 }
 
-/// The folders of recordings, and the keys that control them.
+/// Recording directories and DTMF controls.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recordings {
-    /// Asterisk's folder for recordings.
+    /// Asterisk's recording directory.
     pub folder: PathBuf,
-    /// The folder for copies. None: no copies.
+    /// The directory for copies, or `None` to make no copies.
     pub copy_to: Option<PathBuf>,
-    /// The keys by which an agent starts recording. Empty: none.
+    /// The DTMF sequence that starts recording. Empty if disabled.
     pub record_key: String,
-    /// The keys by which an agent pauses recording, and resumes it. Empty: none.
+    /// The DTMF sequence that pauses and resumes recording. Empty if disabled.
     pub pause_key: String,
 }
 
-/// The reasons why `gateway.toml` cannot be used.
+/// An error loading `gateway.toml`.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// The file cannot be read.
     #[error("{}: {error}", path.display())]
     File {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         error: io::Error,
     },
     /// The file is not TOML, or has an unknown or invalid setting.
     #[error("{}: {what}", path.display())]
     Content {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// The mistake, with its line.
+        /// A description of the error, with its line number if known.
         what: String,
     },
 }
@@ -252,11 +254,11 @@ impl TryFrom<String> for Span {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        // Earlier releases accepted a space before the unit.
+        // Earlier releases allow a space before the unit.
         let span = language::durations::parse(&text.replace(' ', ""));
         let span = span.ok_or_else(|| format!("{text:?} is no time such as 45s or 2m"))?;
         let span = Duration::from_millis(span.0);
-        // Asterisk counts in seconds, and a duration over a day is a typing error.
+        // Asterisk counts in whole seconds, and a duration over a day is likely a typo.
         if span.subsec_millis() > 0 || span > Duration::from_secs(86_400) {
             return Err(format!("{text:?} must be whole seconds, and at most 1d"));
         }
@@ -265,7 +267,7 @@ impl TryFrom<String> for Span {
 }
 
 impl Served {
-    /// Reads `gateway.toml`. Relative paths in it start at its folder.
+    /// Loads `gateway.toml`. Relative paths are resolved against the file's directory.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let text = read(path)?;
         let wrong = |what: String| ConfigError::Content { path: path.to_owned(), what };
@@ -321,7 +323,7 @@ impl Served {
 }
 
 impl Config {
-    /// Reads the connector's part of `gateway.toml`.
+    /// Loads the connector's part of `gateway.toml`.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let what = "[asterisk] is missing".to_owned();
         let missing = || ConfigError::Content { path: path.to_owned(), what };
@@ -335,7 +337,8 @@ fn read(path: &Path) -> Result<String, ConfigError> {
         .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
-/// The mistake with its line number, but without the line itself, which may hold a password or a secret.
+/// Formats a parse error with its line number, omitting the line itself, which may contain a
+/// secret.
 fn words(text: &str, error: &toml::de::Error) -> String {
     let Some(span) = error.span() else { return error.message().to_owned() };
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
@@ -351,7 +354,8 @@ fn first_line(text: &str) -> &str {
 }
 
 impl Written {
-    /// Checks the form of the ids and keys in the file, and collects what only the cluster can check.
+    /// Validates the syntax of ids and keys, and collects the references that only the cluster can
+    /// check.
     fn references(&self) -> Result<References, String> {
         let numbers = self.numbers.sites.keys().map(|site| ("numbers", site));
         let sites = numbers.chain(self.phones.sites.keys().map(|site| ("phones", site)));
@@ -386,7 +390,7 @@ impl Written {
         })
     }
 
-    /// Checks the connector's part.
+    /// Validates the connector's settings.
     fn check(self, folder: &Path, site: SiteId, asterisk: Login) -> Result<Config, String> {
         let WrittenPhones { sites, outside, caller_id, ring_for, ring_customers_for, .. } =
             self.phones;
@@ -463,7 +467,7 @@ impl WrittenAsterisk {
 }
 
 impl Phones {
-    /// The dial string for a phone.
+    /// Returns the dial string for a phone at `site`, as seen from the site `own`.
     pub fn endpoint(&self, own: &str, phone: &str, site: &str) -> Option<String> {
         if phone.starts_with('+') {
             return self.outside(phone);
@@ -475,7 +479,7 @@ impl Phones {
         })
     }
 
-    /// The city to which a trunk leads, if it leads to one.
+    /// Returns the site that a trunk leads to, which defaults to the trunk's name.
     pub fn city<'a>(&'a self, trunk: &'a str) -> &'a str {
         let leads_over =
             |template: &str| template.rsplit_once('@').is_some_and(|(_, by)| by == trunk);
@@ -483,7 +487,7 @@ impl Phones {
         named.map_or(trunk, |(site, _)| site.as_str())
     }
 
-    /// The dial string for a number of the public network.
+    /// Returns the dial string for an external number, or `None` if it cannot be dialled.
     pub fn outside(&self, number: &str) -> Option<String> {
         let template = self.outside.as_ref().filter(|_| crate::numbers::is_dialable(number))?;
         Some(template.replace("{number}", number))

@@ -1,5 +1,5 @@
-//! The connector: moves events and commands between Asterisk's websocket, the streams to the
-//! cluster, and the calls.
+//! The Asterisk connector: routes events and commands between Asterisk, the cluster streams and the
+//! calls.
 
 mod arrivals;
 mod asked_first;
@@ -58,50 +58,50 @@ use reconciliation::Reconciliation;
 use streams::Streams;
 use transfers::Transfers;
 
-/// The interval at which the connector compares Asterisk's channels with its own calls.
+/// Interval at which the connector reconciles its calls with Asterisk's channels.
 const RECONCILED_EVERY: Duration = Duration::from_secs(60);
-/// The time for Asterisk to finish the file of a recording. The next review replaces a copy that is
-/// too short.
+/// Time allowed for Asterisk to finish writing a recording. The next review replaces a truncated
+/// copy.
 const WRITTEN_AFTER: Duration = Duration::from_secs(2);
 
 /// A scheduled action.
 enum Due {
-    /// Wake a call.
+    /// Fire a call's timer.
     Wake(String, Alarm),
-    /// Compare the calls with Asterisk's channels.
+    /// Reconcile the calls with Asterisk's channels.
     Reconciliation,
-    /// Hang up a line: its phone has heard the tone that answers a key, or was told of its
-    /// transfer. Or the line belongs to a transfer that Asterisk has carried out.
+    /// Hang up a channel after its phone has heard a key's confirmation tone or a transfer's
+    /// outcome, or after Asterisk has performed its transfer.
     HangUp(String),
-    /// Leave the cluster's streams, so that callers who cannot be connected are not offered.
+    /// Close the cluster streams, so that callers who cannot be bridged are not offered.
     Leave,
-    /// Check a phone's call that is not the connector's, after it has lasted for a moment.
+    /// Check a phone's call outside the connector once it has lasted a moment.
     Lasts(String),
-    /// Check a customer's line that its call has left to others a moment ago.
+    /// Check a customer's channel shortly after its call handed it off.
     Stays(String),
-    /// Allow a phone to repeat a transfer that was refused, or forget its line, which is gone.
+    /// Allow a phone to retry a rejected transfer, or discard the state of its ended channel.
     MayPassOn(String),
-    /// End the wait for the end of a phone's second call.
+    /// Stop waiting for a phone's second call to end.
     SecondIsOver(String),
-    /// Tell a call the end of an agent's line that belongs to no transfer.
+    /// Deliver the end of an agent's channel that was not part of a transfer to its call.
     TellEnd(String),
-    /// Check a conversation carried by another city, whose line to a phone here has ended.
+    /// Check a conversation hosted by another site, whose channel to a local phone has ended.
     FarIsOver(Ended),
-    /// End a line to another city whose phone here did not wait for its transfer.
+    /// Hang up a channel to another site whose local phone did not wait for its transfer.
     NeedsAgent(String),
-    /// Look for customers on hold whose agent's phone or trunk has not answered since then.
+    /// Look for held customers whose agent's phone or trunk has been offline since this instant.
     StaysOffline(String, Instant),
-    /// Free the agents of an Asterisk that has ended.
+    /// Release the agents after Asterisk has exited.
     FreeAgents,
-    /// Review the files of recordings.
+    /// Review the recording files.
     Recordings,
-    /// Read which queues ask a CRM.
+    /// Read which queues use a CRM lookup.
     CardRules,
     /// Copy a recording.
     Copy(String),
 }
 
-/// The connector beside an Asterisk.
+/// The connector between one Asterisk and the cluster.
 pub struct Connector {
     shared: Arc<Shared>,
     sides: Sides,
@@ -110,10 +110,10 @@ pub struct Connector {
     asterisk: Asterisk,
     reconciliation: Reconciliation,
     new_callers: NewCallers,
-    /// By contact.
+    /// Calls by contact id.
     calls: BTreeMap<String, Call>,
     owners: Owners,
-    /// Questions to colleagues, and the contact of each.
+    /// Maps each consultation to its customer's contact.
     questions: HashMap<String, String>,
     unowned: Unowned,
     phones: Phones,
@@ -125,8 +125,8 @@ pub struct Connector {
 }
 
 impl Connector {
-    /// Finds the nodes of the cluster, and starts to connect to Asterisk. While no node answers,
-    /// callers hear music, and later the dial plan continues with them.
+    /// Discovers the cluster's nodes and starts connecting to Asterisk. While no node responds,
+    /// callers hear music and eventually return to the dial plan.
     pub(crate) async fn start(
         config: Config,
         identity: Arc<Identity>,
@@ -160,13 +160,13 @@ impl Connector {
         })
     }
 
-    /// Runs until `stop`. The calls stay in Asterisk, and the next connector resumes them.
+    /// Runs until `stop` completes. Calls stay up in Asterisk, and the next connector resumes them.
     pub async fn run(mut self, stop: impl Future<Output = ()>) -> Result<(), GatewayError> {
         let mut stop = pin!(stop);
         loop {
             tokio::select! {
                 heard = self.asterisk.link.next() => self.handle_asterisk(heard)?,
-                // The first stream names the calls that were found, so they must be known first.
+                // The first stream claims the recovered calls, so reconciliation must finish first.
                 news = self.streams.current.next(), if self.reconciliation.is_known() => self.handle_cluster(news),
                 news = next_of(&mut self.streams.successor), if self.reconciliation.is_known() => self.handle_successor(news),
                 Ok(()) = self.sides.now.changed() => self.go_over(),
@@ -199,7 +199,7 @@ impl Connector {
         self.with_call(&contact, |_| {});
     }
 
-    /// The call that has created this line.
+    /// Returns the call that owns a channel.
     fn call_of(&self, line: &str) -> Option<&Call> {
         self.owners.get(line).and_then(|contact| self.calls.get(contact))
     }
@@ -210,7 +210,7 @@ impl Connector {
         }
     }
 
-    /// Passes something to a call, and carries out the call's actions.
+    /// Applies `tell` to a call, then executes the call's actions.
     fn with_call(&mut self, contact: &str, tell: impl FnOnce(&mut Call)) {
         let Some(call) = self.calls.get_mut(contact) else { return };
         tell(call);
@@ -222,7 +222,7 @@ impl Connector {
     fn act(&mut self, contact: &str, act: Act) {
         match &act {
             Act::Ask(request, _) => tracing::debug!(contact, asks = request.words()),
-            // Customer data does not belong in the log.
+            // Keep customer data out of the log.
             Act::Tell(Command::Enqueue(new)) => tracing::debug!(contact, enters = new.queue),
             Act::Tell(command) => tracing::debug!(contact, tells = ?command),
             Act::Work(command) => tracing::debug!(contact, works = ?command),
@@ -318,8 +318,8 @@ impl Connector {
         }
     }
 
-    /// Closes the streams to the cluster: callers keep their places there, but are not offered to
-    /// agents. The streams open again once the remaining calls are known.
+    /// Closes the cluster streams. Callers keep their queue positions but are not offered. The
+    /// streams reopen once the remaining calls are known.
     fn leave(&mut self) {
         self.streams.successor = None;
         let streams = self.new_streams();

@@ -1,4 +1,4 @@
-//! A contact's attributes and medium, as calls, a CRM and programs have them.
+//! A contact's attributes and channel, as used by calls, the CRM and API clients.
 
 use std::collections::BTreeMap;
 
@@ -7,14 +7,14 @@ use client::record::Channel;
 use prost::Message;
 use proto::stored::v1 as stored;
 
-/// The attribute with the number for a callback.
+/// The attribute that holds the callback number.
 pub(crate) const CALLBACK: &str = "callback";
 
-/// A contact's attributes from its front end, by name.
+/// Decodes the attributes that the ingress set on a contact.
 pub(crate) fn attributes(encoded: &[u8]) -> BTreeMap<String, String> {
     // Nodes accept only attributes that can be decoded.
     let attributes = stored::Attributes::decode(encoded).unwrap_or_default();
-    // Of two with one name, the first one counts.
+    // For duplicate names, the first wins.
     attributes.items.into_iter().rev().map(|item| (item.name, item.value)).collect()
 }
 
@@ -27,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_two_numbers_the_one_that_is_called_is_shown() {
+    fn first_duplicate_callback_number_wins() {
         let item = |value: &str| {
             let (name, value) = (CALLBACK.to_owned(), value.to_owned());
             stored::Attribute { name, value }

@@ -1,5 +1,5 @@
-//! The agents of phones, by the roster and the agents' sessions. Answers are cached for a moment,
-//! as everybody logs in at once in the morning.
+//! Cluster lookups for the connector, such as mapping phones to agents by roster and session.
+//! Results are cached briefly, since all agents log in at once at the start of a shift.
 
 use std::collections::HashSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,47 +14,48 @@ use tokio::time::{Instant, timeout};
 use crate::call::QueueEstimate;
 use crate::recordings::Keep;
 
-/// The lifetime of a cached answer.
+/// Lifetime of a cached response.
 const FRESH_FOR: Duration = Duration::from_secs(10);
-/// The lifetime for a queue that was asked about before. The answer also holds all agents' phones.
+/// Cache lifetime for a queue that has been looked up before. Longer, since the response also holds
+/// every agent's phone.
 const KNOWN_FOR: Duration = Duration::from_secs(60);
-/// The lifetime of the list of logged-in agents. It has all their phones, and may be large.
+/// Cache lifetime of the list of logged-in agents, which includes their phones and may be large.
 const SEATED_FOR: Duration = Duration::from_secs(1);
-/// A conversation goes on unrecorded for this long while the cluster does not answer. Then its last
-/// rules apply.
+/// How long a conversation goes unrecorded while the cluster does not respond. The last known rules
+/// then apply.
 const UNRECORDED_FOR: Duration = Duration::from_secs(1);
 
-/// Agents, each with the phone that currently rings for them.
+/// Agents, each with their current phone.
 pub type Phones = Vec<(String, stored::Phone)>;
 
-/// The place where an agent is logged in, who enters a break at a phone.
+/// Where an agent who dials a break code is logged in.
 pub enum Seat {
-    /// A phone without a desktop: a connector has the session.
+    /// On a phone alone; a connector holds the session.
     Phone,
-    /// A desktop, with this session.
+    /// On a desktop, with the session's epoch.
     Desktop(u64),
 }
 
-/// An agent's task for a customer who is not on the line.
+/// What to do about a customer who is not on the line.
 pub enum Absent {
-    /// Call them back at this number. None: it is unknown.
+    /// Dial the customer at this number, or `None` if it is unknown.
     CallBack(Option<String>),
-    /// Nothing: the customer has hung up without asking for a callback.
+    /// Nothing: the customer hung up without requesting a callback.
     HungUp,
-    /// Nothing: this offer is over, and another agent may call them.
+    /// Nothing: this offer has ended, and another agent may call the customer.
     Over,
 }
 
 type Rules = Arc<api::GetRulesResponse>;
 
-/// The cluster's answers about people and queues, partly cached.
+/// Partly cached lookups of agents, contacts and queues in the cluster.
 #[derive(Clone)]
 pub struct Directory {
     client: Client,
     rules: Arc<Mutex<Option<(Instant, Rules)>>>,
-    /// Queues that were asked about before.
+    /// Queues that have been looked up before.
     queues: Arc<Mutex<HashSet<String>>>,
-    /// Logged-in agents. Further callers wait for a lookup in progress.
+    /// The logged-in agents. Concurrent callers wait for the lookup in progress.
     seated: Arc<tokio::sync::Mutex<Option<(Instant, Phones)>>>,
 }
 
@@ -63,7 +64,7 @@ impl Directory {
         Self { client, rules: Arc::default(), queues: Arc::default(), seated: Arc::default() }
     }
 
-    /// The centre's rules, at most this old.
+    /// Returns the centre's rules, from the cache if newer than `fresh_for`.
     async fn rules(&self, fresh_for: Duration) -> Result<Rules, ClientError> {
         if let Some((_, rules)) = self.known_rules().filter(|(at, _)| at.elapsed() < fresh_for) {
             return Ok(rules);
@@ -78,7 +79,7 @@ impl Directory {
         self.rules.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The recording rules of a queue. None: nothing is recorded.
+    /// Returns a queue's recording rules, or `None` if it is not recorded.
     pub async fn recording(&self, queue: &str) -> Option<stored::RecordingRules> {
         let is_new = {
             let mut queues = self.queues.lock().unwrap_or_else(PoisonError::into_inner);
@@ -92,7 +93,7 @@ impl Directory {
         rules.recordings.iter().find(|of| of.queue == queue)?.rules
     }
 
-    /// The retention time of recordings, by queue.
+    /// Returns the retention period of recordings, by queue.
     pub async fn keep(&self) -> Result<Keep, ClientError> {
         let rules = self.rules(FRESH_FOR).await?;
         let keep = rules.recordings.iter().filter_map(|of| {
@@ -101,7 +102,8 @@ impl Directory {
         Ok(keep.collect())
     }
 
-    /// Recordings of this site whose customers were erased, by their names in the cluster.
+    /// Returns the references, without the site prefix, of this site's recordings whose customers
+    /// were erased.
     pub async fn erased(&self, site: &str) -> Result<Vec<String>, ClientError> {
         let (mut places, mut after) = (Vec::new(), None);
         loop {
@@ -118,8 +120,8 @@ impl Directory {
         }
     }
 
-    /// The choices behind a key, from one of the lists in `centre.toml`. Two queues may use the
-    /// same key for dispositions.
+    /// Returns the codes in one of the `centre.toml` lists that have the DTMF code `key`. Two
+    /// queues may use the same key for different dispositions.
     pub async fn choices(
         &self,
         list: stored::ChoiceList,
@@ -132,15 +134,15 @@ impl Directory {
         Ok(choices.filter(is_meant).cloned().collect())
     }
 
-    /// The agent of a phone. None: it has no agent. A guest at a shared desk comes before the
-    /// phone's owner on the roster.
+    /// Returns the agent at a phone, if any. A hot-desking guest takes precedence over the phone's
+    /// owner on the roster.
     pub async fn agent_of(&self, phone: &str, site: &str) -> Result<Option<String>, ClientError> {
         let there = self.agents_at(phone, site).await?;
         let owner = self.owner_of(phone, site).await?;
         Ok(there.into_iter().find(|agent| Some(agent) != owner.as_ref()).or(owner))
     }
 
-    /// The agents for whom this phone rings now.
+    /// Returns the agents currently logged in at a phone.
     pub async fn agents_at(&self, phone: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let mut seated = self.seated.lock().await;
         if seated.as_ref().is_none_or(|(at, _)| at.elapsed() >= SEATED_FOR) {
@@ -154,14 +156,14 @@ impl Directory {
         Ok(there.map(|(agent, _)| agent.clone()).collect())
     }
 
-    /// The agents whom another call of this phone keeps from work: those who sit there, and its
-    /// owner, who may be about to log in. An owner who works elsewhere today is not concerned.
+    /// Returns the agents who are unavailable while this phone is in another call: those logged in
+    /// at it, and its owner, who may be about to log in. An owner logged in elsewhere is excluded.
     pub async fn concerned(&self, phone: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let mut there = self.agents_at(phone, site).await?;
         if let Some(owner) = self.owner_of(phone, site).await?
             && !there.contains(&owner)
         {
-            // Whoever has logged in since the list was made may sit there.
+            // The owner may have logged in here since the list was cached.
             let found = self.agent(&owner).await?;
             let is_elsewhere = found.phone.is_some_and(|at| at.name != phone || at.site != site);
             if found.session.is_none() || !is_elsewhere {
@@ -171,15 +173,15 @@ impl Directory {
         Ok(there)
     }
 
-    /// The phone's owner on the roster. An agent without a phone there has the phone with the
-    /// agent's name.
+    /// Returns the phone's owner on the roster. An agent with no phone on the roster owns the phone
+    /// named after them.
     async fn owner_of(&self, phone: &str, site: &str) -> Result<Option<String>, ClientError> {
         let rules = self.rules(FRESH_FOR).await?;
         if let Some(owner) = owner(&rules.phones, phone, Some(site)) {
             return Ok(Some(owner));
         }
         if rules.phones.iter().any(|of| of.agent == phone) {
-            return Ok(None); // That agent has another phone.
+            return Ok(None); // That agent has a different phone.
         }
         match self.agent(phone).await {
             Ok(_) => Ok(Some(phone.to_owned())),
@@ -188,8 +190,8 @@ impl Directory {
         }
     }
 
-    /// The agent who logs in at another phone by the name of their own. They may come from another
-    /// city.
+    /// Returns the hot-desking agent who identifies by the name of their own phone, which may be at
+    /// another site.
     pub async fn guest(&self, own: &str, site: &str) -> Result<Option<String>, ClientError> {
         if let Some(owner) = self.owner_of(own, site).await? {
             return Ok(Some(owner));
@@ -197,7 +199,8 @@ impl Directory {
         Ok(owner(&self.rules(FRESH_FOR).await?.phones, own, None))
     }
 
-    /// The agent at a phone of another city, if only one city has a phone with this name.
+    /// Returns the agent at another site's phone, provided that only one such site has a phone of
+    /// this name.
     pub async fn agent_elsewhere(
         &self,
         phone: &str,
@@ -210,7 +213,7 @@ impl Directory {
         }
     }
 
-    /// Whether an agent's phone is in the public network.
+    /// Returns whether an agent's phone is on the public network.
     pub async fn is_outside(&self, agent: &str) -> Result<bool, ClientError> {
         Ok(self.agent(agent).await?.phone.is_some_and(|phone| phone.name.starts_with('+')))
     }
@@ -223,7 +226,8 @@ impl Directory {
         })
     }
 
-    /// Whether the cluster knows of a conversation at this phone, or has this contact for its agent.
+    /// Returns whether the cluster knows of a conversation on this phone, or has assigned `contact`
+    /// to its agent.
     pub async fn has_call(
         &self,
         phone: &str,
@@ -231,7 +235,7 @@ impl Directory {
         contact: &str,
     ) -> Result<bool, ClientError> {
         for agent in self.concerned(phone, site).await? {
-            // An old answer may be of a cluster that was.
+            // Read linearizably: a stale response may come from an earlier epoch.
             if has_call(&self.look_up_agent(&agent, true).await?.work, contact) {
                 return Ok(true);
             }
@@ -252,12 +256,12 @@ impl Directory {
         Ok(self.client.ask(ask).await?.agent.unwrap_or_default())
     }
 
-    /// Agents of a city who worked at a phone without a desktop when their session was lost.
+    /// Returns the phone-only agents at a site whose session was lost.
     pub async fn left_alone(&self, site: &str) -> Result<Phones, ClientError> {
         self.phones_of("unreachable", Some(site), |agent| agent.alone).await
     }
 
-    /// Agents of a city who are not ready because their phones were in another call.
+    /// Returns the agents at a site who are not ready because their phones were in another call.
     pub async fn on_other_calls(&self, site: &str) -> Result<Phones, ClientError> {
         use stored::presence::Presence as P;
         let is_on_call = |agent: &api::AgentStatus| {
@@ -270,18 +274,19 @@ impl Directory {
             let reason = reason.and_then(|reason| reason.reason.as_ref());
             matches!(reason, Some(stored::not_ready_reason::Reason::OtherCall(_)))
         };
-        // In this order, nobody is missed who logs in meanwhile.
+        // This order ensures that an agent who logs in between the two reads is not missed.
         let away = self.phones_of("unreachable", Some(site), is_on_call).await?;
         let there = self.phones_of("not-ready", Some(site), is_on_call).await?;
         Ok([away, there].concat())
     }
 
-    /// Agents who can get offers, and whose phones are in this city.
+    /// Returns the agents who can receive offers on a phone at `site`.
     pub async fn ready_at(&self, site: &str) -> Result<Phones, ClientError> {
         self.phones_of("ready", Some(site), |agent| agent.pending.is_none()).await
     }
 
-    /// Agents with this presence, whose phones are in this city, or anywhere if `site` is None.
+    /// Returns the matching agents with this presence whose phones are at `site`, or at any site if
+    /// it is `None`.
     async fn phones_of(
         &self,
         presence: &str,
@@ -303,8 +308,8 @@ impl Directory {
             after.clone_from(&last.id);
             found.extend(page.into_iter().filter(&is_meant).filter_map(|agent| {
                 let (id, session) = (agent.config?.id, agent.session);
-                // An agent without a phone on the roster has the phone with the agent's name, in
-                // the city of the session.
+                // An agent with no phone on the roster uses the phone named after them, at the
+                // session's site.
                 let own = || Some(stored::Phone { name: id.clone(), site: session?.site });
                 let phone = agent.phone.or_else(own)?;
                 site.is_none_or(|site| phone.site == site).then_some((id, phone))
@@ -312,7 +317,7 @@ impl Directory {
         }
     }
 
-    /// A customer's place, and the expected wait.
+    /// Returns a customer's queue position and estimated wait.
     pub async fn estimate(&self, contact: &str) -> Result<Option<QueueEstimate>, ClientError> {
         let Some(live) = self.contact(contact, false).await? else { return Ok(None) };
         let Some(ahead) = live.ahead else { return Ok(None) };
@@ -321,10 +326,10 @@ impl Directory {
         Ok(Some(QueueEstimate { ahead, wait: queue.and_then(|queue| wait_at(ahead, &queue)) }))
     }
 
-    /// Whether a customer who is not on the line gets a callback, for this offer if one is given,
-    /// and at which number.
+    /// Returns whether, and at which number, to dial a customer who is not on the line. If `offer`
+    /// is given, it must be the current offer.
     pub async fn absent(&self, contact: &str, offer: Option<u64>) -> Result<Absent, ClientError> {
-        // The offer may be new, and a node that lags would count it as over.
+        // Read linearizably: a lagging node would take a new offer as ended.
         let live = self.contact(contact, true).await?;
         let is_called = |live: &api::ContactStatus| {
             matches!(live.channel(), stored::Channel::Callback | stored::Channel::Outgoing)
@@ -334,7 +339,7 @@ impl Directory {
             return Ok(Absent::Over);
         }
         let names: &[&str] = match live.channel() {
-            // For an agent's call, only the number that the agent chose counts.
+            // For an outbound call, use only the number that the agent chose.
             stored::Channel::Outgoing => &["to"],
             _ => &["callback", "from", "to"],
         };
@@ -344,14 +349,14 @@ impl Directory {
         Ok(Absent::CallBack(number))
     }
 
-    /// Whether an agent is logged in, and connected with the cluster.
+    /// Returns whether an agent is logged in and reachable.
     pub async fn is_at_work(&self, agent: &str) -> Result<bool, ClientError> {
         use stored::presence::Presence as P;
         let presence = self.agent(agent).await?.presence.and_then(|now| now.presence);
         Ok(!matches!(presence, None | Some(P::Offline(_) | P::Unreachable(_))))
     }
 
-    /// A live contact. None: it is closed.
+    /// Returns a live contact, or `None` if it is closed.
     pub async fn contact(
         &self,
         contact: &str,
@@ -364,8 +369,8 @@ impl Directory {
         }
     }
 
-    /// Calls that the cluster counts as this front end's. A customer who waits for a callback has
-    /// none.
+    /// Returns the calls that the cluster attributes to this ingress, excluding customers awaiting
+    /// a callback.
     pub async fn calls_of(&self, ingress: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let is_call = |contact: &api::ContactStatus| match contact.channel() {
             stored::Channel::Voice => true,
@@ -376,8 +381,8 @@ impl Directory {
         Ok(calls.into_iter().map(|contact| contact.id).collect())
     }
 
-    /// Conversations that the cluster counts as this front end's, each with the offer by which an
-    /// agent has it.
+    /// Returns the conversations that the cluster attributes to this ingress, each with its offer
+    /// token.
     pub async fn talks_of(
         &self,
         ingress: &str,
@@ -416,27 +421,26 @@ impl Directory {
     }
 }
 
-/// Whether an agent with this work has a conversation, or this contact.
+/// Returns whether an agent's work includes a conversation or `contact`.
 fn has_call(work: &[api::agent_status::AgentWork], contact: &str) -> bool {
     let talks = |stage: &str| matches!(stage, "connected" | "held");
     work.iter().any(|work| work.contact == contact || talks(&work.stage))
 }
 
-/// The expected wait of a customer with so many ahead. The cluster estimates it for somebody who
-/// arrives now, behind all who wait, and it grows evenly with the place.
+/// Returns the estimated wait with `ahead` customers in front. The cluster's estimate is for a new
+/// arrival at the back of the queue, and is scaled linearly by position.
 fn wait_at(ahead: u32, queue: &api::QueueStatus) -> Option<Duration> {
     let last = queue.expected_queue_length_ms.or(queue.expected_head_of_line_ms)?;
     let wait = last.saturating_mul(u64::from(ahead) + 1) / (u64::from(queue.waiting) + 1);
     Some(Duration::from_millis(wait))
 }
 
-/// Whether customer and agent are in conversation.
+/// Returns whether customer and agent are in conversation.
 fn talks(contact: &api::ContactStatus) -> bool {
     matches!(contact.stage.as_str(), "connected" | "held")
 }
 
-/// The owner of a phone on the roster: in this city, or else in the only city that has a phone with
-/// this name.
+/// Returns the roster owner of a phone at `site`. Without a site, the phone's name must be unique.
 fn owner(
     phones: &[api::get_rules_response::AgentPhone],
     name: &str,
@@ -451,7 +455,7 @@ fn owner(
     (site.is_some() || found.next().is_none()).then(|| first.agent.clone())
 }
 
-/// The only other city that has a phone with this name.
+/// Returns the other site that has a phone of this name, if there is exactly one.
 fn other_site<'a>(
     phones: &'a [api::get_rules_response::AgentPhone],
     name: &str,
@@ -469,7 +473,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_cluster_knows_of_a_call_that_rings_or_goes_on_and_not_of_one_before_another_offer() {
+    fn has_call_matches_own_contact_or_any_conversation() {
         let knows = |contact: &str, stage: &str| {
             let (contact, stage) = (contact.into(), stage.into());
             let work = api::agent_status::AgentWork { contact, stage, ..Default::default() };
@@ -482,9 +486,9 @@ mod tests {
     }
 
     #[test]
-    fn the_expected_wait_fits_the_place_in_line() {
+    fn estimated_wait_scales_with_queue_position() {
         let minutes = |minutes: u64| Duration::from_secs(60 * minutes);
-        // 10 agents, calls of 5 minutes: somebody who arrives now waits for 31 of them.
+        // 10 agents and 5-minute calls: a new arrival waits for 31 calls to end.
         let queue = api::QueueStatus {
             waiting: 30,
             expected_queue_length_ms: Some(31 * 30_000),
@@ -497,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guest_from_another_city_is_known_if_only_one_phone_has_the_name() {
+    fn guest_from_another_site_needs_unique_phone_name() {
         let phone = |agent: &str, name: &str, site: &str| api::get_rules_response::AgentPhone {
             agent: agent.into(),
             phone: Some(stored::Phone { name: name.into(), site: site.into() }),
@@ -511,7 +515,7 @@ mod tests {
         assert_eq!(owner(&phones, "301", Some("kyiv")), None);
         assert_eq!(owner(&phones, "301", None).as_deref(), Some("ira"));
         assert_eq!(owner(&phones, "201", None), None, "two people have it");
-        // The same, for a phone that passes a customer on.
+        // The same applies to a transfer target.
         assert_eq!(other_site(&phones, "301", "kyiv"), Some("lviv"));
         assert_eq!(other_site(&phones, "201", "kyiv"), Some("lviv"));
         assert_eq!(other_site(&phones, "201", "odesa"), None, "two cities have it");

@@ -1,11 +1,11 @@
-//! Phones in other calls, which the connector does not carry. Their agents get no offers meanwhile.
+//! Tracks phones in other calls, during which their agents get no offers.
 
 use std::collections::HashMap;
 
-/// The phones' lines that the connector does not carry itself.
+/// The phone channels that are not part of a contact hosted by this connector.
 #[derive(Debug, Default)]
 pub struct Elsewhere {
-    /// By channel.
+    /// By channel id.
     lines: HashMap<String, Line>,
 }
 
@@ -13,18 +13,18 @@ pub struct Elsewhere {
 struct Line {
     /// The phone, or the trunk to it.
     phone: String,
-    /// The agent who talks by it, if the cluster was told so by name.
+    /// The agent on this channel, if the cluster was notified by agent name.
     agent: Option<String>,
-    /// Whether the cluster was told of it.
+    /// Whether the cluster has been notified of this channel.
     is_told: bool,
-    /// Whether it only rings: nobody has picked up.
+    /// Whether the channel is ringing and unanswered.
     rings: bool,
-    /// Whether somebody listens there to a conversation or a recording of another city.
+    /// Whether the channel monitors a conversation or plays a recording at another site.
     listens: bool,
 }
 
 impl Elsewhere {
-    /// Notes a phone's line. True: it is new, and needs a second look after a moment.
+    /// Records a phone's channel. Returns `true` if it is new and should be checked again shortly.
     pub fn see(&mut self, channel: &str, phone: &str) -> bool {
         if self.lines.contains_key(channel) {
             return false;
@@ -34,40 +34,41 @@ impl Elsewhere {
         self.lines.insert(channel.to_owned(), line).is_none()
     }
 
-    /// Notes whether a line only rings.
+    /// Records whether a channel is only ringing.
     pub fn note_ringing(&mut self, channel: &str, rings: bool) {
         if let Some(line) = self.lines.get_mut(channel) {
             line.rings = rings;
         }
     }
 
-    /// Notes which agent talks by a line.
+    /// Records which agent is on a channel.
     pub fn is_with(&mut self, channel: &str, agent: &str) {
         if let Some(line) = self.lines.get_mut(channel) {
             line.agent = Some(agent.to_owned());
         }
     }
 
-    /// Notes that somebody listens by this line.
+    /// Marks a channel as used for monitoring or playback.
     pub fn note_listener(&mut self, channel: &str) {
         if let Some(line) = self.lines.get_mut(channel) {
             line.listens = true;
         }
     }
 
-    /// Whether somebody listens by this line.
+    /// Returns whether a channel is used for monitoring or playback.
     pub fn listens(&self, channel: &str) -> bool {
         self.lines.get(channel).is_some_and(|line| line.listens)
     }
 
-    /// The agent who talks by this line and by no other.
+    /// Returns the agent on this channel, provided that it is their only one.
     pub fn talks_by(&self, channel: &str) -> Option<&str> {
         let agent = self.lines.get(channel)?.agent.as_deref()?;
         let lines = self.lines.values().filter(|line| line.agent.as_deref() == Some(agent));
         (lines.count() == 1).then_some(agent)
     }
 
-    /// Notes that the line has lasted. Some: the phone is now in a call, and was in none before.
+    /// Records that a channel has lasted long enough to count. Returns the phone if this makes it
+    /// busy.
     pub fn lasts(&mut self, channel: &str) -> Option<String> {
         let phone = self.lines.get(channel)?.phone.clone();
         let was_busy = self.is_busy(&phone);
@@ -75,14 +76,15 @@ impl Elsewhere {
         (!was_busy).then_some(phone)
     }
 
-    /// The phone whose agent is in a call by this line. None: it has not lasted yet, or only rings.
+    /// Returns the phone that is in a call on this channel, or `None` if the channel is too new or
+    /// only ringing.
     pub fn engaged_by(&self, channel: &str) -> Option<&str> {
         let line = self.lines.get(channel).filter(|line| line.is_told && !line.rings)?;
         Some(&line.phone)
     }
 
-    /// Forgets a line that has ended, or that is the connector's own. Some: the phone is in no
-    /// other call any more.
+    /// Removes a channel that has ended or is the connector's own. Returns the phone if it is no
+    /// longer busy.
     pub fn over(&mut self, channel: &str) -> Option<String> {
         let Line { phone, is_told, .. } = self.lines.remove(channel)?;
         (is_told && !self.is_busy(&phone)).then_some(phone)
@@ -92,18 +94,18 @@ impl Elsewhere {
         self.lines.keys().cloned().collect()
     }
 
-    /// Whether the phone is in a call that has lasted.
+    /// Returns whether the phone is in a call that has lasted long enough to count.
     pub fn is_busy(&self, phone: &str) -> bool {
         self.calls_at(phone).next().is_some()
     }
 
-    /// The lines of this phone that have lasted.
+    /// Returns the phone's channels that have lasted long enough to count.
     pub fn calls_at(&self, phone: &str) -> impl Iterator<Item = &str> {
         let calls = self.lines.iter().filter(move |(_, line)| line.is_told && line.phone == phone);
         calls.map(|(channel, _)| channel.as_str())
     }
 
-    /// The lines by which this phone rings.
+    /// Returns the channels that are ringing the phone.
     pub fn ringing(&self, phone: &str) -> impl Iterator<Item = &str> {
         let lines = self.lines.iter().filter(move |(_, line)| line.rings && line.phone == phone);
         lines.map(|(channel, _)| channel.as_str())
@@ -113,7 +115,7 @@ impl Elsewhere {
         self.lines.contains_key(channel)
     }
 
-    /// Whether the phone has any line.
+    /// Returns whether the phone has any channel.
     pub fn has(&self, phone: &str) -> bool {
         self.lines.values().any(|line| line.phone == phone)
     }
@@ -124,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_phone_is_busy_from_its_first_line_that_lasts_to_its_last() {
+    fn phone_is_busy_from_first_lasting_channel_to_last() {
         let mut elsewhere = Elsewhere::default();
         assert!(elsewhere.see("1", "anna") && !elsewhere.see("1", "anna"));
         assert!(elsewhere.see("2", "anna"));
@@ -132,13 +134,13 @@ mod tests {
         assert_eq!(elsewhere.lasts("2"), None);
         assert_eq!(elsewhere.over("1"), None);
         assert_eq!(elsewhere.over("2").as_deref(), Some("anna"));
-        // A duty key: the line never lasted.
+        // A feature code: the channel ends too soon to count.
         assert!(elsewhere.see("3", "anna"));
         assert_eq!((elsewhere.over("3"), elsewhere.lasts("3")), (None, None));
     }
 
     #[test]
-    fn nobody_is_in_a_call_by_a_line_that_only_rings() {
+    fn ringing_channel_does_not_count_as_call() {
         let mut elsewhere = Elsewhere::default();
         elsewhere.see("1", "anna");
         assert_eq!(elsewhere.engaged_by("1"), None, "it may be a duty key");
@@ -153,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_is_free_with_the_last_line_by_which_they_talk() {
+    fn agent_is_released_with_last_channel() {
         let mut elsewhere = Elsewhere::default();
         for (line, agent) in [("1", "anna"), ("2", "lena"), ("3", "anna")] {
             elsewhere.see(line, "provider");

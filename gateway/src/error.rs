@@ -1,38 +1,38 @@
-//! Why a gateway ends.
+//! Fatal gateway errors.
 
 use client::{CertificateExpired, ClientError, IdentityError};
 
-/// The reasons for which a gateway ends.
+/// An error that stops the gateway.
 #[derive(Debug, thiserror::Error)]
 pub enum GatewayError {
     /// The identity cannot be used.
     #[error("{error}")]
     Identity {
-        /// The reason.
+        /// The underlying error.
         error: IdentityError,
     },
     /// The certificate has expired.
     #[error("{error}")]
     Expired {
-        /// Its subject and expiry date.
+        /// The certificate's subject and expiry date.
         error: CertificateExpired,
     },
     /// The SIGHUP handler cannot be installed.
     #[error("{error}")]
     Signal {
-        /// The system's error.
+        /// The underlying I/O error.
         error: std::io::Error,
     },
     /// The cluster cannot be reached at all.
     #[error("{error}")]
     Cluster {
-        /// The reason.
+        /// The underlying error.
         error: ClientError,
     },
-    /// Asterisk refuses the login.
+    /// Asterisk rejected the login.
     #[error("{why}")]
     Refused {
-        /// The reason, in Asterisk's words.
+        /// The reason given by Asterisk.
         why: String,
     },
     /// The HTTP API cannot be served.
@@ -49,7 +49,7 @@ pub enum GatewayError {
         /// The cluster's sites.
         known: Vec<String>,
     },
-    /// Another connector serves this Asterisk now.
+    /// Another connector has taken over this Asterisk.
     #[error("another connector has taken over the application of this Asterisk")]
     Replaced,
 }

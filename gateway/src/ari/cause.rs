@@ -1,10 +1,10 @@
-//! Causes (Q.850) with which lines end, and which phones show.
+//! Q.850 hang-up causes, which phones display.
 
-/// Somebody has hung up.
+/// Normal call clearing.
 pub const NORMAL: u32 = 16;
-/// Busy. Also stands for a refusal, in both directions.
+/// User busy. Also used for a declined call, in both directions.
 pub const BUSY: u32 = 17;
-/// The phone shows a missed call.
+/// No answer. The phone shows a missed call.
 pub const NO_ANSWER: u32 = 19;
-/// The phone knows that it did not miss the call.
+/// Answered elsewhere. The phone does not show a missed call.
 pub const ANSWERED_ELSEWHERE: u32 = 26;

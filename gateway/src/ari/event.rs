@@ -1,30 +1,30 @@
-//! Asterisk's events, as far as the connector uses them.
+//! The ARI events that the connector uses.
 
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-/// An event of Asterisk. Kinds that the connector does not use are [`Event::Other`].
+/// An ARI event. Types that the connector does not use become [`Event::Other`].
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(tag = "type")]
 pub enum Event {
-    /// A channel came into the application.
+    /// A channel entered the Stasis application.
     StasisStart {
         /// Arguments from the dial plan, or from the request that created the channel.
         args: Vec<String>,
         channel: Channel,
-        /// The line whose place it takes: Asterisk itself carries out a phone's transfer.
+        /// The channel being replaced, when Asterisk itself performs a phone's transfer.
         replace_channel: Option<Box<Channel>>,
     },
-    /// A channel left the application; it may go on in the dial plan.
+    /// A channel left the application. It may continue in the dial plan.
     StasisEnd {
         channel: Channel,
     },
-    /// A phone has a channel that is not in the application.
+    /// A phone's channel was created outside the application.
     ChannelCreated {
         channel: Channel,
     },
-    /// A phone started to ring, or was picked up.
+    /// A phone started ringing or was answered.
     ChannelStateChange {
         /// The channel, with its new state.
         channel: Channel,
@@ -33,7 +33,7 @@ pub enum Event {
     ChannelHangupRequest {
         channel: Channel,
     },
-    /// A channel is gone.
+    /// A channel was destroyed.
     ChannelDestroyed {
         channel: Channel,
         /// The cause (Q.850).
@@ -49,75 +49,74 @@ pub enum Event {
         /// The phone's channel.
         channel: Channel,
     },
-    /// A key was pressed.
+    /// A DTMF digit was received.
     ChannelDtmfReceived {
         channel: Channel,
-        /// The key.
+        /// The digit.
         digit: String,
-        /// For how long, as the phone says.
+        /// The duration of the tone, as reported by the phone.
         #[serde(default)]
         duration_ms: u64,
     },
-    /// A phone transfers its call (REFER). Asterisk leaves the transfer to the application.
+    /// A phone requested a transfer (SIP REFER), which Asterisk leaves to the application.
     ChannelTransfer {
-        /// The target.
+        /// The transfer target.
         refer_to: Box<ReferTo>,
-        /// The phone that transfers.
+        /// The transferring phone.
         referred_by: Box<ReferredBy>,
-        /// The outcome that the phone was told. None: the phone has just asked.
+        /// The outcome reported to the phone, or `None` for the initial request.
         #[serde(default)]
         state: Option<String>,
     },
-    /// Asterisk itself carries out a phone's transfer after a consultation: it connects the other
-    /// ends of the phone's two lines.
+    /// Asterisk itself performed a phone's attended transfer, connecting the peers of the phone's
+    /// two channels.
     BridgeAttendedTransfer {
-        /// `Success`, or why it failed.
+        /// `Success`, or the reason for the failure.
         result: String,
-        /// The line on which the phone asked for it.
+        /// The channel on which the phone requested the transfer.
         transferer_first_leg: Box<Channel>,
         transferer_second_leg: Box<Channel>,
-        /// The other end of the first line.
+        /// The peer of the first channel.
         transferee: Option<Box<Channel>>,
-        /// The other end of the second line.
+        /// The peer of the second channel.
         transfer_target: Option<Box<Channel>>,
     },
-    /// Asterisk itself carries out a phone's transfer without a consultation.
+    /// Asterisk itself performed a phone's blind transfer.
     BridgeBlindTransfer {
-        /// `Success`, or why it failed.
+        /// `Success`, or the reason for the failure.
         result: String,
-        /// The phone's line.
+        /// The phone's channel.
         channel: Box<Channel>,
         /// The dialled number.
         exten: String,
-        /// The line that takes the place of the phone's. None: the other side itself was sent on.
+        /// The channel that replaces the phone's, or `None` if the peer itself was redirected.
         replace_channel: Option<Box<Channel>>,
     },
-    /// A phone or trunk has stopped answering Asterisk's questions, or answers again.
+    /// A phone or trunk stopped or resumed responding to Asterisk's probes.
     PeerStatusChange {
         endpoint: Endpoint,
     },
-    /// An announcement has ended.
+    /// A playback finished.
     PlaybackFinished {
-        /// The announcement.
+        /// The finished playback.
         playback: Playback,
     },
     RecordingFailed {
         recording: Recording,
     },
-    /// An event that a program has sent to the application, as the connector does to see that events
-    /// arrive.
+    /// A user event. The connector sends these to itself to check that events are delivered.
     ChannelUserevent {},
-    /// Another connector took over the application. This one gets no more events.
+    /// Another connector took over the application. This connector receives no more events.
     ApplicationReplaced {},
-    /// The answer to a request.
+    /// The response to a request.
     #[serde(rename = "RESTResponse")]
     Answer {
-        /// The number of the request.
+        /// The id of the request.
         #[serde(default)]
         request_id: String,
-        /// An HTTP status.
+        /// The HTTP status code.
         status_code: u16,
-        /// JSON.
+        /// The JSON body.
         #[serde(default)]
         message_body: String,
     },
@@ -130,10 +129,10 @@ pub enum Event {
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Channel {
     pub id: String,
-    /// `PJSIP/anna-00000001`.
+    /// The channel name, such as `PJSIP/anna-00000001`.
     #[serde(default)]
     pub name: String,
-    /// `Down`, `Ring`, `Ringing`, `Up` and others.
+    /// The channel state, such as `Down`, `Ring`, `Ringing` or `Up`.
     #[serde(default)]
     pub state: String,
     #[serde(default)]
@@ -141,55 +140,55 @@ pub struct Channel {
     /// The position in the dial plan.
     #[serde(default)]
     pub dialplan: Dialplan,
-    /// The variables that `channelvars` in `ari.conf` names.
+    /// The variables listed under `channelvars` in `ari.conf`.
     #[serde(default)]
     pub channelvars: BTreeMap<String, String>,
 }
 
 impl Channel {
-    /// The value of a variable. None: it is not set, or `ari.conf` does not name it.
+    /// Returns a variable's value, or `None` if it is empty, unset or not listed in `ari.conf`.
     pub fn variable(&self, name: &str) -> Option<&str> {
         self.channelvars.get(name).map(String::as_str).filter(|value| !value.is_empty())
     }
 
-    /// Whether it was picked up.
+    /// Returns whether the channel has been answered.
     pub fn is_up(&self) -> bool {
         self.state == "Up"
     }
 
-    /// Whether it is a phone that is called, and rings.
+    /// Returns whether the channel is ringing a called phone.
     pub fn rings(&self) -> bool {
         self.state == "Ringing"
     }
 
-    /// The phone's name in `pjsip.conf`: `anna`.
+    /// Returns the phone's name in `pjsip.conf`, such as `anna`.
     pub fn phone(&self) -> Option<&str> {
         phone_of(&self.name)
     }
 }
 
-/// The same by the name of a phone's channel.
+/// Extracts the phone's name in `pjsip.conf` from a channel name.
 pub fn phone_of(channel: &str) -> Option<&str> {
     let (phone, _) = channel.strip_prefix("PJSIP/")?.rsplit_once('-')?;
     Some(phone)
 }
 
-/// Whether the line is one by which an agent has a customer.
+/// Returns whether the channel connects an agent to a customer.
 pub fn is_customers(line: &Channel) -> bool {
     line.variable("QC_TOKEN").is_some() && !is_listeners(line)
 }
 
-/// Stands for the offer of a line by which another city rings somebody who wants to listen.
+/// The `QC_TOKEN` value of a channel on which another site rings a monitoring supervisor.
 pub const LISTENER: &str = "listener";
 
-/// Whether another city rings this phone for somebody who wants to listen.
+/// Returns whether another site is ringing a monitoring supervisor on this channel.
 pub fn is_listeners(line: &Channel) -> bool {
     line.variable("QC_TOKEN") == Some(LISTENER)
 }
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Caller {
-    /// The displayed name.
+    /// The display name.
     #[serde(default)]
     pub name: String,
     #[serde(default)]
@@ -199,7 +198,7 @@ pub struct Caller {
 /// The position of a channel in the dial plan.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Dialplan {
-    /// The context. For a phone that was called, it is the one in which the phone calls others.
+    /// The context. For a called phone, this is the context of its outgoing calls.
     #[serde(default)]
     pub context: String,
     /// The extension that was called.
@@ -213,27 +212,27 @@ pub struct Dialplan {
     pub app_data: String,
 }
 
-/// A phone, or the trunk to another telephone system.
+/// A phone, or a trunk to another PBX.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub struct Endpoint {
-    /// Its name in `pjsip.conf`.
+    /// The endpoint's name in `pjsip.conf`.
     pub resource: String,
     /// `online`, `offline` or `unknown`.
     #[serde(default)]
     pub state: String,
-    /// Its lines.
+    /// The ids of the endpoint's channels.
     #[serde(default)]
     pub channel_ids: Vec<String>,
 }
 
 impl Endpoint {
-    /// Whether it does not answer Asterisk's questions, or has no registration any more.
+    /// Returns whether the endpoint is unresponsive or no longer registered.
     pub fn is_offline(&self) -> bool {
         self.state == "offline"
     }
 }
 
-/// Two or more channels that hear each other.
+/// A bridge that mixes the audio of its channels.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub struct Bridge {
     pub id: String,
@@ -242,7 +241,7 @@ pub struct Bridge {
 }
 
 impl Bridge {
-    /// Whether this channel is in it.
+    /// Returns whether `channel` is in the bridge.
     pub fn has(&self, channel: &str) -> bool {
         self.channels.iter().any(|member| member == channel)
     }
@@ -256,9 +255,9 @@ pub struct Playback {
 
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub struct Recording {
-    /// Its name, without the ending of the file.
+    /// The recording's name, without the file extension.
     pub name: String,
-    /// The reason of a failure.
+    /// The reason for a failure.
     #[serde(default)]
     pub cause: String,
 }
@@ -269,16 +268,16 @@ pub struct ReferTo {
     /// The dialled destination.
     #[serde(default)]
     pub requested_destination: Destination,
-    /// The phone's second call, if it consulted somebody first.
+    /// The phone's consultation channel, for an attended transfer.
     pub destination_channel: Option<Channel>,
-    /// The other end of that call.
+    /// The peer of the consultation channel.
     pub connected_channel: Option<Channel>,
 }
 
 /// A dialled destination.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Destination {
-    /// The number, or the phone's name for it.
+    /// The number, or the name that the phone uses for it.
     #[serde(default)]
     pub destination: String,
 }
@@ -290,25 +289,25 @@ pub struct ReferredBy {
     pub source_channel: Channel,
 }
 
-/// A transfer by a phone.
+/// A transfer initiated from a phone.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Transfer {
     /// The phone's channel.
     pub by: Channel,
     /// The dialled number.
     pub to: String,
-    /// The phone that was consulted first, or the trunk to it.
+    /// The consulted phone, or the trunk to it.
     pub asked: Option<String>,
-    /// The channel of the transferring phone by which it has called the consulted one.
+    /// The transferring phone's consultation channel.
     pub second: Option<String>,
 }
 
 impl Transfer {
-    /// Combines the two halves of Asterisk's event.
+    /// Creates a transfer from the two parts of a `ChannelTransfer` event.
     pub fn new(refer_to: ReferTo, referred_by: ReferredBy) -> Self {
         let ReferTo { requested_destination, destination_channel, connected_channel } = refer_to;
         let mut to = requested_destination.destination;
-        // After a consultation, some phones name that call, but not its number.
+        // In an attended transfer, some phones identify the consultation call but omit its number.
         if let Some(own) = destination_channel.as_ref().filter(|_| to.is_empty()) {
             to.clone_from(&own.dialplan.exten);
         }
@@ -317,8 +316,8 @@ impl Transfer {
         Self { by: referred_by.source_channel, to, asked, second }
     }
 
-    /// The same for a transfer that Asterisk has carried out. `lines` are those of the phone, each
-    /// with its other end. None: the phone had no customer, or two.
+    /// Creates a transfer that Asterisk has already performed. `lines` holds the phone's two
+    /// channels, each with its peer. Returns `None` unless exactly one of them has a customer.
     pub fn joined(lines: [(Channel, Option<Channel>); 2]) -> Option<Self> {
         let (by, (consult, asked)) = match lines {
             [(by, _), other] if is_customers(&by) && !is_customers(&other.0) => (by, other),
@@ -335,7 +334,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_is_read_with_what_matters_of_it() {
+    fn event_is_parsed_with_relevant_fields() {
         let text = r#"{"type":"StasisStart","application":"quorumcall","args":["call","support"],
             "channel":{"id":"pbx1-17.0","name":"PJSIP/trunk-00000001","state":"Ring","caller":{"name":"","number":"0441234567"},
             "dialplan":{"context":"from-trunk","exten":"600","priority":2,"app_name":"Stasis","app_data":"quorumcall,call,support"},
@@ -351,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_line_with_an_offer_is_one_by_which_an_agent_has_a_customer() {
+    fn only_channel_with_offer_token_has_customer() {
         let line = |name: &str| Channel {
             channelvars: [(name.to_owned(), "7".to_owned())].into(),
             ..Channel::default()
@@ -365,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phone_of_which_asterisk_knows_nothing_is_not_offline() {
+    fn phone_in_unknown_state_is_not_offline() {
         for (state, is_offline) in [("offline", true), ("online", false), ("unknown", false)] {
             let text = format!(
                 r#"{{"type":"PeerStatusChange","peer":{{"peer_status":"Unknown"}},
@@ -379,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phone_need_not_repeat_the_number_that_it_has_called_before_a_transfer() {
+    fn attended_transfer_may_omit_dialled_number() {
         let line = |id: &str, name: &str, exten: &str| Channel {
             id: id.into(),
             name: name.into(),
@@ -401,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_lines_that_a_phone_has_joined_the_customers_is_passed_on() {
+    fn attended_transfer_selects_customer_channel() {
         let text = r#"{"type":"BridgeAttendedTransfer","result":"Success","destination_type":"bridge",
             "transferer_first_leg":{"id":"asks","name":"PJSIP/lena-00000003","dialplan":{"exten":"302"}},
             "transferee":{"id":"colleague","name":"PJSIP/marko-00000004"},

@@ -1,25 +1,25 @@
-//! Chooses the websocket of a request: join the shortest queue, but keep related requests in order.
+//! Assigns requests to websockets by shortest queue, while keeping related requests in order.
 
 use std::collections::{BTreeMap, HashMap};
 
-/// The requests without an answer, by the websocket that carries them.
+/// Tracks the in-flight requests of each websocket.
 pub(super) struct Lanes {
-    /// Open requests of each websocket.
+    /// Number of in-flight requests per websocket.
     load: Vec<usize>,
-    /// By request number: the websocket, and the subject.
+    /// Websocket and subject, by request number.
     asked: BTreeMap<u64, (usize, String)>,
-    /// By subject: the websocket, and the number of open requests.
+    /// Websocket and number of in-flight requests, by subject.
     busy: HashMap<String, (usize, usize)>,
 }
 
 impl Lanes {
-    /// `count` is the number of websockets, at least one.
+    /// Creates a tracker for `count` websockets, which must be at least one.
     pub fn new(count: usize) -> Self {
         Self { load: vec![0; count], asked: BTreeMap::new(), busy: HashMap::new() }
     }
 
-    /// Chooses the websocket for a request. Requests about one subject keep their order: while one
-    /// has no answer, the next uses the same websocket.
+    /// Chooses the websocket for a request. While a request about the same subject is in flight,
+    /// its websocket is reused to preserve order.
     pub fn choose(&mut self, number: u64, about: &str) -> usize {
         let lane = match self.busy.get_mut(about) {
             Some((lane, count)) => {
@@ -37,7 +37,7 @@ impl Lanes {
         lane
     }
 
-    /// Notes the answer to a request.
+    /// Marks a request as answered.
     pub fn answered(&mut self, number: u64) {
         let Some((lane, about)) = self.asked.remove(&number) else { return };
         self.load[lane] -= 1;
@@ -49,7 +49,7 @@ impl Lanes {
         }
     }
 
-    /// Whether an earlier request has no answer yet.
+    /// Returns whether any request before `number` is still in flight.
     pub fn has_before(&self, number: u64) -> bool {
         self.asked.first_key_value().is_some_and(|(first, _)| *first < number)
     }
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_call_keeps_its_order_and_waits_for_no_other_call() {
+    fn requests_stay_ordered_per_call_without_blocking_others() {
         let mut lanes = Lanes::new(3);
         assert_eq!([lanes.choose(1, "ann"), lanes.choose(2, "ann")], [0, 0]);
         assert_eq!([lanes.choose(3, "oleh"), lanes.choose(4, "vira")], [1, 2]);
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_known_whether_all_that_came_before_is_done() {
+    fn earlier_in_flight_requests_are_tracked() {
         let mut lanes = Lanes::new(2);
         lanes.choose(1, "ann");
         lanes.choose(3, "oleh");

@@ -1,14 +1,15 @@
-//! The websockets to Asterisk, reopened after each loss.
+//! The websocket connection to Asterisk, with automatic reconnection.
 //!
 //! ```text
 //!         ┌ quorumcall          events, lists ───────────┐
-//!  Link ⇄ ┼ quorumcall-1-5f2b   requests about calls ────┼ ⇄ Asterisk: a thread for each
-//!         └ quorumcall-2-5f2b   the same, beside them … ─┘
+//!  Link ⇄ ┼ quorumcall-1-5f2b   call requests ───────────┼ ⇄ Asterisk: one thread each
+//!         └ quorumcall-2-5f2b   more call requests … ────┘
 //! ```
-//! Each websocket must name an application, and a second one with the same name would take over its
-//! events. So the websockets for requests have names of their own, which get no events. The names
-//! are new for each connection: if a new websocket names an application just as its old websocket
-//! ends, Asterisk forgets the application and sends no answers.
+//!
+//! Each websocket must name an application, and a second websocket with the same name would take
+//! over its events. The request websockets therefore use their own application names, which receive
+//! no events. These names change with each connection: if a new websocket registers an application
+//! just as the old one closes, Asterisk drops the application and sends no responses.
 
 use std::io::ErrorKind;
 use std::time::Duration;
@@ -31,73 +32,73 @@ use super::event::Event;
 use super::request::{EXPORTS, Request};
 use super::sockets::{Ask, Earlier, Patience, Socket, Sockets, read};
 
-/// Websockets for requests about calls. Most requests take Asterisk a millisecond, but a few wait
-/// for a channel. Its HTTP server allows 100 sessions (`sessionlimit`).
+/// Number of websockets for call requests. Most requests take Asterisk a millisecond, but some
+/// block on a channel. Asterisk's HTTP server allows 100 sessions (`sessionlimit`).
 const LANES: usize = 8;
-/// An Asterisk that hangs is noticed within 15 s.
+/// Timeouts that detect a hung Asterisk within 15 s.
 const PATIENCE: Patience = Patience {
     connect: Duration::from_secs(5),
     ping: Duration::from_secs(5),
     silence: Duration::from_secs(10),
     answer: Duration::from_secs(30),
 };
-/// The first and the longest pause between connection attempts.
+/// Initial and maximum backoff between connection attempts.
 const REST: Duration = Duration::from_millis(100);
 const REST_MAX: Duration = Duration::from_secs(2);
-/// The largest message in bytes. A list of all channels takes 0.45 kB a channel, so this is enough
-/// for two channels of each contact that a cluster can have. Only such a list takes that much memory.
+/// Maximum message size. A channel list takes 0.45 kB per channel, so this fits two channels for
+/// every contact that a cluster can hold. No other message comes close.
 const MESSAGE_BYTES_MAX: usize = 256 << 20;
-/// Events queued for the connector. When the queue is full, the link stops reading and Asterisk
-/// waits.
+/// Capacity of the connector's event queue. When it is full, the link stops reading, applying
+/// backpressure to Asterisk.
 const HEARD_WAITING_MAX: usize = 16_384;
 
-/// The address and the login of Asterisk.
+/// Asterisk's address and credentials.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Login {
-    /// Host and port of its HTTP server.
+    /// Host and port of Asterisk's HTTP server.
     pub address: String,
-    /// The path before `/events`: `/ari`, with the prefix of `http.conf` before it.
+    /// The path before `/events`: `/ari`, preceded by any prefix from `http.conf`.
     pub path: String,
     /// The user in `ari.conf`.
     pub user: String,
-    /// The password there.
+    /// The user's password in `ari.conf`.
     pub password: String,
-    /// The application that the dial plan names.
+    /// The Stasis application named in the dial plan.
     pub application: String,
 }
 
-/// News from Asterisk.
+/// A message or connection state change from Asterisk.
 #[derive(Debug)]
 pub enum Heard {
-    /// The connection is up: requests are possible, and no event is missed from now on.
+    /// The connection is up. Requests can be sent, and no events are missed from now on.
     Open,
-    /// The connection is lost. Requests without an answer may or may not have been carried out.
+    /// The connection was lost. Unanswered requests may or may not have been executed.
     Lost {
         /// The reason.
         why: String,
-        /// Whether Asterisk's address refuses connections: the process has ended, and all its calls
-        /// with it.
+        /// Whether the connection was refused, which means that Asterisk has exited and all its
+        /// calls have ended.
         has_ended: bool,
     },
-    /// Asterisk refuses this program: user or password is wrong, or the address is.
+    /// Asterisk rejected the connection because the user, password or address is wrong.
     Refused {
-        /// The reason, in Asterisk's words.
+        /// The reason given by Asterisk.
         why: String,
     },
     Event(Box<Event>),
-    /// The answer to a request.
+    /// The response to a request.
     Answered {
         /// The number that [`Link::ask`] returned.
         number: u64,
-        /// An HTTP status.
+        /// The HTTP status code.
         status: u16,
-        /// JSON.
+        /// The JSON body.
         body: String,
     },
 }
 
 impl Heard {
-    /// The number of the request that this answers.
+    /// Returns the request number if this is a response.
     pub(super) fn answers(&self) -> Option<u64> {
         match self {
             Self::Answered { number, .. } => Some(*number),
@@ -106,7 +107,7 @@ impl Heard {
     }
 }
 
-/// The websockets.
+/// A handle to the websockets to Asterisk.
 pub struct Link {
     asks: mpsc::UnboundedSender<Ask>,
     heard: mpsc::Receiver<Heard>,
@@ -126,14 +127,15 @@ impl Link {
         Self { asks, heard, last: 0 }
     }
 
-    /// Sends a request, and returns the number that the answer will carry. Requests about one
-    /// subject are carried out in order, all others in parallel. A request made while Asterisk is
-    /// away gets no answer.
+    /// Sends a request and returns the number that its response will carry. Requests about the same
+    /// subject run in order, others in parallel. A request made while disconnected gets no
+    /// response.
     pub fn ask(&mut self, about: &str, request: Request) -> u64 {
         self.send(Some(about.to_owned()), request)
     }
 
-    /// Like [`ask`](Self::ask), but waits for all earlier requests: the answer shows their effect.
+    /// Like [`ask`](Self::ask), but waits for all earlier requests, so that the response reflects
+    /// their effects.
     pub fn ask_after_all(&mut self, request: Request) -> u64 {
         self.send(None, request)
     }
@@ -145,7 +147,7 @@ impl Link {
         self.last
     }
 
-    /// Waits for the next news. Cancel-safe.
+    /// Receives the next message. Cancel-safe.
     pub async fn next(&mut self) -> Heard {
         match self.heard.recv().await {
             Some(heard) => heard,
@@ -154,7 +156,7 @@ impl Link {
     }
 }
 
-/// Connects and reconnects.
+/// Runs the connection, reconnecting with exponential backoff.
 async fn serve(
     login: Login,
     patience: Patience,
@@ -166,7 +168,7 @@ async fn serve(
         let ended = match open(&login, patience.connect).await {
             Ok(Open { events, lanes, exports }) => {
                 rest = REST;
-                // These requests were made while Asterisk was away.
+                // Discard requests made while disconnected.
                 while asked.try_recv().is_ok() {}
                 if hears.send(Heard::Open).await.is_err() {
                     return;
@@ -198,12 +200,12 @@ async fn serve(
     }
 }
 
-/// Reason for which no connection was opened.
+/// The reason why a connection attempt failed.
 enum Closed {
-    /// Asterisk refuses the login, or the address is wrong.
+    /// Asterisk rejected the credentials, or the address is wrong.
     Refused(String),
     Failed(SocketError),
-    /// It has just ended an earlier websocket of the application, and the application with it.
+    /// Asterisk dropped the application while closing its previous websocket.
     Forgotten,
     Silent,
 }
@@ -211,13 +213,13 @@ enum Closed {
 /// A new connection.
 struct Open {
     events: Socket,
-    /// The websockets for requests about calls.
+    /// The websockets for call requests.
     lanes: Vec<Socket>,
     /// Whether Asterisk has the function `EXPORT`.
     exports: bool,
 }
 
-/// Opens the event websocket, and those for requests. Each step may take `patience`.
+/// Opens the event websocket and the request websockets. Each step times out after `patience`.
 async fn open(login: &Login, patience: Duration) -> Result<Open, Closed> {
     let events = match timeout(patience, connect(login, &login.application)).await {
         Ok(Ok(events)) => events,
@@ -247,13 +249,13 @@ async fn open(login: &Login, patience: Duration) -> Result<Open, Closed> {
     Ok(Open { events, lanes, exports })
 }
 
-/// Whether the machine refuses the connection because nothing listens on the port.
+/// Returns whether the connection was refused because nothing listens on the port.
 fn is_refused(error: &SocketError) -> bool {
     matches!(error, SocketError::Io(error) if error.kind() == ErrorKind::ConnectionRefused)
 }
 
-/// The websockets for requests about calls. If none opens, the event websocket carries these
-/// requests, too.
+/// Opens the websockets for call requests. If none opens, the event websocket carries these
+/// requests too.
 async fn connect_lanes(login: &Login, patience: Duration) -> Vec<Socket> {
     let new: u16 = rand::random();
     let lanes = (1..=LANES).map(|lane| async move {
@@ -268,7 +270,8 @@ async fn connect_lanes(login: &Login, patience: Duration) -> Vec<Socket> {
     lanes
 }
 
-/// Whether Asterisk has what is asked about: an application, whose events it sends then, or a module.
+/// Returns whether the application or module that `asked` queries exists. Asterisk sends events
+/// only for an application that exists.
 async fn exists(lane: &mut Socket, asked: Request) -> bool {
     let ask = Utf8Bytes::from(asked.encode(0));
     if lane.send(Message::Text(ask)).await.is_err() {

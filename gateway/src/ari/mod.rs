@@ -1,12 +1,12 @@
-//! Asterisk's REST interface (ARI): requests, answers and events over websockets.
+//! Client for the Asterisk REST Interface (ARI): requests, responses and events over websockets.
 //!
-//! Asterisk has a thread for each websocket, and carries out its requests one after the other, in
-//! the order sent (`websocket_established_cb` in `res/ari/ari_websockets.c`). So a call sends
-//! related requests at once, and waits for an answer only where it matters.
+//! Asterisk serves each websocket on its own thread and executes its requests sequentially
+//! (`websocket_established_cb` in `res/ari/ari_websockets.c`). A call therefore pipelines related
+//! requests, and waits for a response only where it matters.
 //!
-//! A request that waits for a channel delays those behind it, and a channel does nothing else while
-//! it plays a sound or a tone. So the connector stops the sound first, as a tone never ends by
-//! itself, and spreads unrelated calls over several websockets.
+//! A request that blocks on a channel delays those behind it, and a channel does nothing else while
+//! it plays audio or a tone. The connector therefore stops the audio first, since a tone never ends
+//! on its own, and spreads unrelated calls over several websockets.
 
 pub mod cause;
 mod event;

@@ -1,5 +1,5 @@
-//! Requests to Asterisk. Each names its channel, bridge or playback, so that repeating it is
-//! harmless: Asterisk answers 409 if the object exists already, 404 if it is gone.
+//! ARI requests. Each names its channel, bridge or playback, which makes it idempotent: Asterisk
+//! responds with 409 if the object already exists, and 404 if it is gone.
 
 use std::fmt::Write;
 use std::time::Duration;
@@ -15,52 +15,53 @@ pub struct Request {
     body: Option<Value>,
     /// The channel that this request creates or rings.
     line: Option<String>,
-    /// For a variable of a channel: the function `EXPORT` for it.
+    /// The equivalent `EXPORT` expression, if this request sets a channel variable.
     export: Option<String>,
 }
 
-/// All channels.
+/// Lists all channels.
 pub fn channels() -> Request {
     Request::new("GET", "channels".to_owned())
 }
 
-/// All bridges.
+/// Lists all bridges.
 pub fn bridges() -> Request {
     Request::new("GET", "bridges".to_owned())
 }
 
-/// The states of all phones and trunks.
+/// Lists the states of all phones and trunks.
 pub fn phones() -> Request {
     Request::new("GET", "endpoints/PJSIP".to_owned())
 }
 
-/// The state of a phone. 404: Asterisk has none with this name.
+/// Queries a phone's state. Asterisk responds with 404 if there is no such phone.
 pub fn phone(name: &str) -> Request {
     Request::new("GET", format!("endpoints/PJSIP/{}", part(name)))
 }
 
-/// The settings for the addresses of a phone or trunk, which `pjsip.conf` has under its name as a
-/// rule (`type = aor`).
+/// Queries the address of record (`type = aor`) of a phone or trunk, which usually has the same
+/// name in `pjsip.conf`.
 pub fn addresses(name: &str) -> Request {
     Request::new("GET", format!("asterisk/config/dynamic/res_pjsip/aor/{}", part(name)))
 }
 
-/// Asterisk's version.
+/// Queries Asterisk's version.
 pub fn system() -> Request {
     Request::new("GET", "asterisk/info".to_owned()).with("only", "system")
 }
 
-/// The function that says who carries out the transfers of a phone.
+/// The dial plan function that selects whether Asterisk or the application handles a phone's
+/// transfers.
 const HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
-/// The variable with the context to which Asterisk itself transfers.
+/// The variable that holds the context for transfers performed by Asterisk.
 const TRANSFER_CONTEXT: &str = "TRANSFER_CONTEXT";
 
-/// All lamps that were ever set.
+/// Lists all device states (BLF lamps) that have been set.
 pub fn lamps() -> Request {
     Request::new("GET", "deviceStates".to_owned())
 }
 
-/// The module with the function `EXPORT`.
+/// The module that provides the `EXPORT` function.
 pub const EXPORTS: &str = "func_export.so";
 
 impl Request {
@@ -73,12 +74,12 @@ impl Request {
         self
     }
 
-    /// Picks up a call.
+    /// Answers a call.
     pub fn answer(channel: &str) -> Self {
         Self::new("POST", format!("channels/{}/answer", part(channel)))
     }
 
-    /// Plays music. An empty `class` means the class of the channel.
+    /// Plays music on hold. An empty `class` selects the channel's own class.
     pub fn music(channel: &str, class: &str) -> Self {
         let request = Self::new("POST", format!("channels/{}/moh", part(channel)));
         if class.is_empty() { request } else { request.with("mohClass", class) }
@@ -88,7 +89,7 @@ impl Request {
         Self::new("DELETE", format!("channels/{}/moh", part(channel)))
     }
 
-    /// Plays sounds one after the other. This ends the music for good.
+    /// Plays prompts in sequence. This stops any music, which does not resume.
     pub fn play(channel: &str, playback: &str, media: &[String]) -> Self {
         Self::new("POST", format!("channels/{}/play/{}", part(channel), part(playback)))
             .with("media", media.join(","))
@@ -99,9 +100,8 @@ impl Request {
         Self::new("DELETE", format!("playbacks/{}", part(playback)))
     }
 
-    /// Creates a channel to a phone, which does not ring yet. The channel is in the application
-    /// from the start, so that it survives the loss of the websocket. `of` is the call that the
-    /// channel is for.
+    /// Creates a channel to a phone without ringing it. The channel is in the application from the
+    /// start, so it survives the loss of the websocket. `of` is the originating channel.
     pub fn create(
         channel: &str,
         endpoint: &str,
@@ -133,7 +133,7 @@ impl Request {
             .with_line(channel)
     }
 
-    /// Hangs up a channel that was not picked up.
+    /// Hangs up an unanswered channel.
     pub fn cancel(channel: &str, cause: u32) -> Self {
         Self::hang_up(channel, cause).with_line(channel)
     }
@@ -142,18 +142,18 @@ impl Request {
         Self { line: Some(channel.to_owned()), ..self }
     }
 
-    /// The channel that this request rings. Until the phone is picked up, its requests have an
-    /// order of their own, so that a busy caller's channel does not delay them.
+    /// Returns the channel that this request rings. Until the phone is answered, its requests are
+    /// ordered separately, so that a blocked caller channel does not delay them.
     pub fn rings(&self) -> Option<&str> {
         self.line.as_deref()
     }
 
-    /// The channel, bridge or lamp that this request is about.
+    /// Returns the channel, bridge or lamp that this request applies to.
     pub fn subject(&self) -> &str {
         self.rings().or_else(|| self.path.split('/').nth(1)).unwrap_or(&self.path)
     }
 
-    /// Hangs up with a Q.850 cause. 26 tells the phone that it did not miss the call.
+    /// Hangs up with a Q.850 cause. With cause 26 the phone shows no missed call.
     pub fn hang_up(channel: &str, cause: u32) -> Self {
         Self::new("DELETE", format!("channels/{}", part(channel)))
             .with("reason_code", cause.to_string())
@@ -164,7 +164,8 @@ impl Request {
         Self::new("POST", format!("channels/{}/continue", part(channel)))
     }
 
-    /// Moves a channel that the connector created into the dial plan; otherwise it would end.
+    /// Moves a channel that the connector created into the dial plan. Without a destination it
+    /// would be hung up.
     pub fn go_on_at(channel: &str, context: &str, extension: &str) -> Self {
         Self::go_on(channel)
             .with("context", context)
@@ -172,14 +173,14 @@ impl Request {
             .with("priority", "1")
     }
 
-    /// Tells a phone the outcome of its transfer. A phone that is told nothing reports a failure.
+    /// Reports the outcome of a transfer to the phone, which otherwise shows a failure.
     pub fn transferred(channel: &str, is_done: bool) -> Self {
         let state = if is_done { "channel_answered" } else { "channel_declined" };
         Self::new("POST", format!("channels/{}/transfer_progress", part(channel)))
             .with("states", state)
     }
 
-    /// Sets a variable of a channel, or a function.
+    /// Sets a channel variable or dial plan function.
     pub fn set(channel: &str, variable: &'static str, value: &str) -> Self {
         let request = Self::new("POST", format!("channels/{}/variable", part(channel)))
             .with("variable", variable)
@@ -187,20 +188,20 @@ impl Request {
         Self { export: Some(format!("EXPORT({},{variable})", argument(channel))), ..request }
     }
 
-    /// The same effect without the thread of the channel, if this request sets a variable. Needs
-    /// [`EXPORTS`].
+    /// Returns an equivalent request that avoids the channel's thread, or `None` if this request
+    /// does not set a variable. Requires [`EXPORTS`].
     ///
-    /// A thread that sets a variable for ARI may never again use functions such as `DB` and `SHELL`
-    /// (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and the thread of a caller carries out the
-    /// dial plan afterwards. `EXPORT` sets variables of any channel, here in the thread of the
-    /// websocket.
+    /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
+    /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
+    /// the dial plan. `EXPORT` can set any channel's variables, and runs on the websocket's thread
+    /// here.
     pub fn exported(&self) -> Option<Self> {
         let (_, value) = self.query.iter().find(|(name, _)| *name == "value")?;
         let request = Self::new("POST", "asterisk/variable".to_owned());
         Some(request.with("variable", self.export.clone()?).with("value", value))
     }
 
-    /// Asks about a module. 404: it does not run.
+    /// Queries a module. Asterisk responds with 404 if it is not loaded.
     pub fn module(name: &str) -> Self {
         Self::new("GET", format!("asterisk/modules/{}", part(name)))
     }
@@ -212,13 +213,13 @@ impl Request {
             .with("value", value)
     }
 
-    /// Has Asterisk carry out the transfers of the phone on this line, towards a context.
+    /// Makes Asterisk itself perform the transfers of the phone on `channel`, into `context`.
     pub fn keep_transfers(channel: &str, context: &str) -> [Self; 2] {
         [Self::set(channel, HANDLING, "core"), Self::set(channel, TRANSFER_CONTEXT, context)]
     }
 
-    /// The same for a request that would have Asterisk leave them to the application. Others stay as they
-    /// are.
+    /// Rewrites a request that would leave transfers to the application, so that Asterisk performs
+    /// them into `context`. Other requests are unchanged.
     pub fn keeps_transfers(mut self, context: &str) -> Self {
         let variables = self.body.as_mut().and_then(|body| body.get_mut("variables"));
         if let Some(variables) = variables.and_then(Value::as_object_mut)
@@ -235,28 +236,28 @@ impl Request {
         self
     }
 
-    /// Asks for a variable of a channel: the `value` of the answer.
+    /// Reads a channel variable, which is returned in the response's `value`.
     pub fn variable(channel: &str, variable: impl Into<String>) -> Self {
         Self::new("GET", format!("channels/{}/variable", part(channel))).with("variable", variable)
     }
 
-    /// Asks whether a context has an extension: the `value` of the answer is 1 or 0.
+    /// Queries whether a context has an extension. The response's `value` is 1 or 0.
     pub fn extension(channel: &str, context: &str, extension: &str) -> Self {
         Self::variable(channel, format!("DIALPLAN_EXISTS({context},{extension},1)"))
     }
 
-    /// Asks whether the phone on this line has the other side on hold: the `value` of the answer is
-    /// 1 or 0.
+    /// Queries whether the phone on `channel` has its peer on hold. The response's `value` is 1
+    /// or 0.
     pub fn holds(channel: &str) -> Self {
         Self::variable(channel, "CHANNEL(rtp,hold)")
     }
 
-    /// Ends a call after this time, counted from now. Its dial plan may go on at the extension `T`.
+    /// Ends a call once `time` has elapsed. The dial plan may continue at extension `T`.
     pub fn end_after(channel: &str, time: Duration) -> Self {
         Self::set(channel, "TIMEOUT(absolute)", &time.as_secs().to_string())
     }
 
-    /// Mutes a phone, or unmutes it.
+    /// Mutes or unmutes a phone.
     pub fn mute(channel: &str, is_muted: bool) -> Self {
         let method = if is_muted { "POST" } else { "DELETE" };
         Self::new(method, format!("channels/{}/mute", part(channel))).with("direction", "in")
@@ -267,13 +268,13 @@ impl Request {
         Self::new("POST", format!("bridges/{}", part(bridge))).with("type", "mixing,dtmf_events")
     }
 
-    /// Adds channels to a bridge, all of them or none.
+    /// Adds channels to a bridge, either all or none.
     pub fn join(bridge: &str, channels: &[&str]) -> Self {
         Self::new("POST", format!("bridges/{}/addChannel", part(bridge)))
             .with("channel", channels.join(","))
     }
 
-    /// Adds a channel to a bridge as a listener, which nobody there hears.
+    /// Adds a muted channel to a bridge.
     pub fn join_muted(bridge: &str, channel: &str) -> Self {
         Self::join(bridge, &[channel]).with("mute", "true")
     }
@@ -284,7 +285,7 @@ impl Request {
             .with("channel", channel)
     }
 
-    /// Ends a bridge. Its channels stay.
+    /// Destroys a bridge without hanging up its channels.
     pub fn end_bridge(bridge: &str) -> Self {
         Self::new("DELETE", format!("bridges/{}", part(bridge)))
     }
@@ -297,7 +298,7 @@ impl Request {
             .with("ifExists", "fail")
     }
 
-    /// Mutes a running recording, or unmutes it.
+    /// Mutes or unmutes a live recording.
     pub fn pause_recording(name: &str, is_paused: bool) -> Self {
         let method = if is_paused { "POST" } else { "DELETE" };
         Self::new(method, format!("recordings/live/{}/mute", part(name)))
@@ -312,7 +313,8 @@ impl Request {
         Self::new("DELETE", format!("recordings/stored/{}", part(name)))
     }
 
-    /// Copies the sound of a channel to a new one. With `whispers`, `channel` hears the new one.
+    /// Creates a snoop channel that receives the audio of `channel`. If `whispers` is set,
+    /// `channel` also hears the snoop channel.
     pub fn snoop(channel: &str, snoop: &str, application: &str, whispers: bool) -> Self {
         Self::new("POST", format!("channels/{}/snoop/{}", part(channel), part(snoop)))
             .with("spy", "both")
@@ -332,7 +334,7 @@ impl Request {
         Self::new("GET", format!("applications/{}", part(application)))
     }
 
-    /// Has Asterisk send the application an event, which shows that events arrive.
+    /// Requests a user event, to check that the application receives events.
     pub fn echo(application: &str) -> Self {
         Self::new("POST", "events/user/quorumcall-echo".to_owned()).with("application", application)
     }
@@ -350,7 +352,7 @@ impl Request {
             .with("eventSource", source)
     }
 
-    /// The JSON message for the websocket. The answer carries the same `number`.
+    /// Encodes the request as a JSON websocket message. The response carries the same `number`.
     pub fn encode(&self, number: u64) -> String {
         let query: Vec<Value> = self
             .query
@@ -371,13 +373,13 @@ impl Request {
         message.to_string()
     }
 
-    /// The request in short, for the log.
+    /// Returns the method and path, for logging.
     pub fn words(&self) -> String {
         format!("{} {}", self.method, self.path)
     }
 }
 
-/// A path segment, percent-encoded (RFC 3986, 2.1).
+/// Percent-encodes a path segment (RFC 3986, 2.1).
 fn part(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for byte in text.bytes() {
@@ -394,7 +396,7 @@ fn part(text: &str) -> String {
     escaped
 }
 
-/// An argument of a function of the dial plan, in which a backslash precedes special characters.
+/// Backslash-escapes an argument of a dial plan function.
 fn argument(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {
@@ -411,7 +413,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_people_choose_stays_within_its_part_of_a_request() {
+    fn user_input_is_escaped_in_requests() {
         let request = Request::music("a/b?c", "jazz & blues");
         let message: Value = serde_json::from_str(&request.encode(7)).expect("JSON");
         assert_eq!(message["uri"], "channels/a%2Fb%3Fc/moh");
@@ -428,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn only_requests_about_the_handling_of_transfers_are_changed() {
+    fn keeps_transfers_rewrites_only_transfer_handling() {
         let variables = [("QC_TOKEN", "7".to_owned()), (HANDLING, "ari-only".to_owned())];
         let made = Request::create("qc-7", "PJSIP/anna", "quorumcall", "agent", None, &variables);
         let body = made.keeps_transfers("stasis-quorumcall").body.expect("a body");

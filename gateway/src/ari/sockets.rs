@@ -1,8 +1,8 @@
-//! The open websockets to Asterisk, until one of them fails.
+//! Drives the open websockets to Asterisk until one of them fails.
 //!
-//! Asterisk can hang in several ways, and a dead one may still accept connections and messages. So
-//! each has a limit: the silence of the event websocket, the time for a message to be taken, for a
-//! list to be answered, and for an event of our own to come back.
+//! Asterisk can hang in several ways, and may still accept connections and messages when it does.
+//! There are therefore separate timeouts for silence on the event websocket, for sending a message,
+//! for a list response, and for the return of an echo event.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::ErrorKind;
@@ -26,33 +26,34 @@ use super::request::Request;
 const EVENTS: usize = 0;
 /// The HTTP status for an unknown user or password.
 const UNAUTHORIZED: u16 = 401;
-/// The number of requests for an echo. Those of the connector begin at 1.
+/// The request number of echo requests. The connector's numbers start at 1.
 const ECHO: u64 = 0;
-/// The time after which an Asterisk that hung has carried out all attempts to connect of that time.
+/// Time within which an Asterisk that resumes from a hang processes all pending connection
+/// attempts.
 const TAKES_OVER_WITHIN: Duration = Duration::from_secs(10);
 
 pub(super) type Socket = WebSocketStream<TcpStream>;
 
-/// Time limits for Asterisk.
+/// Timeouts for the connection to Asterisk.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Patience {
-    /// For an attempt to connect.
+    /// Timeout for a connection attempt.
     pub connect: Duration,
-    /// The interval of pings.
+    /// Interval between pings.
     pub ping: Duration,
-    /// For any message on the event websocket, and to take one on any websocket.
+    /// Maximum silence on the event websocket, and timeout for sending on any websocket.
     pub silence: Duration,
-    /// For a list, and for an echo. Both come behind all events that happened before.
+    /// Timeout for a list or an echo, both of which queue behind all earlier events.
     pub answer: Duration,
 }
 
-/// Data from earlier connections.
+/// State carried over from earlier connections.
 #[derive(Debug, Default)]
 pub(super) struct Earlier {
-    /// An attempt to connect was given up. An Asterisk that hung carries it out when it goes on,
-    /// and then may give it the application.
+    /// Whether a connection attempt timed out. A hung Asterisk processes that attempt when it
+    /// resumes, and may hand it the application.
     pub gave_up: bool,
-    /// This Asterisk returns echoes.
+    /// Whether this Asterisk has ever returned an echo.
     pub echoes: bool,
 }
 
@@ -60,28 +61,29 @@ pub(super) struct Earlier {
 pub(super) struct Ask {
     pub number: u64,
     pub request: Request,
-    /// The subject; requests about one subject keep their order. None: the request waits for all
+    /// The subject, within which requests keep their order. If `None`, the request waits for all
     /// earlier ones.
     pub about: Option<String>,
 }
 
-/// A message of a websocket, with the index of the websocket. None: the websocket has ended.
+/// A websocket's index and its next message, which is `None` once the websocket has closed.
 type Said = (usize, Option<Result<Message, SocketError>>);
 
-/// The event websocket at index 0, then those for requests.
+/// The open websockets: the event websocket at index 0, followed by the request websockets.
 pub(super) struct Sockets {
     application: String,
     patience: Patience,
     says: Vec<SplitSink<Socket, Message>>,
     told: SelectAll<BoxStream<'static, Said>>,
     lanes: Lanes,
-    /// Requests that wait for the answers to all earlier ones, in order.
+    /// Requests held back until all earlier ones are answered, in order.
     last: VecDeque<Ask>,
-    /// List requests without an answer, and since when they wait, also for earlier ones.
+    /// Unanswered list requests, with the time at which each was queued.
     lists: BTreeMap<u64, Instant>,
-    /// Since when an echo is awaited.
+    /// When the outstanding echo was requested.
     echo: Option<Instant>,
-    /// Whether Asterisk has the function `EXPORT`, which spares the threads of channels.
+    /// Whether Asterisk has the `EXPORT` function, which sets variables without using a channel's
+    /// thread.
     exports: bool,
 }
 
@@ -107,13 +109,13 @@ impl Sockets {
         }
     }
 
-    /// Has variables set by `EXPORT` from now on, if Asterisk `has_it`.
+    /// Sets whether variables are set through `EXPORT`.
     pub fn exporting(self, has_it: bool) -> Self {
         Self { exports: has_it, ..self }
     }
 
-    /// Carries requests and events until a websocket fails, and returns the reason. None: the link
-    /// was dropped.
+    /// Forwards requests and events until a websocket fails. Returns the reason, or `None` if the
+    /// link was dropped.
     pub async fn talk(
         mut self,
         asked: &mut mpsc::UnboundedReceiver<Ask>,
@@ -133,13 +135,13 @@ impl Sockets {
                     }
                     match message {
                         Some(Ok(Message::Text(text))) => match read(text.as_str()) {
-                            // Asterisk checks the password at each request, but keeps websockets
-                            // that were opened with an old one.
+                            // Asterisk checks the password on each request, but does not close
+                            // websockets that were opened with an old one.
                             Some(Heard::Answered { status: UNAUTHORIZED, .. }) => {
                                 let why = "it no longer knows the user or the password";
                                 return Some(why.to_owned());
                             }
-                            // The echo itself is an event.
+                            // Ignore the response: the echo arrives as an event.
                             Some(Heard::Answered { number: ECHO, .. }) => Ok(()),
                             Some(Heard::Event(event))
                                 if matches!(*event, Event::ChannelUserevent {}) =>
@@ -180,19 +182,20 @@ impl Sockets {
         }
     }
 
-    /// The reason why Asterisk counts as gone although its websockets are open, if it does.
+    /// Returns the reason if Asterisk appears hung although its websockets are open.
     fn hangs(&self, last_heard: Instant, echoes: bool) -> Option<String> {
         let Patience { silence, answer, .. } = self.patience;
         let is_late = |since: Option<&Instant>| since.is_some_and(|since| since.elapsed() > answer);
-        // Only the event websocket must say something in time: the others are silent while a
-        // request waits for a channel.
+        // Only the event websocket has a silence timeout: the others are silent while a request
+        // blocks on a channel.
         if last_heard.elapsed() > silence {
             return Some(format!("it has been silent for {} s", silence.as_secs()));
         }
         if is_late(self.lists.values().next()) {
             return Some(format!("it has not answered for {} s", answer.as_secs()));
         }
-        // A websocket answers pings and requests also if its application gets no events any more.
+        // A websocket keeps answering pings and requests even if its application no longer receives
+        // events.
         if echoes && is_late(self.echo.as_ref()) {
             return Some(format!("it has sent no events for {} s", answer.as_secs()));
         }
@@ -219,7 +222,8 @@ impl Sockets {
         self.say(lane.min(self.says.len() - 1), &ask).await
     }
 
-    /// Lists use the event websocket, so that all earlier events arrive first.
+    /// Sends the held-back requests that are ready. They use the event websocket, so that all
+    /// earlier events arrive first.
     async fn ask_last(&mut self) -> Result<(), SocketError> {
         while self.last.front().is_some_and(|ask| !self.lanes.has_before(ask.number)) {
             if let Some(ask) = self.last.pop_front() {
@@ -236,7 +240,7 @@ impl Sockets {
         self.send(at, Message::Text(text)).await
     }
 
-    /// Sends a message. If Asterisk does not read, the connection's buffers fill up.
+    /// Sends a message, with a timeout in case Asterisk has stopped reading.
     async fn send(&mut self, at: usize, message: Message) -> Result<(), SocketError> {
         match timeout(self.patience.silence, self.says[at].send(message)).await {
             Ok(sent) => sent,
@@ -253,7 +257,7 @@ impl Sockets {
     }
 }
 
-/// None: the connector does not use this message.
+/// Parses a message. Returns `None` if it is malformed or of no use to the connector.
 pub(super) fn read(text: &str) -> Option<Heard> {
     match serde_json::from_str(text) {
         Ok(Event::Other) => None,

@@ -1,8 +1,8 @@
-//! Versions of Asterisk, as releases and distributions write them.
+//! Parsing of Asterisk version strings from releases and distributions.
 
-/// Whether this version has the correction of asterisk/asterisk#2021, for which
-/// `connector/transfer_fault.rs` exists. Certified releases have numbers of their own, and versions that
-/// were built from a repository have none: they count as old.
+/// Returns whether this version has the fix for asterisk/asterisk#2021, which
+/// `connector/transfer_fault.rs` works around. Certified releases are numbered independently and
+/// source builds have no number, so both count as unfixed.
 pub fn has_transfer_fix(version: &str) -> bool {
     match release(version) {
         Some((20, minor)) => minor >= 21,
@@ -26,7 +26,7 @@ pub fn is_unsupported(version: &str) -> bool {
     }
 }
 
-/// The branch and the number in it: the first two numbers with a dot between them.
+/// Extracts the major and minor version: the first two numbers separated by a dot.
 fn release(version: &str) -> Option<(u32, u32)> {
     version.split(|c: char| !c.is_ascii_digit() && c != '.').find_map(|part| {
         let (major, rest) = part.split_once('.')?;
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_version_is_recognised_however_it_is_written() {
+    fn version_is_parsed_in_all_formats() {
         for (version, release_is, is_fixed) in [
             ("22.10.1", Some((22, 10)), false),
             ("22.10.1+dfsg+~cs6.17.60671434-1", Some((22, 10)), false),
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn support_begins_at_a_release_of_each_branch() {
+    fn each_branch_has_minimum_supported_release() {
         for version in ["18.26.4", "20.19.0", "21.12.0", "22.9.0", "23.0.0", "23.3.1"] {
             assert!(is_unsupported(version), "{version}");
         }

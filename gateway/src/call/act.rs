@@ -1,4 +1,4 @@
-//! What a call asks for, and what it waits for.
+//! The actions that a call emits, and the responses and timers that it waits for.
 
 use std::time::Duration;
 
@@ -10,101 +10,102 @@ use super::Call;
 use super::{Arrival, Part};
 use crate::ari::Request;
 
-/// An action that a call asks for.
+/// An action that a call requests from the connector.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Act {
-    /// Send a request to Asterisk, and its answer to [`Call::answered`].
+    /// Send a request to Asterisk and pass the response to [`Call::answered`].
     Ask(Request, Asked),
-    /// Send the cluster a command about the customer, and its outcome to [`Call::told`].
+    /// Submit a contact command to the cluster and pass the outcome to [`Call::told`].
     Tell(Command),
-    /// Send the cluster a command in the name of an agent who used the phone, and its outcome to
+    /// Submit a command on behalf of an agent who acted on the phone, and pass the outcome to
     /// [`Call::worked`].
     Work(WorkCommand),
-    /// Call [`Call::woke`] after this time.
+    /// Call [`Call::woke`] after this delay.
     Wake(Duration, Alarm),
-    /// Tell the phone on this line that its transfer succeeded. The phone then hangs up by itself.
+    /// Notify the phone on this channel that its transfer succeeded. The phone then hangs up.
     TellPassedOn(String),
-    /// Deliver events of this channel to this call.
+    /// Route this channel's events to the call.
     Own(String),
-    /// Deliver events of this contact to this call: it is a question to a colleague.
+    /// Route the events of this consultation contact to the call.
     OwnContact(String),
-    /// Look up the customer's place and the expected wait, for [`Call::announce`].
+    /// Look up the queue position and estimated wait, for [`Call::announce`].
     LookUpEstimate,
-    /// Ask whether to call the customer for this offer, and at which number, for
+    /// Look up whether to dial the customer for this offer, and at which number, for
     /// [`Call::found_number`] or [`Call::not_to_be_called`].
     LookUpNumber(u64),
-    /// The agent of this offer has the customer, but no line here. Look up what was to become of the
-    /// customer, for [`Call::found_alone`].
+    /// Look up the intended handling of a customer whose agent, for this offer, has no channel
+    /// here, for [`Call::found_alone`].
     LookUpAlone(u64),
-    /// Ask Asterisk whether the phone on this line, the agent's or the customer's, has the other side
-    /// on hold, for [`Call::found_phone_hold`].
+    /// Query whether the agent's or customer's phone on this channel has its peer on hold, for
+    /// [`Call::found_phone_hold`].
     LookUpPhoneHold(String),
-    /// Look up the outside number of this question, for [`Call::found_outsider`].
+    /// Look up the external number of this consultation, for [`Call::found_outsider`].
     LookUpOutsider(String),
-    /// Only the customer and somebody outside are left in this bridge. When one hangs up, the other
-    /// line ends, too.
+    /// Pair the customer and an external party, the only two left in this bridge, so that either
+    /// hanging up ends both channels.
     Pair {
         bridge: String,
         /// The two channels.
         lines: [String; 2],
     },
-    /// Look up whether this part is recorded, for [`Call::ruled`].
+    /// Look up whether to record this part, for [`Call::ruled`].
     Record(Part),
     /// The recording with this name has ended.
     Recorded(String),
-    /// Ask for the cluster's verdict on the contact: it may differ from this call's state.
+    /// Request the cluster's verdict on the contact, which may differ from the call's state.
     Claim,
-    /// Forget the call, and enter its caller as a new contact.
+    /// Drop the call and enqueue its caller as a new contact.
     EnterAnew {
         /// The caller's channel.
         line: String,
-        /// The call as it arrived.
+        /// The call's original arrival data.
         arrival: Arrival,
     },
-    /// Tell the cluster that the agent's phone is in use: it has given up this conversation, which
-    /// goes on.
+    /// Report the agent's phone as in use: the cluster has given up on this conversation, but it
+    /// continues.
     TalksOn,
-    /// Forget the call: it is over.
+    /// Drop the call, which has ended.
     Forget,
 }
 
-/// The request whose answer a call waits for.
+/// Identifies the request that a response belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asked {
-    /// No answer is needed: events also tell when something is gone.
+    /// The response is not needed, since events also report when an object is gone.
     Nothing,
-    /// Creates the line to the phone of this offer.
+    /// Creation of the channel to the agent's phone for this offer.
     Line(u64),
-    /// Connects the two of this offer in a bridge.
+    /// Bridging of customer and agent for this offer.
     Joined(u64),
-    /// Creates the line for a callback.
+    /// Creation of the customer's channel for a callback.
     Customer,
-    /// Creates the line to the phone of the supervisor with this number.
+    /// Creation of the channel to the phone of the supervisor with this number.
     Listener(u32),
-    /// Begins the recording of a conversation.
+    /// The start of a conversation's recording.
     Recording,
 }
 
-/// The reasons to wake a call. The call checks each one, as it may have moved on.
+/// A call's timers. Each is checked when it fires, since the call may have moved on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Alarm {
-    /// The cluster has not answered yet: the caller should hear something.
+    /// The cluster has not responded yet, so the caller should hear audio.
     Arriving,
-    /// Time for an announcement. The count identifies it, so that an outdated alarm does nothing.
+    /// An announcement is due. The counter identifies stale timers.
     Announce(u32),
-    /// The phone of this offer should have started to ring.
+    /// The phone for this offer should have started ringing.
     Silent(u64),
     /// The event that names the phone for this offer should have arrived.
     Unheard(u64),
-    /// The cluster should have carried out the transfer of the phone that had this offer.
+    /// The cluster should have completed the transfer by the phone that had this offer.
     PassedOn(u64),
-    /// The phone that had this offer should have hung up, if it does not wait for the outcome of its
-    /// transfer, which was refused.
+    /// The phone that had this offer should have hung up, unless it is waiting for the outcome of
+    /// its rejected transfer.
     Refused(u64),
-    /// The cluster should have said what follows the end of a conversation.
+    /// The cluster should have reported what follows the end of a conversation.
     Parted,
-    /// Music should have ended for somebody in a conversation.
+    /// Music should have stopped for a party in a conversation.
     Music,
-    /// The agent's key should have ended, so that beeps may follow. The count of keys identifies it.
+    /// The agent's DTMF tone should have ended, so beeps can follow. The key count identifies the
+    /// timer.
     Beep(u32),
 }

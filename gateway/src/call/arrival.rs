@@ -1,4 +1,4 @@
-//! Incoming calls: the caller, the menu's choices, and the cluster's answer.
+//! Inbound calls: the caller, the IVR selections, and the cluster's response.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,49 +19,51 @@ use crate::ari::{Channel, Request};
 use crate::contact::CALLBACK;
 use crate::numbers::is_number;
 
-/// The caller hears a ringing tone for this long while the cluster has not answered, then music.
+/// How long the caller hears ringback while waiting for the cluster, before music starts.
 const ARRIVING_FOR: Duration = Duration::from_secs(1);
-/// Channel variables for the connector itself. All other `QC_…` variables are attributes of the
-/// contact.
+/// Channel variables reserved for the connector. All other `QC_…` variables become contact
+/// attributes.
 const OWN: [&str; 4] = ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "QC_RECORDING"];
-/// Attributes, and their total bytes, that the cluster accepts, less room for the connector's own.
+/// The cluster's limits on the number and total size of attributes, less room for the connector's
+/// own.
 const ATTRIBUTES_MAX: usize = 28;
 const ATTRIBUTES_BYTES_MAX: usize = 3_500;
-/// Bytes of each of the connector's own attributes. Together with all others they stay below the
-/// 4,096 that the cluster accepts.
+/// Maximum size of each attribute that the connector adds, which keeps the total below the
+/// cluster's limit of 4,096 bytes.
 const OWN_BYTES_MAX: usize = 180;
 /// The longest attribute name in bytes.
 const NAME_BYTES_MAX: usize = 64;
-/// The extension of calls whose line does not say which number was called.
+/// The extension of calls whose trunk does not report the dialled number.
 const NO_NUMBER: &str = "s";
-/// The number of callers whose provider writes in digits that it is withheld. Agents would call those.
+/// Replaces a digit string that a provider uses to mean "withheld", which agents would otherwise
+/// call back.
 const WITHHELD: &str = "anonymous";
 
-/// The data of an incoming call.
+/// The details of an inbound call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Arrival {
     pub queue: String,
-    /// The phone or trunk in `pjsip.conf` that the call comes from. Empty: unknown.
+    /// The phone or trunk in `pjsip.conf` that the call came from. Empty if unknown.
     pub endpoint: String,
-    /// The caller's number in E.164. Empty: unknown or unreadable.
+    /// The caller's number in E.164. Empty if unknown or unparsable.
     pub number: String,
-    /// The called number, likewise.
+    /// The dialled number in E.164. Empty if unknown or unparsable.
     pub called: String,
-    /// The caller's name, as displayed.
+    /// The caller's display name.
     pub name: String,
-    /// 0-9.
+    /// The priority, from 0 to 9.
     pub priority: u32,
-    /// Further data from the menu or the channel.
+    /// Additional attributes from the IVR menu or the channel.
     pub attributes: Vec<(String, String)>,
-    /// The number for a callback that the cluster has. None: not known here.
+    /// The callback number stored in the cluster, if known to this connector.
     pub(super) callback: Option<String>,
-    /// The number of the next announcement. 0: none.
+    /// The id of the next announcement, or 0 if there is none.
     pub(super) announcement: u32,
 }
 
 impl Arrival {
-    /// Reads a channel in `Stasis(quorumcall,call,QUEUE[,NAME=VALUE…])`. None: the arguments name
-    /// no queue.
+    /// Reads the details of a channel in `Stasis(quorumcall,call,QUEUE[,NAME=VALUE…])`. Returns
+    /// `None` if the arguments name no queue.
     pub fn new(shared: &Shared, args: &[String], channel: &Channel) -> Option<Self> {
         let queue = args.get(1).filter(|queue| !queue.is_empty())?.clone();
         let numbers = &shared.config.numbers;
@@ -94,7 +96,7 @@ impl Arrival {
                 arrival.priority = value.parse().unwrap_or(0).min(9);
                 continue;
             }
-            // Another city may call it.
+            // Normalise the callback number, since another site may dial it.
             let value = match name == CALLBACK {
                 true => numbers.callback(&value).unwrap_or(value),
                 false => value,
@@ -109,18 +111,18 @@ impl Arrival {
         Some(arrival)
     }
 
-    /// The number for a callback: the one in the cluster, which a CRM may have named, the one that
-    /// the menu asked for (`QC_CALLBACK`), or else the caller's own.
+    /// Returns the callback number. In order of preference: the cluster's (possibly from a CRM),
+    /// the one entered in the IVR menu (`QC_CALLBACK`), the caller's own.
     pub(super) fn call_back_at(&self) -> &str {
         let asked = self.attributes.iter().find(|(name, _)| name == CALLBACK);
         let asked = self.callback.as_ref().or(asked.map(|(_, number)| number));
         asked.unwrap_or(&self.number)
     }
 
-    /// The text on the agent's phone: `support: Ann <+380441234567>`.
+    /// Returns the caller ID shown on the agent's phone, such as `support: Ann <+380441234567>`.
     pub(super) fn label(&self) -> String {
-        // Characters that end a name or a number in a SIP header, or an argument in Asterisk, are
-        // left out.
+        // Drop characters that delimit a name or number in a SIP header, or an argument in
+        // Asterisk.
         let plain = |text: &str| -> String {
             text.chars().filter(|c| c.is_alphanumeric() || " -+._".contains(*c)).take(60).collect()
         };
@@ -155,7 +157,7 @@ impl Arrival {
 }
 
 impl Call {
-    /// Begins a call that has just arrived.
+    /// Creates a call for a newly arrived channel and enqueues it.
     pub fn arrives(
         shared: Arc<Shared>,
         contact: &str,
@@ -179,7 +181,7 @@ impl Call {
     pub(super) fn enqueue(&mut self) {
         let site = self.shared.config.site.as_str();
         let enqueue = self.arrival.enqueue(&self.contact, site);
-        // A previous connector may have ended before it could pick up.
+        // A previous connector may have exited before answering the call.
         self.standing = if self.may_hear_music() { Standing::Entering } else { Standing::Arriving };
         self.tell(enqueue);
     }
@@ -190,7 +192,7 @@ impl Call {
         }
     }
 
-    /// The cluster has the contact.
+    /// Records that the cluster has accepted the contact.
     pub(super) fn came_in(&mut self) {
         self.standing = match self.standing {
             Standing::Arriving | Standing::Entering => Standing::Heard,
@@ -201,20 +203,20 @@ impl Call {
         }
     }
 
-    /// Handles the outcome of a command about the customer.
+    /// Handles the outcome of a contact command.
     pub fn handle_answer(&mut self, command: Command, result: Result<Committed, ClientError>) {
         match command {
             Command::Enqueue(_) => self.enqueued(result),
-            // The command was about a question to a colleague.
+            // The command was for a consultation.
             Command::HangUp(question) if question.contact != self.contact => match result {
                 Err(error) if !is_final(&error) => self.tell(Command::HangUp(question)),
                 _ => {}
             },
             Command::HangUp(_) => match result {
                 Err(error) if !is_final(&error) => self.owe_hang_up(),
-                // A customer who waits for a callback keeps the place in the queue.
+                // A customer awaiting a callback keeps their queue position.
                 Ok(_) if self.course != Course::Waits => {}
-                // This command overtook the arrival, which the cluster may still accept.
+                // The hang-up overtook the enqueue, which the cluster may still accept.
                 Err(_) if self.standing.is_entering() => {}
                 _ => {
                     self.drop_agents();
@@ -229,15 +231,15 @@ impl Call {
                         self.acts.push(Act::Claim);
                     }
                 }
-                // The two keep talking, whatever the cluster does. It is told once it answers
-                // again.
+                // The conversation continues regardless of the cluster. Retry until the cluster
+                // responds.
                 Err(_) if self.talks_by() == Some(bridged.token) || self.asks(bridged.token) => {
                     self.tell(Command::Bridged(bridged));
                 }
                 Err(_) => {}
             },
             Command::BridgeFailedBecause(failed) => match result {
-                // The cluster runs older rules, which have no reasons.
+                // The cluster's feature level does not support failure reasons.
                 Err(ClientError::Refused { code, .. }) if code == "needs-upgrade" => {
                     let (contact, token) = (failed.contact, failed.token);
                     self.tell(Command::BridgeFailed(BridgeFailed { contact, token }));
@@ -245,7 +247,8 @@ impl Call {
                 Err(error) if !is_final(&error) => {
                     self.tell(Command::BridgeFailedBecause(failed));
                 }
-                // Another connector may have the callback now. Then this one drops it.
+                // Another connector may own the callback by now, in which case this connector drops
+                // it.
                 _ if failed.why() == stored::BridgeFailure::NoLine
                     && failed.contact == self.contact
                     && self.is_to_be_called() =>
@@ -267,7 +270,8 @@ impl Call {
             Command::WithdrawCallback(_) => match result {
                 Ok(_) => {}
                 Err(error) if !is_final(&error) => self.tell(command),
-                // The cluster says that the customer waits for an agent, not for a callback.
+                // According to the cluster, the customer is waiting for an agent rather than a
+                // callback.
                 Err(_) => {
                     self.is_known_as_served();
                     self.acts.push(Act::Claim);
@@ -275,7 +279,7 @@ impl Call {
             },
             Command::BridgeFailed(failed) => match result {
                 Err(error) if !is_final(&error) => self.tell(Command::BridgeFailed(failed)),
-                // They may have talked, and the agent hung up during an outage.
+                // The two may have talked, with the agent hanging up during an outage.
                 Err(_) if self.is_alone(&failed.contact) => {
                     let (contact, token) = (failed.contact, failed.token);
                     self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
@@ -286,9 +290,8 @@ impl Call {
         }
     }
 
-    /// Whether the customer of this contact is here without any agent's phone. A colleague from a
-    /// conference keeps the customer after the agent leaves, also before the cluster's events say
-    /// so.
+    /// Returns whether the customer of `contact` is on the line without any agent. A conferenced
+    /// colleague keeps the customer after the agent leaves, even before the cluster confirms this.
     pub(super) fn is_alone(&self, contact: &str) -> bool {
         let has_agent = self.leg.is_some() || self.spare.is_some();
         contact == self.contact && !has_agent && self.line().is_some()
@@ -314,10 +317,11 @@ impl Call {
                 self.let_go("refused");
                 self.finish();
             }
-            // Events about the contact have arrived: the cluster has it, and the customer may be
+            // Events for the contact have arrived, so the cluster has it and the customer may be
             // talking.
             Err(_) if self.standing.is_in() => {}
-            // The cluster may have the contact after all. Then no phone is to ring for it.
+            // The cluster may have accepted the contact after all; make sure that no phone rings
+            // for it.
             Err(error) => {
                 tracing::warn!(contact = self.contact, %error, "the cluster did not take a call in time");
                 self.drop_agents();
@@ -327,14 +331,14 @@ impl Call {
         }
     }
 
-    /// Handles the outcome of a command in an agent's name.
+    /// Handles the outcome of a command submitted on an agent's behalf.
     pub fn worked(&mut self, command: work::Command, result: Result<Committed, ClientError>) {
         let is_final = result.as_ref().err().is_none_or(is_final);
         match command {
             work::Command::Accept(accept) if result.is_ok() => {
                 self.taken(&accept.contact, accept.token);
             }
-            // The phone was too late: the customer is with another agent, or with none.
+            // The phone answered too late: the offer is no longer current.
             work::Command::Accept(accept) if is_final => {
                 if accept.contact == self.contact {
                     self.offer_ended(accept.token, ANSWERED_ELSEWHERE);
@@ -342,27 +346,28 @@ impl Call {
                     self.drop_colleague(accept.token, ANSWERED_ELSEWHERE);
                 }
             }
-            // The agent had hung up. If the cluster refuses, the agent had only been offered the
-            // customer.
+            // The agent had hung up. A rejection means that the contact had only been offered to
+            // the agent.
             work::Command::End(end) if result.is_ok() && self.is_alone(&end.contact) => {
                 self.let_go("handled");
             }
             work::Command::End(end) if is_final && self.is_alone(&end.contact) => {}
             work::Command::End(_) if result.is_err() && is_final => self.acts.push(Act::Claim),
-            // The queue accepts no more contacts, so the contact ends with this conversation.
+            // The queue rejected the transfer, so the contact ends with this conversation.
             work::Command::Transfer(lost) if result.is_err() && is_final => {
                 let (contact, token) = (lost.contact, lost.token);
                 self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
                 self.await_parting();
             }
-            // The phone took the customer back meanwhile, and the cluster may have heard that first.
+            // The phone has since retrieved the customer, and the cluster may have applied that
+            // first.
             work::Command::Hold(hold) if result.is_ok() && self.holds() == Some(false) => {
                 let work::Hold { contact, token } = hold;
                 let retrieve = work::Retrieve { contact, token };
                 self.acts.push(Act::Work(work::Command::Retrieve(retrieve)));
             }
-            // Only the phone's current state counts. The agent returns from a question to the
-            // customer by it.
+            // Retry only if the command still matches the phone's state, by which the agent returns
+            // from a consultation to the customer.
             work::Command::Hold(_) if !is_final && self.holds() == Some(true) => {
                 self.acts.push(Act::Work(command));
             }
@@ -382,7 +387,7 @@ impl Call {
         }
     }
 
-    /// The cluster confirms that the agent who picked up has the contact.
+    /// Handles the cluster's confirmation that the agent who answered has the contact.
     fn taken(&mut self, contact: &str, token: u64) {
         let leg = match contact == self.contact {
             true => self.leg.as_mut(),
@@ -395,7 +400,7 @@ impl Call {
     }
 }
 
-/// Whether the cluster has decided, so that repeating the command would change nothing.
+/// Returns whether the error is definitive, so that a retry would change nothing.
 fn is_final(error: &ClientError) -> bool {
     !matches!(error, ClientError::Unavailable { .. } | ClientError::Unknown { .. })
 }

@@ -1,4 +1,5 @@
-//! People who want to listen by phone. They wait until the cluster is told whether their phone rings.
+//! Monitoring and playback by phone. The requester waits until the connector reports to the cluster
+//! whether their phone rings.
 
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, ListenerCalled};
@@ -6,41 +7,43 @@ use proto::stored::v1::contact_command::{Command, ListenerCalled};
 use crate::ari::LISTENER;
 use crate::ari::cause::BUSY;
 
-/// Somebody who wants to listen to a contact, or to its recording.
+/// A user who has asked to listen to a contact or its recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Asker {
     contact: String,
     phone: stored::Phone,
-    /// Whether the phone is at another city's telephone system.
+    /// Whether the phone is on another site's PBX.
     is_far: bool,
     awaits: News,
 }
 
-/// The news of a phone that matters still.
+/// The phone status that may still need reporting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum News {
-    /// Whether it rings.
+    /// Any outcome: the phone has not rung yet.
     Any,
-    /// It rings in another city, whose connector may find it in a call yet.
+    /// Only busy: the phone rings at another site, whose connector may still find it in use.
     Busy,
     Nothing,
 }
 
 impl Asker {
-    /// Begins for a connector in this city.
+    /// Creates the listener state for a connector at the site `city`.
     pub fn new(contact: &str, phone: stored::Phone, city: &str) -> Self {
         let is_far = phone.site != city && !phone.name.starts_with('+');
         Self { contact: contact.to_owned(), phone, is_far, awaits: News::Any }
     }
 
-    /// The variables of the line to their phone, which shows this.
+    /// Returns the variables for the channel to the listener's phone, which displays `shown`.
     pub fn variables(&self, shown: String) -> Vec<(&'static str, String)> {
         let header = ("PJSIP_HEADER(add,X-QC-Token)", LISTENER.to_owned());
         let header = Some(header).filter(|_| self.is_far);
         [("CONNECTEDLINE(all)", shown)].into_iter().chain(header).collect()
     }
 
-    /// Their phone rings. None: they know, or it may be refused yet, and they need no word if it is not.
+    /// Handles the phone ringing and returns the report to submit. Returns `None` if an outcome was
+    /// already reported, or if the phone is at another site, where the call may still be rejected
+    /// and success needs no report.
     pub fn rings(&mut self) -> Option<Command> {
         if !self.is_far {
             return self.hears(stored::ListenerPhone::Rings);
@@ -51,7 +54,7 @@ impl Asker {
         None
     }
 
-    /// Their phone rings, or it does not. None: they know.
+    /// Returns the command that reports `outcome`, or `None` if an outcome was already reported.
     pub fn hears(&mut self, outcome: stored::ListenerPhone) -> Option<Command> {
         if std::mem::replace(&mut self.awaits, News::Nothing) == News::Nothing {
             return None;
@@ -60,7 +63,8 @@ impl Asker {
         Some(Command::ListenerCalled(ListenerCalled { contact, phone, outcome: outcome.into() }))
     }
 
-    /// The line to their phone has ended. None: it has rung.
+    /// Handles the end of the phone's channel. Returns the failure to report, or `None` if the
+    /// phone rang.
     pub fn has_no_line(&mut self, cause: u32) -> Option<Command> {
         match (cause, self.awaits) {
             (BUSY, _) => self.hears(stored::ListenerPhone::Busy),
@@ -76,7 +80,7 @@ mod tests {
     use crate::ari::cause::NORMAL;
 
     #[test]
-    fn a_phone_in_another_city_may_turn_out_to_be_in_a_call_when_it_rings() {
+    fn remote_phone_may_report_busy_after_ringing() {
         let asker = |site: &str| {
             let phone = stored::Phone { name: "lena".into(), site: site.into() };
             Asker::new("pbx1-1.0", phone, "kyiv")

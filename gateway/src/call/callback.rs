@@ -1,4 +1,4 @@
-//! Callbacks: the agent's phone is picked up first, then the customer's rings.
+//! Callbacks. The agent answers first, then the customer is dialled.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::ari::cause::ANSWERED_ELSEWHERE;
 use crate::numbers::is_customers;
 
 impl Call {
-    /// Handles a key that a caller or an agent pressed.
+    /// Handles a DTMF digit from a caller or an agent.
     pub fn key(&mut self, channel: &str, key: &str, lasts: Duration) {
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
             return self.agent_presses(key, lasts);
@@ -27,32 +27,32 @@ impl Call {
         }
     }
 
-    /// Whether the customer is in the queue and talks to nobody. An agent's phone may ring.
+    /// Returns whether the customer is queued and not yet talking. An agent's phone may be ringing.
     pub(super) fn is_unanswered(&self) -> bool {
         self.standing.is_in() && self.line().is_some() && self.talks_by().is_none()
     }
 
-    /// Whether announcements offer a callback: there is a key for it, it is possible, and the queue
-    /// has not refused it.
+    /// Returns whether announcements offer a callback: a key is configured, the customer can be
+    /// dialled, and the queue has not rejected a callback.
     pub(super) fn offers_callback(&self) -> bool {
         let has_key = self.shared.config.waiting.callback_key.is_some();
         has_key && self.can_be_called() && self.no_callback.as_ref() != Some(&self.arrival.queue)
     }
 
-    /// Whether there is a number and a line to call the customer.
+    /// Returns whether there is a number and a trunk to call the customer back.
     pub(super) fn can_be_called(&self) -> bool {
         let number = self.arrival.call_back_at();
         is_customers(number) && self.shared.config.phones.outside(number).is_some()
     }
 
-    /// The customer gets a callback and keeps the place in the queue. This call ends.
+    /// Converts the call into a callback, which keeps its queue position, and releases the caller.
     pub(super) fn becomes_callback(&mut self) {
         if self.course == Course::Waits {
             self.course = Course::Callback;
         }
         self.drop_leg(ANSWERED_ELSEWHERE);
         if self.line().is_some() && !self.customer.was_called() && !self.can_be_called() {
-            // The queue accepts the customer only as a callback, and no line could call them.
+            // The queue accepts the contact only as a callback, but the customer cannot be dialled.
             let contact = self.contact.clone();
             self.tell(Command::WithdrawCallback(WithdrawCallback { contact }));
             return self.let_go("closed");
@@ -60,26 +60,26 @@ impl Call {
         self.let_go("callback");
     }
 
-    /// Whether the customer is off the line and waits for a callback.
+    /// Returns whether the customer is off the line and waiting to be called.
     pub fn is_to_be_called(&self) -> bool {
         self.course != Course::Waits && self.customer == Customer::Away
     }
 
-    /// The offer by which the customer is being called back. None: nobody does so.
+    /// Returns the token of the offer under which the customer is being called back, if any.
     pub fn calls_back_by(&self) -> Option<u64> {
         self.leg.as_ref().filter(|_| self.course.is_callback()).map(|leg| leg.token)
     }
 
-    /// Whether a callback is due and this city has no outside line. Another city had the callback
-    /// before.
+    /// Returns whether a callback is due but this site has no trunk. This happens when the callback
+    /// comes from another site.
     pub(super) fn lacks_way_out(&self) -> bool {
         let is_callback = self.is_to_be_called() && self.course.is_callback();
         is_callback && self.shared.config.phones.outside.is_none()
     }
 
-    /// Calls a customer who is not on the line for the agent who is ready, as soon as the cluster
-    /// confirms the offer. This connector may have been cut off, and another one may have the callback
-    /// by now.
+    /// Dials the customer once the agent is ready and the cluster has confirmed the offer. The
+    /// confirmation guards against another connector having taken over the callback while this one
+    /// was partitioned.
     pub(super) fn call_customer(&mut self) {
         let leg = self.leg.as_ref().filter(|leg| leg.is_ready() && self.is_to_be_called());
         let Some(leg) = leg else { return };
@@ -95,7 +95,8 @@ impl Call {
             return self.customer_not_called(stored::BridgeFailure::CustomerWrongNumber);
         };
         let channel = format!("qc-{token}-customer");
-        // As on a line by which they call: so it is known who is there when the contact is over.
+        // Set the caller ID as on an inbound channel, so the customer can be identified after the
+        // contact closes.
         let who = ("CALLERID(num)", self.arrival.call_back_at().to_owned());
         let mut variables = vec![("QC_CONTACT", self.contact.clone()), who];
         if let Some(shown) = &config.phones.caller_id {
@@ -114,8 +115,8 @@ impl Call {
         self.there.line(&agent).sound = Sound::Tone(tone);
     }
 
-    /// The cluster confirms this offer, and names the contact's number. All connectors call the same
-    /// one, whatever they have heard of the customer.
+    /// Handles the cluster's confirmation of an offer, along with the contact's number. Using the
+    /// cluster's number makes every connector dial the same one.
     pub fn found_number(&mut self, token: u64, number: Option<String>) {
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.token == token) else { return };
         leg.agreed = Agreed::MayCall;
@@ -125,26 +126,27 @@ impl Call {
         self.call_customer();
     }
 
-    /// The number at which the customer is called, if the cluster names this one.
+    /// Returns the number to dial, preferring `named` from the cluster.
     pub fn number_to_call(&self, named: Option<&str>) -> String {
         let named = named.map(|number| self.shared.config.numbers.complete(number));
         named.unwrap_or_else(|| self.arrival.call_back_at().to_owned())
     }
 
-    /// The cluster gets this number for a callback, which a CRM may have named. None: it gets none
-    /// but the caller's own.
+    /// Records the callback number sent to the cluster, which may come from a CRM. `None` if the
+    /// cluster has only the caller's own number.
     pub fn learn_number(&mut self, number: Option<String>) {
         self.arrival.callback = number;
     }
 
-    /// Drops the callback: the offer is over, or the cluster does not confirm it.
+    /// Drops the callback because the offer has ended or the cluster does not confirm it.
     pub fn not_to_be_called(&mut self, token: u64) {
         if self.is_to_be_called() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             self.customer_not_called(stored::BridgeFailure::NoLine);
         }
     }
 
-    /// Drops the call of this offer, as the customer is on another line. For a callback, that is no attempt.
+    /// Drops the call for this offer because the customer is on another channel. For a callback,
+    /// this does not count as an attempt.
     pub fn is_on_another_line(&mut self, token: u64) {
         if self.course.is_outgoing() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return self.customer_not_called(stored::BridgeFailure::CustomerBusy);
@@ -152,8 +154,8 @@ impl Call {
         self.not_to_be_called(token);
     }
 
-    /// Whether a called-back customer has talked to an agent without the cluster's knowledge. Then
-    /// this withdraws the callback, so that nobody calls them again.
+    /// Returns whether a called-back customer has talked to an agent without the cluster knowing.
+    /// If so, withdraws the callback so that the customer is not called again.
     pub(super) fn was_served_unheard(&mut self) -> bool {
         let is_served = self.course == Course::Served;
         if is_served {
@@ -163,21 +165,21 @@ impl Call {
         is_served
     }
 
-    /// The cluster knows that the customer of a callback has talked to an agent.
+    /// Records that the cluster knows the callback was served.
     pub(super) fn is_known_as_served(&mut self) {
         if self.course == Course::Served {
             self.course = Course::Callback;
         }
     }
 
-    /// The customer picked up.
+    /// Handles the dialled customer answering.
     pub(super) fn customer_is_called(&mut self) {
         if let Customer::Called { channel } = &self.customer {
             self.customer = Customer::Here { channel: channel.clone(), by: By::Called };
         }
     }
 
-    /// The customer cannot be reached.
+    /// Handles a failure to reach the customer.
     pub(super) fn customer_not_called(&mut self, why: stored::BridgeFailure) {
         self.customer = Customer::Away;
         if let Some(leg) = self.leg.take() {
@@ -188,8 +190,8 @@ impl Call {
     }
 }
 
-/// The id of the tone that an agent hears while the customer's telephone rings. A restarted
-/// connector finds the tone by it.
+/// Returns the playback id of the ringback tone that an agent hears while the customer's phone
+/// rings. A restarted connector finds the tone by this id.
 pub(super) fn tone_of(token: u64) -> String {
     format!("qc-{token}-tone")
 }

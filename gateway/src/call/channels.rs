@@ -1,4 +1,4 @@
-//! The channels of a call in Asterisk: their events, and the answers to requests about them.
+//! Handles Asterisk's events and responses for a call's channels.
 
 use std::time::Duration;
 
@@ -10,17 +10,17 @@ use super::{Alarm, Asked, Call, SILENT_FOR};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
-/// The longest ringing time. Offers last 10 minutes at most.
+/// Maximum ring time. Offers last at most 10 minutes.
 const RING_AT_MOST: Duration = Duration::from_secs(600);
 
 impl Call {
-    /// Handles the answer to a request.
+    /// Handles the response to a request.
     pub fn answered(&mut self, asked: Asked, status: u16) {
         let is_done = (200..300).contains(&status);
         match asked {
             Asked::Nothing => {}
             Asked::Recording => self.recording_begun(status),
-            // The line was created before a restart, or requested twice.
+            // The channel was created before a restart, or requested twice.
             Asked::Line(_) | Asked::Customer | Asked::Listener(_) if status == 409 => {}
             Asked::Line(token) if !is_done => self.no_line(token),
             Asked::Customer if !is_done => self.customer_not_called(stored::BridgeFailure::NoLine),
@@ -30,8 +30,8 @@ impl Call {
         }
     }
 
-    /// A line that this call created is in the application: it is dialled, or ended if it is no
-    /// longer needed.
+    /// Handles a channel created by this call entering the application: dials it, or hangs it up if
+    /// no longer needed.
     pub fn started(&mut self, channel: &str) {
         if !self.owns(channel) {
             return self.ask(Request::hang_up(channel, ANSWERED_ELSEWHERE));
@@ -49,7 +49,7 @@ impl Call {
             return;
         };
         leg.stage = Stage::Dialled;
-        // If picking up accepts the offer, the phone rings until the cluster ends the offer.
+        // If answering accepts the offer, the phone rings until the cluster ends the offer.
         let patience = match leg.outsider() {
             Some(_) => ring_customers_for,
             None if leg.agreed == Agreed::Nothing => RING_AT_MOST,
@@ -62,7 +62,7 @@ impl Call {
         }
     }
 
-    /// Handles a channel that rings, or was picked up.
+    /// Handles a channel that starts ringing or is answered.
     pub fn changed(&mut self, channel: &str, is_up: bool) {
         if self.customer.is_called(channel) {
             if is_up {
@@ -88,7 +88,7 @@ impl Call {
         self.picked_up(channel);
     }
 
-    /// Handles a channel that has ended, or left the application.
+    /// Handles a channel that has ended or left the application.
     pub fn gone(&mut self, channel: &str, cause: u32) {
         if self.customer.channel() == Some(channel) {
             self.customer_gone(cause);
@@ -98,15 +98,15 @@ impl Call {
         self.there.forget(channel);
     }
 
-    /// One side hung up, or a channel left the application. For a customer this is the last event.
-    /// For a phone, the cause follows when its line is [gone](Self::gone).
+    /// Handles a hang-up request or a channel leaving the application. This is the last event for a
+    /// customer; for a phone, the cause follows with [`gone`](Self::gone).
     pub fn left(&mut self, channel: &str) {
         if self.has_line(channel) {
             self.gone(channel, NORMAL);
         }
     }
 
-    /// Whether this is the channel of a customer who is on the line.
+    /// Returns whether `channel` belongs to a customer who is on the line.
     pub fn has_line(&self, channel: &str) -> bool {
         matches!(&self.customer, Customer::Here { channel: line, .. } if line == channel)
     }

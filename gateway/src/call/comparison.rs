@@ -1,20 +1,21 @@
-//! Who should hear whom, compared with what Asterisk has: the difference is what it is asked for.
+//! Reconciles the desired audio state of a call with the state in Asterisk, and requests the
+//! difference.
 //!
-//! Everybody in a call is in one room, where all hear each other, or alone with music:
+//! Each party is either in the room, where all parties hear each other, or alone with music:
 //!
 //! | | in the room | with music |
 //! |---|---|---|
-//! | a conversation, also if a phone has the other side on hold | customer, agent | |
-//! | a conference | customer, agent, colleagues | colleagues whom the agent has on hold |
-//! | a question | agent, colleague | customer |
-//! | a hold at the desktop | agent, colleagues | customer |
-//! | no agent has the customer | | customer |
+//! | conversation, including a hold by a phone | customer, agent | |
+//! | conference | customer, agent, colleagues | colleagues on hold |
+//! | consultation | agent, colleague | customer |
+//! | hold from the desktop | agent, colleagues | customer |
+//! | no agent | | customer |
 //!
-//! Supervisors who talk to both are where the agent is.
+//! Barging supervisors are wherever the agent is.
 //!
-//! Events only change the stages of customer, agents and questions, from which all this follows.
-//! [`Call::arrange`] comes after each of them. It also makes up for requests that were lost, and
-//! takes over from a previous connector.
+//! Events change only the stages of the customer, agents and consultations, from which the desired
+//! state is derived. [`Call::arrange`] runs after each event. It also recovers from lost requests
+//! and takes over from a previous connector.
 
 use super::customer::{TALKS_ALONE_FOR, WAITS_ALONE_FOR};
 use super::leg::{Leg, Stage};
@@ -25,37 +26,37 @@ use crate::ari::{Bridge, Channel, Request};
 /// Whom a consulted colleague hears.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum With {
-    /// The agent, and not the customer.
+    /// Only the agent.
     #[default]
     Agent,
-    /// Customer and agent.
+    /// The customer and the agent.
     Both,
-    /// Nobody: the agent has the colleague on hold.
+    /// Neither: the agent has the colleague on hold.
     Nobody,
 }
 
 impl Call {
-    // -- As it should be --------------------------------------------------------------------------------
+    // -- Desired state ----------------------------------------------------------------------------
 
-    /// The lines that should hear each other: the customer's, then those of agents.
+    /// Returns the channels that should hear each other: the customer's, then the agents'.
     fn room(&self) -> Vec<String> {
-        // A colleague who has the customer after a conference keeps them until another agent accepts.
+        // A colleague left with the customer after a conference stays until another agent accepts.
         let is_next = |leg: &&Leg| leg.is_ready() || leg.is_there() && self.spare.is_none();
         let own = self.leg.as_ref().filter(is_next);
         let asked = self.consults.values().filter(|consult| consult.with != With::Nobody);
         let asked = asked.filter_map(|consult| consult.leg.as_ref()).filter(|leg| leg.is_ready());
-        // A colleague who was asked does not meet the agent who gets the customer instead.
+        // A consulted colleague is not bridged with another agent who gets the customer instead.
         let spare = self.spare.as_ref().filter(|_| own.is_none());
         let agents = own.into_iter().chain(asked).chain(spare).map(|leg| leg.channel.clone());
         self.line().filter(|_| self.is_with_somebody()).into_iter().chain(agents).collect()
     }
 
-    /// Whether the customer should be in the room. They stay there when the agent has hung up,
-    /// until the cluster says what follows.
+    /// Returns whether the customer should be in the room. After the agent hangs up, the customer
+    /// stays until the cluster reports the next step.
     fn is_with_somebody(&self) -> bool {
         let is_ready = |leg: &Leg| leg.is_ready() || leg.stage == Stage::HungUp;
         let Some(leg) = self.leg.as_ref().filter(|leg| is_ready(leg)) else {
-            // The agent has left a conference, and the colleague stays.
+            // The agent has left a conference, and the colleague remains.
             return self.spare.as_ref().is_some_and(|spare| spare.stage == Stage::Talks);
         };
         let mut asked = self.consults.values().filter(|consult| consult.with == With::Agent);
@@ -65,7 +66,7 @@ impl Call {
         !is_asked && !leg.hold.parts() && !is_held_apart
     }
 
-    /// What lines should play. Those left out go on as before.
+    /// Returns the audio that each channel should play. Omitted channels are left unchanged.
     fn sounds(&self, room: &[String]) -> Vec<(String, Sound)> {
         let agent = self.leg.as_ref().map(|leg| leg.channel.clone());
         let mut sounds = Vec::new();
@@ -76,7 +77,7 @@ impl Call {
                 Some(agent) => self.hold_by(agent, &line),
                 None => Some(Sound::Silence),
             };
-            // While a customer is called, the agent hears a tone.
+            // While the customer is being dialled, the agent hears ringback.
             if let Some(agent) = agent {
                 let agents = if talks { self.hold_by(&line, &agent) } else { Some(Sound::Silence) };
                 sounds.push((agent, agents));
@@ -93,18 +94,18 @@ impl Call {
         sounds.into_iter().filter_map(|(line, sound)| Some((line, sound?))).collect()
     }
 
-    // -- The difference ---------------------------------------------------------------------------------
+    // -- Reconciliation ---------------------------------------------------------------------------
 
-    /// Asks Asterisk for what is not yet as it should be.
+    /// Emits the requests that bring Asterisk to the desired state.
     pub(super) fn arrange(&mut self) {
         let (room, made_before) = (self.room(), self.made);
         let sounds = self.sounds(&room);
-        // Music and announcements would go on below the conversation. And while a line plays a tone,
-        // Asterisk neither connects it nor does anything else with it.
+        // Stop audio first: music and announcements would continue under the conversation, and
+        // Asterisk does nothing else with a channel while it plays a tone.
         for (line, sound) in &sounds {
             self.end_sound(line, sound);
         }
-        // A connector may end at any time: there must be time to talk before anybody is connected.
+        // The connector may exit at any time, so extend the call's time limit before bridging.
         if let Some(line) = self.line().filter(|_| self.may_hear_music()) {
             let limit = if room.contains(&line) { TALKS_ALONE_FOR } else { WAITS_ALONE_FOR };
             if self.there.line(&line).limit != Some(limit) {
@@ -118,16 +119,16 @@ impl Call {
         for (line, sound) in sounds {
             self.begin_sound(&line, sound);
         }
-        // Asterisk's list may be older than a new bridge. Other requests can be repeated.
+        // Asterisk's list may predate a new bridge. Other requests are safe to repeat.
         self.there.is_in_doubt &= self.made == made_before;
         self.plan_announcement();
     }
 
-    /// Brings the people of the room together.
+    /// Bridges the channels in `room`.
     ///
-    /// Two people always meet in a new bridge, as each is a part of the recording. Bridges end last:
-    /// if a bridge ended first, Asterisk would report its line as being in the next one while the
-    /// line is still on its way out. In this order Asterisk moves the line itself.
+    /// Each pair gets a new bridge, since each bridge is one part of the recording. Old bridges are
+    /// destroyed last, so that Asterisk moves the channels itself. Otherwise it would report a
+    /// channel as being in the new bridge while still leaving the old one.
     fn fill(&mut self, room: &[String]) {
         if self.recorded().is_some() && self.line().is_none_or(|line| !room.contains(&line)) {
             self.stop_recording();
@@ -145,7 +146,7 @@ impl Call {
             for line in channels.iter().filter(|line| !members.contains(line)) {
                 self.ask(Request::part(&id, line));
             }
-            // One request each: if one phone has just left, the others still join.
+            // One request per channel, so that the others still join if one phone has just hung up.
             for line in members.iter().filter(|line| !channels.contains(line)) {
                 self.join(&id, std::slice::from_ref(line));
             }
@@ -156,7 +157,7 @@ impl Call {
         }
     }
 
-    /// Connects two people.
+    /// Connects two parties in a new bridge.
     fn open(&mut self, core: &[String]) {
         let dials = self.leg.as_ref().filter(|leg| leg.stage == Stage::Dials);
         if let Some(phone) = dials.map(|leg| leg.channel.clone()) {
@@ -172,8 +173,8 @@ impl Call {
         }
     }
 
-    /// Adds lines to a bridge, all of them or none. The cluster is told whether it worked if an agent
-    /// is connected for the first time.
+    /// Adds channels to a bridge, either all or none. If this connects an agent for the first time,
+    /// the outcome is reported to the cluster.
     fn join(&mut self, bridge: &str, lines: &[String]) -> Asked {
         let is_new = |leg: &&mut Leg| leg.stage < Stage::Talks && lines.contains(&leg.channel);
         let mut asked = Asked::Nothing;
@@ -186,15 +187,15 @@ impl Call {
         asked
     }
 
-    /// Ends what a line plays, if it should play something else.
+    /// Stops a channel's current audio if it differs from `wanted`.
     pub(super) fn end_sound(&mut self, line: &str, wanted: &Sound) {
         let plays = self.there.sound(line);
         match (&plays, wanted) {
             (plays, wanted) if plays == wanted => return,
             (Sound::Silence, _) | (Sound::Announcement(_), Sound::Music) => return,
-            // New music takes the place of what may be there.
+            // Starting music replaces whatever may be playing.
             (Sound::Unknown, Sound::Music | Sound::HoldMusic) => {}
-            // A line that was not picked up hears nothing in a bridge.
+            // An unanswered channel hears nothing in a bridge.
             (Sound::Ringing, _) => self.ask(Request::answer(line)),
             (Sound::Tone(playback), _) => self.ask(Request::stop_playing(playback)),
             (Sound::Announcement(playback), _) => {
@@ -214,7 +215,7 @@ impl Call {
     fn begin_sound(&mut self, line: &str, sound: Sound) {
         let class = match sound {
             Sound::Music => self.shared.config.waiting.music.clone(),
-            // As Asterisk itself would play it: that of the line.
+            // Use the channel's own music class, as Asterisk would.
             Sound::HoldMusic => String::new(),
             _ => return,
         };
@@ -224,9 +225,10 @@ impl Call {
         }
     }
 
-    // -- What Asterisk has ------------------------------------------------------------------------------
+    // -- Observed state ---------------------------------------------------------------------------
 
-    /// Reads from Asterisk's list who is in which bridge. It does not say who hears music.
+    /// Updates bridge membership from Asterisk's inventory, which does not show which channels play
+    /// music.
     pub(super) fn see(&mut self, list: &Inventory) {
         let own: Vec<_> = self.lines().into_iter().chain(self.supervisors()).collect();
         let of_call = |bridge: &Bridge| {
@@ -241,7 +243,7 @@ impl Call {
             self.there.line(&line).sound = Sound::Unknown;
         }
         let Some(line) = self.line().filter(|line| self.there.is_alone(line)) else { return };
-        // An announcement may have ended, and music may never have begun.
+        // An announcement may have ended, and music may never have started.
         self.arrival.announcement = 0;
         if let Sound::Announcement(_) = self.there.sound(&line) {
             return self.end_sound(&line, &Sound::Silence);
@@ -250,8 +252,8 @@ impl Call {
         self.there.line(&line).sound = if is_up { Sound::Unknown } else { Sound::Ringing };
     }
 
-    /// The agents who should hear the others in the room, and do not: the request was lost. They are
-    /// connected as if for the first time.
+    /// Resets agents who should be in the room but whose join request was lost, so that they are
+    /// bridged as if for the first time.
     pub(super) fn connect_again(&mut self) {
         let room = self.room();
         let there = std::mem::take(&mut self.there);

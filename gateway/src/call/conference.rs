@@ -1,23 +1,23 @@
-//! Conferences: customer, agent, and consulted colleagues. Agents who are muted.
+//! Conferences between customer, agent and consulted colleagues, and muting.
 
 use super::Call;
 use super::comparison::With;
 use crate::ari::Request;
 
 impl Call {
-    /// Whether a colleague talks to customer and agent.
+    /// Returns whether a colleague is in conference with the customer and the agent.
     pub(super) fn is_conference(&self) -> bool {
         self.consults.values().any(|consult| consult.with == With::Both && consult.leg.is_some())
     }
 
-    /// A colleague joins customer and agent.
+    /// Brings the consulted colleague into a conference.
     pub(super) fn confer(&mut self, question: &str) {
         if let Some(consult) = self.consults.get_mut(question) {
             consult.with = With::Both;
         }
     }
 
-    /// The agent puts a colleague on hold, or takes them back.
+    /// Puts a consulted colleague on hold, or retrieves them.
     pub(super) fn hold_colleague(&mut self, question: &str, is_held: bool) {
         if let Some(consult) = self.consults.get_mut(question) {
             consult.with = match consult.with {
@@ -28,7 +28,7 @@ impl Call {
         }
     }
 
-    /// Mutes or unmutes the agent, or a consulted colleague.
+    /// Mutes or unmutes the agent or a consulted colleague.
     pub(super) fn mute(&mut self, contact: &str, is_muted: bool) {
         let leg = match contact == self.contact {
             true => self.leg.as_mut(),

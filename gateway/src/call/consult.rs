@@ -1,8 +1,8 @@
-//! Consultations: the agent asks a colleague while the customer hears music. The question is a
-//! contact of its own, and the agent's phone is its other end.
+//! Consultations: the agent talks to a colleague while the customer hears music. A consultation is
+//! a separate contact, with the agent's phone as its calling party.
 //!
-//! When the agent transfers the customer to the colleague, the colleague's phone is up already. It
-//! is kept as the spare until the cluster says who gets the customer.
+//! When the agent transfers the customer to the colleague, the colleague's phone is already up. It
+//! is kept as the spare leg until the cluster assigns the customer.
 
 use acd::ids::OfferToken;
 use acd::reply::Verdict;
@@ -17,21 +17,21 @@ use super::leg::{Leg, Stage};
 use super::{Act, Call};
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
-/// A question to a colleague, or to somebody outside.
+/// A consultation with a colleague or an external party.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Consult {
     pub whom: Whom,
-    /// Their phone.
+    /// The leg to the consulted party.
     pub leg: Option<Leg>,
     pub with: With,
 }
 
-/// Who is asked.
+/// The consulted party.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Whom {
-    /// A colleague in this city, by the last offer.
+    /// A colleague at the site named by the latest offer.
     Colleague { site: String },
-    /// Somebody outside, whom the agent calls by this offer.
+    /// An external party, dialled under this offer.
     Outsider { offer: Option<u64> },
 }
 
@@ -47,14 +47,14 @@ impl Call {
         self.consults.entry(contact).or_default();
     }
 
-    /// A previous connector has rung this colleague.
+    /// Restores a consultation whose colleague was rung by a previous connector.
     pub(super) fn found_question(&mut self, contact: &str, leg: Leg, with: With) {
         self.acts.push(Act::OwnContact(contact.to_owned()));
         let consult = Consult { leg: Some(leg), with, ..Consult::default() };
         self.consults.insert(contact.to_owned(), consult);
     }
 
-    /// Applies the cluster's verdict on a question, after events may have been missed.
+    /// Applies the cluster's verdict on a consultation, after events may have been missed.
     pub fn judge_question(&mut self, contact: &str, verdict: Verdict) {
         let leg = self.consult_leg(contact).map(|leg| (leg.token, leg.stage));
         let contact = contact.to_owned();
@@ -68,9 +68,10 @@ impl Call {
                 }
                 return;
             }
-            // Another colleague was offered the question, and this connector missed that event.
+            // The consultation was offered to another colleague, and this connector missed the
+            // event.
             (Verdict::WithAgent(OfferToken(token)), _) => self.is_to_hear(token, contact),
-            // The question is over, or not offered yet.
+            // The consultation has ended or has not been offered yet.
             _ => {}
         }
         if let Some((token, _)) = leg {
@@ -78,7 +79,7 @@ impl Call {
         }
     }
 
-    /// Ends the line to the colleague of this offer.
+    /// Hangs up the colleague's leg for this offer.
     pub(super) fn drop_colleague(&mut self, token: u64, cause: u32) {
         if let Some((_, leg)) = self.take_asked(token) {
             self.hang_up_leg(leg, cause);
@@ -138,7 +139,7 @@ impl Call {
         answers: bool,
     ) {
         if self.consult_leg(contact).is_some_and(|leg| leg.token == token) {
-            return; // Told twice.
+            return; // Duplicate event.
         }
         let leg = self.make_leg(contact, token, agent, phone, answers);
         if let Some(before) = std::mem::replace(&mut self.consult(contact).leg, leg) {
@@ -146,7 +147,7 @@ impl Call {
         }
     }
 
-    /// The question and the colleague's phone of an offer.
+    /// Returns the consultation and the colleague's leg for an offer.
     pub(super) fn asked(&self, token: u64) -> Option<(&String, &Leg)> {
         let mut asked = self.consults.iter();
         asked.find_map(|(contact, consult)| {
@@ -154,7 +155,7 @@ impl Call {
         })
     }
 
-    /// Like [`asked`](Self::asked), but takes the phone from the question.
+    /// Like [`asked`](Self::asked), but removes the leg from the consultation.
     pub(super) fn take_asked(&mut self, token: u64) -> Option<(String, Leg)> {
         self.consults.iter_mut().find_map(|(contact, consult)| {
             let leg = consult.leg.take_if(|leg| leg.token == token)?;
@@ -162,7 +163,7 @@ impl Call {
         })
     }
 
-    /// Whether agent and colleague talk because of this offer.
+    /// Returns whether the colleague for this offer has been connected to the agent.
     pub(super) fn asks(&self, token: u64) -> bool {
         self.asked(token).is_some_and(|(_, leg)| leg.was_connected())
     }
@@ -179,8 +180,8 @@ impl Call {
         }
     }
 
-    /// Ends all questions when the agent loses the customer. Otherwise the cluster would count the
-    /// colleagues as busy, or ring others.
+    /// Ends all consultations when the agent loses the customer. Otherwise the cluster would count
+    /// the colleagues as busy, or ring others.
     pub(super) fn end_questions(&mut self) {
         for (contact, consult) in std::mem::take(&mut self.consults) {
             if let Some(leg) = consult.leg {
@@ -190,10 +191,10 @@ impl Call {
         }
     }
 
-    // -- Passing the customer on to the colleague -------------------------------------------------------
+    // -- Transfer to the consulted colleague ------------------------------------------------------
 
-    /// The agent transfers the customer. The colleague who is consulted now may be the one who gets
-    /// them.
+    /// Keeps the consulted colleague's leg as the spare during a transfer, since that colleague may
+    /// get the customer.
     pub(super) fn keep_spare(&mut self) {
         let talks = |leg: &Leg| leg.stage == Stage::Talks && leg.outsider().is_none();
         let mut asked = self.consults.values_mut().filter(|consult| consult.with != With::Nobody);
@@ -205,7 +206,7 @@ impl Call {
         self.spare = consult.leg.take().map(|leg| Leg { stage, ..leg });
     }
 
-    /// The customer went to another agent.
+    /// Hangs up the spare leg, as when the customer goes to another agent.
     pub(super) fn drop_spare(&mut self) {
         if let Some(spare) = self.spare.take() {
             self.hang_up_leg(spare, NORMAL);

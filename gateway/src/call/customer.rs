@@ -1,4 +1,4 @@
-//! The customer's end of a call.
+//! The customer's side of a call.
 
 use std::time::Duration;
 
@@ -11,33 +11,33 @@ use super::{Act, Alarm, Call, Course, Standing};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
 
-/// The customer's end of a call.
+/// The state of the customer's leg.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Customer {
-    /// Not on the line: the call is over, or the customer waits for a callback.
+    /// Not on the line: the call has ended, or the customer is waiting for a callback.
     Away,
-    /// The customer's telephone rings, or is about to.
+    /// The customer's phone is ringing or about to ring.
     Called {
-        /// The channel to it.
+        /// The channel to the customer's phone.
         channel: String,
     },
     /// The customer is on the line.
     Here { channel: String, by: By },
 }
 
-/// How a customer came onto the line.
+/// How the customer came to be on the line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum By {
-    /// They have called, and their dial plan follows.
+    /// The customer called in, and returns to the originating dial plan afterwards.
     Calling,
-    /// Somebody has called for them, and connected them.
+    /// A third party called on the customer's behalf and then connected them.
     Connected,
-    /// The connector has called them.
+    /// The connector dialled the customer.
     Called,
 }
 
 impl Customer {
-    /// The line, if there is one.
+    /// Returns the customer's channel, if any.
     pub fn channel(&self) -> Option<&str> {
         match self {
             Self::Away => None,
@@ -45,19 +45,19 @@ impl Customer {
         }
     }
 
-    /// Whether the connector has called them.
+    /// Returns whether the connector dialled the customer.
     pub fn was_called(&self) -> bool {
         matches!(self, Self::Called { .. } | Self::Here { by: By::Called, .. })
     }
 
-    /// Whether this channel rings at the customer's.
+    /// Returns whether `line` is ringing the customer's phone.
     pub fn is_called(&self, line: &str) -> bool {
         matches!(self, Self::Called { channel } if channel == line)
     }
 }
 
 impl Call {
-    /// The channel of a customer who is on the line.
+    /// Returns the customer's channel if the customer is on the line.
     pub fn line(&self) -> Option<String> {
         match &self.customer {
             Customer::Here { channel, .. } => Some(channel.clone()),
@@ -65,12 +65,12 @@ impl Call {
         }
     }
 
-    /// The caller has called for somebody else, and connects them now. They are on this line, which
-    /// has the place of the caller's in Asterisk.
+    /// Switches to `line`, which replaces the caller's channel when the caller connects the person
+    /// on whose behalf they called.
     pub fn caller_is_at(&mut self, line: &str) {
         let Customer::Here { channel, by } = &mut self.customer else { return };
         self.there.replace(channel, line);
-        // It was the caller's phone that may have had the agent on hold.
+        // Any hold was by the original caller's phone.
         self.there.line(line).holds = Some(false);
         line.clone_into(channel);
         if *by == By::Calling {
@@ -82,7 +82,8 @@ impl Call {
         self.ask(Request::set(line, "QC_CONTACT", &contact));
     }
 
-    /// Whether the call may be picked up to play music: it is in the queue, or has waited for that.
+    /// Returns whether the call may be answered to play music: it is queued, or has waited long
+    /// enough for the cluster.
     pub(super) fn may_hear_music(&self) -> bool {
         let rings = || self.line().is_some_and(|line| self.there.sound(&line) == Sound::Ringing);
         match self.standing {
@@ -92,13 +93,13 @@ impl Call {
         }
     }
 
-    /// Whether the customer hears the music of the queue, and not an announcement.
+    /// Returns whether the customer hears queue music rather than an announcement.
     pub(super) fn hears_music(&self) -> bool {
         self.line().is_some_and(|line| self.there.sound(&line) == Sound::Music)
     }
 
-    /// Limits the time for which the call goes on without a connector. Repeated while there is one.
-    /// Callers who wait need the cluster, too: while it does not answer, their time runs out.
+    /// Renews the time limit for which the call survives without a connector. Waiting callers also
+    /// depend on the cluster, so their limit is not renewed while it is unreachable.
     pub fn renew_limit(&mut self, cluster_answers: bool) {
         if self.line().is_some_and(|line| self.there.bridge_of(&line).is_some()) {
             self.end_after(TALKS_ALONE_FOR);
@@ -148,46 +149,46 @@ impl Call {
         self.owe_hang_up();
     }
 
-    /// Tells the cluster that the customer is gone, and repeats it until the cluster knows.
+    /// Reports the customer's hang-up. The command is retried until the cluster has it.
     pub(super) fn owe_hang_up(&mut self) {
         self.tell(Command::HangUp(HangUp { contact: self.contact.clone() }));
     }
 
-    /// Whether the customer has hung up without waiting for a callback.
+    /// Returns whether the customer has hung up and is not waiting for a callback.
     pub(super) fn owes_hang_up(&self) -> bool {
         self.customer == Customer::Away && self.course == Course::Waits
     }
 
-    /// Whether the customer waits for an agent, and no phone rings.
+    /// Returns whether the customer is waiting and no agent's phone is ringing.
     pub(super) fn waits(&self) -> bool {
         self.standing.is_in()
             && self.leg.is_none()
             && matches!(self.customer, Customer::Here { .. })
     }
 
-    /// A conversation ended at the agent's end, and the cluster has not said what follows. The
-    /// customer returns to the dial plan instead of waiting in silence.
+    /// Handles the cluster not reporting the next step in time after the agent's leg ended. Returns
+    /// the customer to the dial plan rather than leaving them in silence.
     pub(super) fn not_parted(&mut self) {
         if self.leg.as_ref().is_none_or(|leg| !leg.is_over()) {
             return;
         }
-        // In a conference, customer and colleague talk on.
+        // In a conference, the customer and the colleague continue talking.
         if self.is_conference() {
             return self.await_parting();
         }
         self.drop_agents();
         self.let_go("handled");
-        // The end that the agent's phone told may have come before the cluster knew that the two
-        // talked, and was refused.
+        // The agent's `End` may have been rejected because it arrived before the cluster knew of
+        // the conversation.
         self.owe_hang_up();
     }
 
-    /// Limits the wait for the cluster's word on what follows a conversation.
+    /// Starts the timeout for the cluster to report what follows a conversation.
     pub(super) fn await_parting(&mut self) {
         self.wake(PARTED_WITHIN, Alarm::Parted);
     }
 
-    /// Tells the cluster why an offer failed.
+    /// Reports to the cluster why an offer failed.
     pub(super) fn tell_failure(&mut self, contact: &str, token: u64, why: stored::BridgeFailure) {
         let (contact, why) = (contact.to_owned(), why.into());
         self.tell(Command::BridgeFailedBecause(stored::contact_command::BridgeFailedBecause {
@@ -198,12 +199,13 @@ impl Call {
     }
 }
 
-/// The time after the last word of connector and cluster for which a caller hears music. Then the
-/// dial plan goes on.
+/// How long a caller hears music after the connector or the cluster stops responding. The dial plan
+/// then continues.
 pub(super) const WAITS_ALONE_FOR: Duration = Duration::from_secs(600);
-/// The same for a conversation, as in the dial plan.
+/// How long a conversation survives without a connector. Matches the limit in the dial plan.
 pub(super) const TALKS_ALONE_FOR: Duration = Duration::from_secs(43_200);
 /// The dial-plan context with one extension for each outcome.
 const OUTCOMES: &str = "quorumcall-outcome";
-/// The time for the cluster to say what follows a conversation: it covers a leader election.
+/// Timeout for the cluster to report what follows a conversation. Long enough for a leader
+/// election.
 const PARTED_WITHIN: Duration = Duration::from_secs(2);

@@ -1,12 +1,12 @@
-//! Hold, by a phone or at the desktop.
+//! Hold, from a phone or from the desktop.
 //!
-//! If a phone does it, the agent's or the customer's, both stay in the bridge, and Asterisk plays
-//! the music to the other side. It does so only in a bridge of two, and drops the phone's hold in
-//! larger ones (`softmix_bridge_write_control` in `bridges/bridge_softmix.c`). In a recorded
-//! conversation, the recorder is the third. So there the connector plays the music. The recording
-//! goes on, without the music.
+//! When the agent's or customer's phone holds, both stay in the bridge and Asterisk plays music to
+//! the other party. It does so only in two-party bridges, and ignores the hold in larger ones
+//! (`softmix_bridge_write_control` in `bridges/bridge_softmix.c`). The recorder counts as a third
+//! party, so in a recorded conversation the connector plays the music. The recording continues
+//! without the music.
 //!
-//! If the desktop does it, the customer leaves the bridge, because the agent must not hear them.
+//! When the desktop holds, the customer leaves the bridge, because the agent must not hear them.
 
 use std::time::Duration;
 
@@ -18,32 +18,32 @@ use super::there::Sound;
 use super::{Act, Alarm, Call};
 use crate::ari::Request;
 
-/// By then even a busy Asterisk has sent the piece of music that it was at.
+/// Delay after which even a loaded Asterisk has finished sending its current frame of music.
 const MUSIC_ENDS_AGAIN_AFTER: Duration = Duration::from_millis(250);
 
-/// A hold of the customer.
+/// The customer's hold state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Hold {
     No,
-    /// By the phone. The cluster has not said so yet.
+    /// Held by the phone; not yet confirmed by the cluster.
     Asked,
-    /// By the phone, as the cluster says.
+    /// Held by the phone, and confirmed by the cluster.
     ByPhone,
-    /// At the desktop.
+    /// Held from the desktop.
     AtDesktop,
-    /// It was ended at the desktop, but the phone has the customer on hold by now.
+    /// Retrieved on the desktop, but now held by the phone.
     LeftToPhone,
 }
 
 impl Hold {
-    /// Whether the customer is not in the agent's bridge.
+    /// Returns whether this state takes the customer out of the agent's bridge.
     pub fn parts(self) -> bool {
         matches!(self, Self::AtDesktop | Self::LeftToPhone)
     }
 }
 
 impl Call {
-    /// A phone put the other side on hold, or took it off.
+    /// Handles a phone holding or retrieving the other party.
     pub fn phone_holds(&mut self, channel: &str, holds: bool) {
         let is_customers = self.has_line(channel);
         let is_agents = |leg: &&mut Leg| leg.channel == channel && leg.was_connected();
@@ -51,13 +51,15 @@ impl Call {
         if !is_customers && leg.is_none() {
             return;
         }
-        // Asterisk says it twice. But a previous connector may have seen the start of this hold.
+        // Asterisk sends this event twice. Also, a previous connector may have seen the start of
+        // this hold.
         let is_known = self.there.line(channel).holds.replace(holds) == Some(holds);
-        // While the customer's phone has the agent on hold, they talk on for the cluster.
+        // A hold by the customer's phone is not reported: to the cluster, the conversation
+        // continues.
         let Some(leg) = leg.filter(|_| !is_known) else { return };
         leg.hold = match leg.hold {
             Hold::No if holds => Hold::Asked,
-            // The cluster says nothing more.
+            // No further event will come from the cluster.
             Hold::LeftToPhone if !holds => Hold::No,
             hold => hold,
         };
@@ -68,8 +70,8 @@ impl Call {
         }));
     }
 
-    /// What this line plays if `phone` may have it on hold. None: it goes on as it is, because
-    /// Asterisk has yet to say whether it is a hold.
+    /// Returns what `line` should play, given the hold state of `phone`. Returns `None`, for no
+    /// change, until Asterisk has reported that state.
     pub(super) fn hold_by(&self, phone: &str, line: &str) -> Option<Sound> {
         match self.there.holds(phone) {
             None if self.there.are_together(phone, line) => None,
@@ -78,13 +80,15 @@ impl Call {
         }
     }
 
-    /// Asterisk ignores the end of music that comes just while it sends a piece of it (`generator_force` in its
-    /// `channel.c`), and says nothing. That can happen only to a line in a bridge, which has a thread of its own.
+    /// Schedules a second request to stop the music. Asterisk silently ignores a stop that arrives
+    /// while it is sending a frame of music (`generator_force` in `channel.c`). This affects only
+    /// bridged channels, which have their own thread.
     pub(super) fn end_music_again_soon(&mut self) {
         self.wake(MUSIC_ENDS_AGAIN_AFTER, Alarm::Music);
     }
 
-    /// Ends the music of customer and agent once more, unless one of them is on hold by now.
+    /// Stops the customer's and the agent's music again, unless that party has since been put on
+    /// hold.
     pub(super) fn end_music_again(&mut self) {
         let (Some(customer), Some(leg)) = (self.line(), &self.leg) else { return };
         let agent = leg.channel.clone();
@@ -97,14 +101,14 @@ impl Call {
         }
     }
 
-    /// Whether somebody on hold by a phone would hear silence: the conversation is recorded, and
-    /// nobody else takes part in it.
+    /// Returns whether a party held by a phone would hear silence: the conversation is recorded and
+    /// has no other participants.
     fn needs_hold_music(&self) -> bool {
         self.is_being_recorded() && !self.is_conference() && self.supervisors().next().is_none()
     }
 
-    /// Looks whether a phone has the other side of a recorded conversation on hold. It may have begun
-    /// or ended a hold while no connector heard it, and music that nobody ends would hide a voice.
+    /// Queries the hold state of both phones in a recorded conversation. A hold may have started or
+    /// ended while no connector was running, and leftover music would mask a voice.
     pub(super) fn check_hold(&mut self) {
         if self.recorded().is_none() {
             return;
@@ -117,16 +121,17 @@ impl Call {
         }
     }
 
-    /// Asterisk says whether the phone on this line has the other side on hold.
+    /// Handles Asterisk's response on whether the phone on `channel` has the other party on hold.
     pub fn found_phone_hold(&mut self, channel: &str, holds: bool) {
-        // What the phone has said meanwhile counts. And it does not end a hold by the desktop.
+        // A newer event from the phone takes precedence, and the response must not end a desktop
+        // hold.
         if self.there.holds(channel).is_none() && self.talk().is_some() {
             self.phone_holds(channel, holds);
         }
     }
 
-    /// The customer is on hold. If the desktop did it, the agent must no longer hear the customer.
-    /// If the phone did it, it may have taken them back before the cluster knew.
+    /// Handles the cluster's `Held` event. After a desktop hold, the agent must no longer hear the
+    /// customer. After a phone hold, the phone may already have retrieved them.
     pub(super) fn hold(&mut self) {
         let holds = self.holds() == Some(true);
         self.change_hold(|hold| match hold {
@@ -136,13 +141,14 @@ impl Call {
         });
     }
 
-    /// The customer is off hold.
+    /// Handles the cluster's `Retrieved` event.
     pub(super) fn retrieve(&mut self) {
         let holds = self.holds() == Some(true);
         self.change_hold(|hold| if hold.parts() && holds { Hold::LeftToPhone } else { Hold::No });
     }
 
-    /// The cluster has not put the customer on hold for the phone. If they are, the desktop did it.
+    /// Handles the rejection of a phone's hold. If the customer is on hold nevertheless, the hold
+    /// came from the desktop.
     pub(super) fn not_held(&mut self, token: u64) {
         let holds = self.holds() == Some(true);
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
@@ -165,14 +171,14 @@ impl Call {
         }
     }
 
-    /// Whether the agent's phone has the other side on hold. None: there is no phone, or it has said
-    /// nothing.
+    /// Returns whether the agent's phone has the other party on hold, or `None` if there is no
+    /// phone or its state is unknown.
     pub(super) fn holds(&self) -> Option<bool> {
         self.there.holds(&self.leg.as_ref()?.channel)
     }
 
-    /// The line of the agent who has the customer, if it leads to this phone or trunk, and whether
-    /// the cluster says that the customer is on hold.
+    /// If the agent is talking through `endpoint`, returns the agent's channel and whether the
+    /// cluster has the customer on hold.
     pub fn talks_at(&self, endpoint: &str) -> Option<(&str, bool)> {
         let leg = self.leg.as_ref().filter(|leg| leg.endpoint == endpoint)?;
         let is_held = matches!(leg.hold, Hold::ByPhone | Hold::AtDesktop);

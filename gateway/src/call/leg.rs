@@ -1,84 +1,84 @@
-//! The line to an agent's phone, and its stages.
+//! The leg to an agent's phone, and its stages.
 
 use super::hold::Hold;
 
-/// The stage of a phone's line, in order.
+/// The stages of a leg, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Stage {
     /// The channel is being created.
     Made,
     /// The phone was dialled.
     Dialled,
-    /// The phone rings.
+    /// The phone is ringing.
     Rings,
-    /// The phone dialled the customer's number itself. It hears a tone until they pick up.
+    /// The phone dialled the customer itself, and hears ringback until they answer.
     Dials,
-    /// The phone was picked up.
+    /// The phone was answered.
     Up,
-    /// The agent was connected with the customer, or a colleague with the agent who asks.
+    /// The agent is bridged with the customer, or a colleague with the consulting agent.
     Talks,
-    /// The agent has hung up on the customer, who hears nothing until the cluster says what follows.
+    /// The agent hung up. The customer hears silence until the cluster reports the next step.
     HungUp,
-    /// The agent's end is gone, and the customer hears music until the cluster says what follows.
+    /// The agent's leg is gone. The customer hears music until the cluster reports the next step.
     Gone,
 }
 
-/// What the agent has agreed to, in order.
+/// How far the acceptance of an offer has progressed, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Agreed {
-    /// Nothing: picking up accepts the offer.
+    /// Not accepted; answering the phone accepts the offer.
     Nothing,
-    /// The offer, at the desktop. The cluster is about to say so.
+    /// Accepted on the desktop; not yet confirmed by the cluster.
     AtDesktop,
-    /// The cluster says that the agent has the customer.
+    /// Confirmed by the cluster.
     Accepted,
-    /// It has also confirmed that the customer may be called for this offer.
+    /// The cluster has also confirmed that the customer may be dialled for this offer.
     MayCall,
 }
 
-/// The place of a phone.
+/// The location of a phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
-    /// At this city's telephone system.
+    /// On this site's PBX.
     Here,
-    /// At another city's.
+    /// On another site's PBX.
     Far,
-    /// In the public network, where ringing takes longer than within the house.
+    /// On the public network, where ringing takes longer to start.
     Outside,
 }
 
-/// A transfer of the customer by the phone's keys.
+/// The state of a transfer initiated from the phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Passing {
     No,
-    /// The phone waits for the outcome.
+    /// The phone is waiting for the outcome.
     Asked,
-    /// It was refused a moment ago.
+    /// The transfer was just rejected.
     Refused,
-    /// The phone was told that it succeeded, and hangs up by itself.
+    /// The phone was notified of success, and will hang up.
     Told,
 }
 
-/// The line to an agent's phone.
+/// The leg to an agent's phone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Leg {
-    /// The offer that the line is for.
+    /// The token of the offer that this leg serves.
     pub token: u64,
     pub agent: String,
     pub channel: String,
-    /// The phone in `pjsip.conf`, or the trunk to it. Empty: unknown.
+    /// The phone in `pjsip.conf`, or the trunk to it. Empty if unknown.
     pub endpoint: String,
     pub agreed: Agreed,
     pub place: Place,
     pub stage: Stage,
     pub hold: Hold,
-    /// The phone is muted.
+    /// Whether the phone is muted.
     pub is_muted: bool,
     pub passing: Passing,
 }
 
 impl Leg {
-    /// A line that is being created to a phone of this city.
+    /// Creates a leg, not yet dialled, to a phone at this site.
     pub fn new(token: u64, agent: &str, channel: &str) -> Self {
         Self {
             token,
@@ -94,32 +94,33 @@ impl Leg {
         }
     }
 
-    /// Whether the agent is on the line.
+    /// Returns whether the agent is on the line.
     pub fn is_there(&self) -> bool {
         matches!(self.stage, Stage::Dials | Stage::Up | Stage::Talks)
     }
 
-    /// Whether the agent is on the line and has the contact, so that the two can be connected.
+    /// Returns whether the agent is on the line and has accepted the contact, so the two can be
+    /// bridged.
     pub fn is_ready(&self) -> bool {
         self.stage == Stage::Talks || self.is_there() && self.has_accepted()
     }
 
-    /// Whether customer and agent were connected, also if the line has ended since.
+    /// Returns whether the leg was ever bridged, even if it has since ended.
     pub fn was_connected(&self) -> bool {
         self.stage >= Stage::Talks
     }
 
-    /// Whether the line has ended after a conversation.
+    /// Returns whether the leg has ended after a conversation.
     pub fn is_over(&self) -> bool {
         self.stage >= Stage::HungUp
     }
 
-    /// Whether the cluster says that the agent has the customer.
+    /// Returns whether the cluster has confirmed the acceptance.
     pub fn has_accepted(&self) -> bool {
         self.agreed >= Agreed::Accepted
     }
 
-    /// The cluster says so. True: that is new.
+    /// Records the cluster's confirmation. Returns `true` if it is new.
     pub fn accept(&mut self) -> bool {
         let is_new = !self.has_accepted();
         self.agreed = self.agreed.max(Agreed::Accepted);

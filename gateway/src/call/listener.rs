@@ -1,4 +1,4 @@
-//! Supervisors who listen to a conversation, whisper to the agent, or talk to both.
+//! Supervisor monitor, whisper and barge.
 
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Overheard;
@@ -7,32 +7,32 @@ use super::{Act, Asked, Asker, Call, MISSED};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
 
-/// A supervisor's phone.
+/// A supervisor's leg.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Listener {
-    /// The supervisor's number, which is not used twice in a call.
+    /// An id that is unique within the call.
     number: u32,
     asker: Asker,
     channel: String,
     how: stored::Overhearing,
-    /// The channel to which Asterisk copies the conversation.
+    /// The snoop channel that receives the conversation's audio.
     ear: Option<String>,
-    /// The tone that the agent hears before the supervisor listens.
+    /// The playback of the beep that the agent hears before monitoring starts.
     beep: Option<String>,
     bridge: Option<String>,
-    /// The supervisor has picked up.
+    /// Whether the supervisor has answered.
     is_up: bool,
 }
 
 impl Listener {
-    /// Whether the supervisor talks to both.
+    /// Returns whether the supervisor has barged in.
     fn talks(&self) -> bool {
         self.how == stored::Overhearing::Barge && self.is_up
     }
 }
 
 impl Call {
-    /// Rings the phone of a supervisor who wants to listen.
+    /// Rings the phone of a supervisor who has requested monitoring.
     pub(super) fn overheard(&mut self, overheard: Overheard) {
         let how = overheard.how();
         let Some(phone) = overheard.phone.filter(|_| self.talks_by().is_some()) else { return };
@@ -60,7 +60,7 @@ impl Call {
         self.listeners.push(listener);
     }
 
-    /// Handles a supervisor's phone to which no line could be created.
+    /// Handles a failure to create the channel to a supervisor's phone.
     pub(super) fn listener_not_called(&mut self, number: u32) {
         let found = self.listeners.iter().find(|listener| listener.number == number);
         if let Some(channel) = found.map(|listener| listener.channel.clone()) {
@@ -68,7 +68,7 @@ impl Call {
         }
     }
 
-    /// Handles a supervisor's phone that rings.
+    /// Handles a supervisor's phone starting to ring.
     pub(super) fn listener_rings(&mut self, channel: &str) {
         let listener = self.listeners.iter_mut().find(|listener| listener.channel == channel);
         if let Some(told) = listener.and_then(|listener| listener.asker.rings()) {
@@ -76,23 +76,24 @@ impl Call {
         }
     }
 
-    /// Whether this channel belongs to a supervisor.
+    /// Returns whether `channel` is a supervisor's phone or snoop channel.
     pub(super) fn listens(&self, channel: &str) -> bool {
         self.listeners.iter().any(|l| l.channel == channel || l.ear.as_deref() == Some(channel))
     }
 
-    /// The lines of supervisors who talk to customer and agent.
+    /// Returns the channels of barging supervisors.
     pub(super) fn supervisors(&self) -> impl Iterator<Item = String> {
         let talking = self.listeners.iter().filter(|listener| listener.talks());
         talking.map(|listener| listener.channel.clone())
     }
 
-    /// The bridges in which supervisors listen.
+    /// Returns the bridges used for monitoring.
     pub(super) fn ears(&self) -> impl Iterator<Item = &str> {
         self.listeners.iter().filter_map(|listener| listener.bridge.as_deref())
     }
 
-    /// Handles a supervisor's new channel. False: it is not one.
+    /// Handles a supervisor's channel entering the application. Returns `false` for any other
+    /// channel.
     pub(super) fn listener_started(&mut self, channel: &str) -> bool {
         let is_this = |l: &&Listener| l.channel == channel || l.ear.as_deref() == Some(channel);
         let Some(listener) = self.listeners.iter().find(is_this).cloned() else { return false };
@@ -119,7 +120,7 @@ impl Call {
         self.listeners.iter_mut().find(|listener| listener.ear.as_deref() == Some(ear))
     }
 
-    /// The listening channel of the agent who has heard this tone.
+    /// Handles the end of the agent's warning beep, and returns the snoop channel that played it.
     pub(super) fn beeped(&mut self, playback: &str) -> Option<String> {
         let is_this = |listener: &&mut Listener| listener.beep.as_deref() == Some(playback);
         let listener = self.listeners.iter_mut().find(is_this)?;
@@ -127,13 +128,14 @@ impl Call {
         listener.ear.clone()
     }
 
-    /// Connects a supervisor's phone with the listening channel. Not while a tone plays there, as
-    /// Asterisk would do nothing else until it ends.
+    /// Bridges a supervisor's phone with the snoop channel. Must not be called while a tone plays
+    /// on that channel, since Asterisk would block until it ends.
     pub(super) fn listen(&mut self, ear: &str) {
         let Some(Listener { channel: phone, how, .. }) = self.by_ear(ear).cloned() else { return };
         let bridge = self.new_id("ear");
         self.ask(Request::bridge(&bridge));
-        // A channel that plays the tone to the agent would also carry the supervisor's voice.
+        // A snoop channel that can play the beep to the agent would also carry the supervisor's
+        // voice.
         let tells = self.shared.config.phones.tell_when_overheard;
         if tells && how == stored::Overhearing::Listen {
             self.ask(Request::join(&bridge, &[ear]));
@@ -146,7 +148,7 @@ impl Call {
         }
     }
 
-    /// Handles a supervisor's phone that was picked up. False: it is not one.
+    /// Handles a supervisor answering. Returns `false` if `channel` is not a supervisor's.
     pub(super) fn listener_is_up(&mut self, channel: &str) -> bool {
         let Some(at) = self.listeners.iter().position(|l| l.channel == channel) else {
             return false;
@@ -157,7 +159,7 @@ impl Call {
         let agent = leg.channel.clone();
         if self.listeners[at].how == stored::Overhearing::Barge {
             let was_up = std::mem::replace(&mut self.listeners[at].is_up, true);
-            // Nobody would notice a supervisor who says nothing.
+            // Beep, since a silent supervisor would go unnoticed.
             if !was_up && self.shared.config.phones.tell_when_overheard {
                 self.arrange();
                 let beep = self.new_id("say");
@@ -176,7 +178,7 @@ impl Call {
         true
     }
 
-    /// Handles the end of a supervisor's channel. False: it is not one.
+    /// Handles the end of a supervisor's channel. Returns `false` for any other channel.
     pub(super) fn listener_gone(&mut self, channel: &str, cause: u32) -> bool {
         let is_this = |l: &Listener| l.channel == channel || l.ear.as_deref() == Some(channel);
         let Some(at) = self.listeners.iter().position(is_this) else { return false };

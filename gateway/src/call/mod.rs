@@ -1,23 +1,24 @@
-//! One customer's call, from the first ring to the goodbye.
+//! The state machine for one customer's call.
 //!
 //! ```text
 //!            ┌───────────── the agent's phone: created → rings → up ─────────────┐
-//!  arriving → waiting (music, place) ──────────── both up, and accepted ─────────┴→ talking → over
-//!     │           ▲ └→ wants to be called back → away → called ──────────────────┘      │
-//!     └ no answer │                                                                     │
-//!       of the    └────────────── the bridge failed, or the customer is passed on ──────┘
-//!       cluster: the dial plan goes on
+//!  arriving → waiting (music, position) ───────── both up, and accepted ─────────┴→ talking → over
+//!     │           ▲ └→ callback requested → away → dialled ──────────────────────┘      │
+//!     └ cluster   │                                                                     │
+//!       timeout:  └────────────── bridge failed, or customer transferred ───────────────┘
+//!       back to the dial plan
 //! ```
-//! A [`Call`] has no socket and no clock. Events of Asterisk and of the cluster go in through its
-//! methods, and [`Call::acts`] returns the actions, in order. Every event may arrive twice. After
-//! lost events, [`Call::compare`] checks the channels that exist, and [`Call::judge`] applies the
-//! cluster's verdict.
 //!
-//! Events change the stages of the customer, of the lines to agents (`leg`) and of questions to
-//! colleagues (`consult`). Who hears whom follows from these alone, in one place: `comparison`.
+//! A [`Call`] performs no I/O and reads no clock. Its methods take events from Asterisk and the
+//! cluster, and [`Call::acts`] returns the resulting actions in order. Any event may be delivered
+//! twice. After events are lost, [`Call::compare`] checks which channels exist and [`Call::judge`]
+//! applies the cluster's verdict.
 //!
-//! Two rules come before all others: an outage of the cluster never ends a conversation, and a
-//! caller always hears something.
+//! Events change the stages of the customer, the agent legs (`leg`) and the consultations
+//! (`consult`). The `comparison` module derives who hears whom from these stages alone.
+//!
+//! Two invariants take priority: a cluster outage never ends a conversation, and a caller always
+//! hears something.
 
 mod act;
 mod arrival;
@@ -75,23 +76,23 @@ pub use recording::Part;
 pub use resume::Inventory;
 pub use waiting::QueueEstimate;
 
-/// Stands for a cause: the line ended, or was never created, while Asterisk was unreachable.
+/// Pseudo-cause for a channel that ended, or was never created, while Asterisk was unreachable.
 const MISSED: u32 = 0;
 
-/// What the cluster has of a call.
+/// The state of the call's contact in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Standing {
-    /// Nothing, as far as this connector knows.
+    /// Not enqueued, as far as this connector knows.
     Unknown,
-    /// It was asked a moment ago to accept the contact. The caller hears a ringing tone.
+    /// The enqueue was just submitted. The caller hears ringback.
     Arriving,
-    /// It has not answered yet. The caller hears music.
+    /// The enqueue is still unanswered. The caller hears music.
     Entering,
-    /// The same, but events of the contact have arrived.
+    /// The enqueue is still unanswered, but events for the contact have arrived.
     Heard,
-    /// The contact.
+    /// The cluster has the contact.
     In,
-    /// It has given up the contact, and customer and agent talk on.
+    /// The cluster has given up on the contact, but the conversation continues.
     GivenUp,
 }
 
@@ -104,7 +105,7 @@ impl Standing {
         matches!(self, Self::Arriving | Self::Entering | Self::Heard)
     }
 
-    /// The cluster has answered.
+    /// Returns the state after the cluster has responded to the enqueue.
     fn answered(self) -> Self {
         match self {
             Self::Arriving | Self::Entering => Self::Unknown,
@@ -114,16 +115,16 @@ impl Standing {
     }
 }
 
-/// Who calls whom.
+/// The kind of call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Course {
-    /// The customer has called, and waits on the line.
+    /// An inbound call, with the customer waiting on the line.
     Waits,
-    /// The customer gets a callback instead.
+    /// The customer is to be called back.
     Callback,
-    /// They have talked to an agent by it, and the cluster has not confirmed that it knows.
+    /// A callback that has been served; not yet confirmed by the cluster.
     Served,
-    /// An agent calls the customer.
+    /// An agent's outbound call.
     Outgoing(Outgoing),
 }
 
@@ -137,21 +138,21 @@ impl Course {
     }
 }
 
-/// What the cluster has yet to say about a call.
+/// The confirmation that a call awaits from the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Awaits {
     Nothing,
-    /// It was away, and may have given up the contact.
+    /// A verdict: the cluster was unreachable and may have given up on the contact.
     Verdict,
-    /// The same, and the agent hung up while no connector was there.
+    /// A verdict, and the agent hung up while no connector was running.
     VerdictAlone,
 }
 
-/// Data that all calls of a connector share.
+/// Data shared by all calls of a connector.
 pub struct Shared {
     /// The connector's configuration.
     pub config: Config,
-    /// The start of the connector, in seconds since 1970.
+    /// The connector's start time, in seconds since the Unix epoch.
     pub begun: u32,
 }
 
@@ -165,28 +166,28 @@ pub struct Call {
     standing: Standing,
     awaits: Awaits,
     course: Course,
-    /// The queue that has refused callbacks.
+    /// The queue that rejected a callback request.
     no_callback: Option<String>,
-    /// The agent's phone that rings or talks.
+    /// The leg to the agent's phone, ringing or talking.
     leg: Option<Leg>,
-    /// The last offer, for agents without a phone on the roster: its token, the agent and the city.
+    /// The token, agent and site of the latest offer, for agents without a phone on the roster.
     offered: Option<(u64, String, String)>,
-    /// Offers that the cluster has named, and whose events have not arrived, with their contacts.
+    /// Offers named by the cluster whose events have not arrived yet, with their contacts.
     unheard: BTreeMap<u64, String>,
-    /// Questions to colleagues, by contact.
+    /// Consultations, by contact id.
     consults: BTreeMap<String, Consult>,
-    /// The phone of a colleague who was asked and may get the customer. After a conference, the two
-    /// talk already.
+    /// The leg of a consulted colleague who may get the customer. After a conference, the two are
+    /// already talking.
     spare: Option<Leg>,
-    /// Supervisors who listen.
+    /// Monitoring supervisors.
     listeners: Vec<Listener>,
     recording: Recording,
-    /// What Asterisk has of the call.
+    /// The call's known state in Asterisk.
     there: There,
-    /// Requests that end lines, or return them to the dial plan. They follow when the lines are out
-    /// of their bridge.
+    /// Deferred requests that hang up channels or return them to the dial plan. Sent once the
+    /// channels have left their bridge.
     over: Vec<Request>,
-    /// The number of bridges and announcements so far, so that no id is used twice.
+    /// Counter that keeps bridge and playback ids unique.
     made: u32,
     acts: Vec<Act>,
 }
@@ -216,42 +217,42 @@ impl Call {
         }
     }
 
-    /// The contact's id.
+    /// Returns the contact's id.
     pub fn contact(&self) -> &str {
         &self.contact
     }
 
-    /// Takes the actions to be carried out.
+    /// Takes the pending actions.
     pub fn acts(&mut self) -> Vec<Act> {
         self.arrange();
         std::mem::take(&mut self.acts)
     }
 
-    /// Has the call forgotten after its last requests.
+    /// Flushes the pending requests, then drops the call.
     fn finish(&mut self) {
         self.arrange();
         self.acts.push(Act::Forget);
     }
 
-    /// The offer by which customer and agent talk.
+    /// Returns the token of the offer under which customer and agent were bridged.
     pub fn talks_by(&self) -> Option<u64> {
         self.leg.as_ref().filter(|leg| leg.was_connected()).map(|leg| leg.token)
     }
 
-    /// Whether the conversation is over when this line ends: it is the line of the agent who has the
-    /// customer, and who does not pass them on.
+    /// Returns whether the conversation ends with `line`: it is the connected agent's channel, and
+    /// no transfer is in progress.
     pub fn ends_with(&self, line: &str) -> bool {
         let has_customer = |leg: &Leg| leg.channel == line && leg.was_connected();
         let stays = |leg: &Leg| !matches!(leg.passing, Passing::Asked | Passing::Refused);
         self.leg.as_ref().is_some_and(|leg| has_customer(leg) && stays(leg))
     }
 
-    /// Whether the agent's phone on this line is at another city's telephone system.
+    /// Returns whether `line` leads to an agent's phone on another site's PBX.
     pub fn has_far_phone(&self, line: &str) -> bool {
         self.leg.as_ref().is_some_and(|leg| leg.channel == line && leg.place == Place::Far)
     }
 
-    /// Whether the caller is on the line from this phone or trunk.
+    /// Returns whether the caller is on the line from this phone or trunk.
     pub fn is_from(&self, endpoint: &str) -> bool {
         matches!(self.customer, Customer::Here { .. }) && self.arrival.endpoint == endpoint
     }
@@ -272,16 +273,16 @@ impl Call {
         self.acts.push(Act::Wake(after, alarm));
     }
 
-    /// A new id for a bridge or an announcement. Reused ids have crashed Asterisk
+    /// Returns a fresh bridge or playback id. Reused ids can crash Asterisk
     /// (asterisk/asterisk#211).
     fn new_id(&mut self, what: &str) -> String {
         self.made += 1;
         format!("qc-{what}-{}-{}", self.contact, self.made)
     }
 
-    // -- What the cluster says --------------------------------------------------------------------------
+    // -- Cluster events ---------------------------------------------------------------------------
 
-    /// Handles an event of this contact, or of a question about it.
+    /// Handles an event for this contact or one of its consultations.
     pub fn happened(&mut self, contact: &str, event: Happened) {
         self.is_heard(&event);
         if contact != self.contact {
@@ -316,8 +317,8 @@ impl Call {
             Happened::Transferred(_) => self.passed_on(),
             Happened::WrapUpStarted(agent) => self.agent_is_done(&agent),
             Happened::BecameCallback(_) => self.becomes_callback(),
-            // A customer who picked up after the time to connect them does not wait for the next
-            // call on the line.
+            // A customer who answered after the connect timeout is not kept on the line until the
+            // next attempt.
             Happened::ScheduledUntilMs(_) if self.line().is_some() => self.becomes_callback(),
             Happened::ConsultStarted(consult) => self.consult_started(consult),
             Happened::ConferenceStarted(question) => self.confer(&question),
@@ -330,10 +331,10 @@ impl Call {
         }
     }
 
-    /// The contact is closed.
+    /// Handles the contact being closed.
     fn closed(&mut self, outcome: stored::Outcome) {
         use stored::Outcome as O;
-        // The agent or this connector was away for long, and the two still talk.
+        // The agent or this connector was unreachable for too long, but the two are still talking.
         if matches!(outcome, O::Orphaned | O::Withdrawn | O::LostIngress) && self.outlives_contact()
         {
             return;
@@ -352,10 +353,10 @@ impl Call {
         self.finish();
     }
 
-    /// Wrap-up begins: the agent or the customer has ended the conversation. This event also
-    /// follows a transfer, when the agent's phone is no longer here.
+    /// Handles the start of wrap-up, after the agent or the customer has ended the conversation.
+    /// The event also follows a transfer, when the agent's leg is already gone.
     fn agent_is_done(&mut self, agent: &str) {
-        // After a restart, the agent of the phone may be unknown.
+        // After a restart, the leg's agent may be unknown.
         let is_theirs = |leg: &Leg| leg.agent == agent || leg.agent.is_empty();
         if self.leg.as_ref().is_some_and(|leg| is_theirs(leg) && leg.was_connected()) {
             self.drop_agents();
@@ -363,15 +364,15 @@ impl Call {
         }
     }
 
-    /// The agent has transferred the customer, who hears music until the next agent has them. That
-    /// may be the consulted colleague.
+    /// Handles a transfer. The customer hears music until the next agent, possibly the consulted
+    /// colleague, takes over.
     fn passed_on(&mut self) {
         self.tell_phone(true);
         self.keep_spare();
         self.drop_leg(NORMAL);
     }
 
-    /// Ends the lines to all agents, and to supervisors who listen to them.
+    /// Hangs up on all agents and monitoring supervisors.
     fn drop_agents(&mut self) {
         self.drop_spare();
         self.drop_leg(ANSWERED_ELSEWHERE);
@@ -379,8 +380,8 @@ impl Call {
         self.drop_listeners();
     }
 
-    /// The agent has transferred the customer to an outside number. The dial plan calls it, unless
-    /// somebody there is being consulted.
+    /// Transfers the customer to an external number. The dial plan dials it, unless that number is
+    /// already being consulted.
     pub fn leaves_the_house(&mut self, number: &str) {
         self.tell_phone(true);
         if self.stays_with_outsider(number) {
@@ -389,15 +390,15 @@ impl Call {
         self.drop_agents();
         if let Some(line) = self.line() {
             self.ask(Request::set(&line, "QC_TRANSFER", number));
-            // If nobody has that number, the dial plan returns the caller.
+            // If the number does not exist, the dial plan returns the caller to this queue.
             let queue = self.arrival.queue.clone();
             self.ask(Request::set(&line, "QC_QUEUE", &queue));
         }
         self.let_go("transfer");
     }
 
-    /// Like [`leaves_the_house`](Self::leaves_the_house), for a number that the cluster does not
-    /// know. For the cluster, the agent has ended the call.
+    /// Like [`leaves_the_house`](Self::leaves_the_house), for a number unknown to the cluster,
+    /// which sees the agent as having ended the call.
     pub fn leaves_unnoticed(&mut self, number: &str) {
         let Some(token) = self.leg.as_ref().map(|leg| leg.token) else { return };
         let contact = self.contact.clone();
@@ -405,7 +406,7 @@ impl Call {
         self.leaves_the_house(number);
     }
 
-    /// Handles an alarm.
+    /// Handles an expired timer.
     pub fn handle_alarm(&mut self, alarm: Alarm) {
         match alarm {
             Alarm::Arriving => self.arrives_slowly(),
@@ -420,13 +421,13 @@ impl Call {
         }
     }
 
-    /// The lines to phones of agents, and of people who are asked.
+    /// Returns the live legs of agents and consulted parties.
     fn legs(&self) -> impl Iterator<Item = &Leg> {
         let asked = self.consults.values().filter_map(|consult| consult.leg.as_ref());
         self.leg.iter().chain(&self.spare).chain(asked).filter(|leg| !leg.is_over())
     }
 
-    /// The lines of offers, each with its contact: this one, or a question about it.
+    /// Returns the leg of each offer with its contact, which is this call's or a consultation's.
     fn offers(&self) -> impl Iterator<Item = (&str, &Leg)> {
         let own = self.leg.iter().map(|leg| (self.contact.as_str(), leg));
         let asked = self.consults.iter();
@@ -443,5 +444,5 @@ impl Call {
     }
 }
 
-/// A phone that should ring and stays silent for this long is off, or its city is unreachable.
+/// A dialled phone that does not ring within this time is off, or its site is unreachable.
 const SILENT_FOR: Duration = Duration::from_secs(3);

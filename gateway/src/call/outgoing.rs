@@ -1,4 +1,4 @@
-//! Calls by agents to customers. Once the agent's phone is up, they continue like callbacks.
+//! Outbound calls by agents. Once the agent's phone is up, they proceed like callbacks.
 
 use std::sync::Arc;
 
@@ -11,25 +11,25 @@ use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
 use crate::numbers::{is_customers, is_dialable};
 
-/// The way in which an agent calls a customer.
+/// How an agent started an outbound call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Outgoing {
     /// From the desktop: the agent's phone rings first.
     Desktop,
-    /// The agent's phone has dialled the number.
+    /// By dialling the number on the phone.
     Phone,
 }
 
 impl Call {
-    /// An agent calls a customer from the desktop.
+    /// Creates an outbound call started from the desktop.
     pub fn outgoing(shared: Arc<Shared>, contact: &str) -> Self {
         let mut call = Self::absent(shared, contact);
         call.course = Course::Outgoing(Outgoing::Desktop);
         call
     }
 
-    /// An agent's phone has dialled a customer's number. It hears a tone until the customer picks
-    /// up.
+    /// Creates an outbound call dialled on an agent's phone, which hears ringback until the
+    /// customer answers.
     pub fn dialled(
         shared: Arc<Shared>,
         line: &Channel,
@@ -42,7 +42,8 @@ impl Call {
         let (queue, number) = (queue.to_owned(), number.to_owned());
         call.arrival = Arrival { queue, number, ..Arrival::default() };
         call.acts.push(Act::Own(line.id.clone()));
-        // As for lines that the connector creates: Asterisk leaves the phone's own transfers to it.
+        // Have Asterisk leave the phone's transfers to the connector, as on channels that the
+        // connector creates.
         call.ask(Request::set(&line.id, "PJSIP_TRANSFER_HANDLING()", "ari-only"));
         let endpoint = line.phone().unwrap_or_default().to_owned();
         let leg = Leg { endpoint, ..Leg::new(0, agent, &line.id) };
@@ -50,8 +51,8 @@ impl Call {
         call
     }
 
-    /// The cluster refuses the call, or has not answered. In the second case it may know the
-    /// contact nevertheless.
+    /// Ends an outbound call that the cluster rejected or did not respond to. In the latter case
+    /// the cluster may still have the contact.
     pub fn not_allowed(&mut self) {
         if let Some(phone) = self.spare.take() {
             self.hang_up_leg(phone, BUSY);
@@ -60,7 +61,7 @@ impl Call {
         self.owe_hang_up();
     }
 
-    /// Whether the phone that dialled hung up before the customer was called.
+    /// Returns whether the dialling phone hung up before the customer was called.
     pub(super) fn has_given_up(&self) -> bool {
         let is_waited_for = self.leg.is_some() || self.spare.is_some();
         self.course == Course::Outgoing(Outgoing::Phone)
@@ -68,8 +69,8 @@ impl Call {
             && !is_waited_for
     }
 
-    /// Whether this number may be called. Callers can fake their number, but agents know whom they
-    /// call.
+    /// Returns whether `number` may be dialled. Callbacks are more restricted than outbound calls,
+    /// since caller ID can be spoofed.
     pub(super) fn may_call(&self, number: &str) -> bool {
         match self.course {
             Course::Outgoing(_) => is_dialable(number),
@@ -78,7 +79,7 @@ impl Call {
     }
 }
 
-/// The Q.850 cause by which a phone that has dialled shows the failure.
+/// Returns the Q.850 cause that shows a failure on the dialling phone.
 pub(super) fn shown(why: stored::BridgeFailure) -> u32 {
     match why {
         stored::BridgeFailure::CustomerBusy => BUSY,

@@ -1,5 +1,5 @@
-//! Consultations with people outside. They are called by their number, and then treated as
-//! colleagues. When the agent leaves, the customer may stay with them.
+//! Consultations with external parties, who are dialled by number and then treated like colleagues.
+//! The customer may stay with them when the agent leaves.
 
 use proto::stored::v1 as stored;
 
@@ -11,18 +11,19 @@ use super::{Act, Asked, Call};
 use crate::ari::Request;
 use crate::numbers::is_dialable;
 
-/// Marks the line of somebody outside, followed by the number. No agent's id contains a colon.
+/// Prefix, followed by the number, that marks an external party's leg. Agent ids never contain a
+/// colon.
 const OUTSIDE: &str = "tel:";
 
 impl Leg {
-    /// The number, if this line leads to a consulted person outside.
+    /// Returns the number if this leg leads to an external party.
     pub fn outsider(&self) -> Option<&str> {
         self.agent.strip_prefix(OUTSIDE)
     }
 }
 
 impl Call {
-    /// The agent calls somebody outside because of this offer.
+    /// Starts an external consultation for this offer by looking up its number.
     pub(super) fn ask_outside(&mut self, question: &str, token: u64) {
         let whom = Whom::Outsider { offer: Some(token) };
         if std::mem::replace(&mut self.consult(question).whom, whom.clone()) != whom {
@@ -30,7 +31,7 @@ impl Call {
         }
     }
 
-    /// Calls the number of the question.
+    /// Dials the consultation's number.
     pub fn found_outsider(&mut self, question: &str, number: Option<&str>) {
         let consult = self.consults.get(question).filter(|consult| consult.leg.is_none());
         let Some(Whom::Outsider { offer: Some(token) }) = consult.map(|consult| &consult.whom)
@@ -62,8 +63,8 @@ impl Call {
         }
     }
 
-    /// The agent has transferred the customer to an outside number. A person who was consulted
-    /// there stays on the line with the customer. False: nobody was.
+    /// Completes an external transfer by bridging the customer with the party already consulted at
+    /// `number`. Returns `false` if there is no such party.
     pub(super) fn stays_with_outsider(&mut self, number: &str) -> bool {
         let number = self.shared.config.numbers.complete(number);
         let is_there =
@@ -77,7 +78,7 @@ impl Call {
         for line in &lines {
             self.end_sound(line, &Sound::Silence);
         }
-        // A conversation follows.
+        // Extend the time limit for the conversation.
         self.end_after(TALKS_ALONE_FOR);
         let bridge = self.new_id("pair");
         self.ask(Request::bridge(&bridge));

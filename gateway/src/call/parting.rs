@@ -1,4 +1,4 @@
-//! An agent's line ends, or the agent passes the customer on by the phone's keys.
+//! Handles the end of an agent's leg, and transfers initiated from the phone.
 
 use std::time::Duration;
 
@@ -13,23 +13,25 @@ use super::{Act, Alarm, Call};
 use crate::ari::Request;
 use crate::ari::cause::{BUSY, NORMAL};
 
-/// The time for the cluster to carry out a phone's transfer: it covers a leader election. If the
-/// phone has hung up and another city has the customer, the dial plan ends the line there after 7 s.
+/// Timeout for the cluster to complete a phone's transfer; long enough for a leader election. If
+/// the phone has hung up and another site has the customer, that site's dial plan ends the channel
+/// after 7 s.
 pub const PASSED_ON_WITHIN: Duration = Duration::from_secs(5);
-/// A phone that hangs up this soon after the refusal of its transfer has not waited for the outcome.
+/// A phone that hangs up within this time of a rejected transfer did not wait for the outcome.
 const REFUSED_WITHIN: Duration = Duration::from_secs(2);
 
 impl Call {
     // -- Transfers --------------------------------------------------------------------------------------
 
-    /// An agent's phone transfers the customer by its keys. The cluster has not answered yet.
+    /// Records that the agent's phone has requested a transfer, which the cluster has yet to
+    /// answer.
     pub fn phone_passes_on(&mut self, channel: &str) {
         if let Some(leg) = self.leg.as_mut().filter(|leg| leg.channel == channel) {
             leg.passing = Passing::Asked;
         }
     }
 
-    /// Tells the phone the outcome of its transfer, if it asked for one and is still there.
+    /// Reports the outcome of a transfer to the phone, if it requested one and is still connected.
     pub fn tell_phone(&mut self, is_done: bool) {
         let asks = |leg: &&mut Leg| leg.passing == Passing::Asked;
         let Some(leg) = self.leg.as_mut().filter(asks) else { return };
@@ -51,9 +53,8 @@ impl Call {
         }
     }
 
-    /// The agent did not hang up: the phone, or its city, fell silent. Or the agent wanted to pass
-    /// the customer on to somebody whom the cluster does not know. The customer waits for another
-    /// agent, and keeps the time waited so far.
+    /// Requeues the customer, keeping the time waited so far. Used when the agent's phone or site
+    /// was lost, or when the transfer target is unknown to the cluster.
     fn look_for_another(&mut self, token: u64) {
         if let Some(leg) = &mut self.leg {
             leg.stage = Stage::Gone;
@@ -61,21 +62,22 @@ impl Call {
         self.give_to(Target::Queue(self.arrival.queue.clone()), token);
     }
 
-    /// Passes the customer on in the agent's name.
+    /// Transfers the customer on the agent's behalf.
     pub(super) fn give_to(&mut self, to: Target, token: u64) {
         let to = Some(stored::TransferTarget { target: Some(to) });
         let contact = self.contact.clone();
         self.acts.push(Act::Work(work::Command::Transfer(work::Transfer { contact, token, to })));
     }
 
-    /// Nobody has said what became of a transfer, whose phone has hung up.
+    /// Handles the timeout of a transfer whose phone has already hung up.
     pub(super) fn not_passed_on(&mut self, token: u64) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token && leg.is_over()) {
             self.tell_phone(false);
         }
     }
 
-    /// The phone has not hung up after the refusal of its transfer, so the agent keeps the customer.
+    /// Leaves the customer with the agent, whose phone stayed connected after its transfer was
+    /// rejected.
     pub(super) fn keeps_customer(&mut self, token: u64) {
         let was_refused = |leg: &&mut Leg| leg.token == token && leg.passing == Passing::Refused;
         if let Some(leg) = self.leg.as_mut().filter(was_refused) {
@@ -83,16 +85,15 @@ impl Call {
         }
     }
 
-    // -- The end ----------------------------------------------------------------------------------------
+    // -- Hang-up ----------------------------------------------------------------------------------
 
-    /// Ends an offer: the phone stops ringing and shows this cause. The customer returns to the
-    /// queue.
+    /// Ends an offer: the phone stops ringing with `cause`, and the customer returns to the queue.
     pub(super) fn offer_ended(&mut self, token: u64, cause: u32) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             let rings = matches!(self.customer, Customer::Called { .. });
             self.drop_leg(cause);
             if rings {
-                // The time to connect the two ended first. Without this report the call would not
+                // The connect timeout expired first. Without this report the attempt would not
                 // count.
                 let contact = self.contact.clone();
                 self.tell_failure(&contact, token, stored::BridgeFailure::CustomerNoAnswer);
@@ -104,7 +105,7 @@ impl Call {
         if self.spare.take_if(|spare| spare.channel == channel).is_some() {
             return;
         }
-        // In a conference the colleague has the customer.
+        // In a conference, the colleague keeps the customer.
         let (is_conference, talks) = (self.is_conference(), self.talk().is_some());
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.channel == channel) else {
             return self.colleague_gone(channel, cause);
@@ -113,7 +114,7 @@ impl Call {
         let is_lost = leg.passing == Passing::Refused || LINE_LOST.contains(&cause);
         match leg.stage {
             Stage::HungUp | Stage::Gone => {}
-            // The phone does not wait for the outcome of its transfer.
+            // The phone did not wait for the outcome of its transfer.
             Stage::Talks if leg.passing == Passing::Asked && !is_conference => {
                 leg.stage = Stage::Gone;
                 self.wake(PASSED_ON_WITHIN, Alarm::PassedOn(token));
@@ -126,7 +127,7 @@ impl Call {
             }
             _ => {
                 match self.leg.take() {
-                    // The agent hung up before the customer picked up.
+                    // The agent hung up before the customer answered.
                     Some(leg) if self.course.is_outgoing() && leg.is_there() => {
                         let end = work::End { contact, token };
                         self.acts.push(Act::Work(work::Command::End(end)));
@@ -134,7 +135,7 @@ impl Call {
                     Some(leg) => self.refuse(&contact, leg, cause),
                     None => {}
                 }
-                // The agent left while a callback rang at the customer's.
+                // The agent left while the callback was ringing the customer.
                 if let Customer::Called { .. } = self.customer {
                     self.let_go("over");
                 }
@@ -142,10 +143,10 @@ impl Call {
         }
     }
 
-    /// An agent's phone was not picked up.
+    /// Reports an offer whose phone was not answered.
     pub(super) fn refuse(&mut self, contact: &str, leg: Leg, cause: u32) {
         let token = leg.token;
-        // Busy, or declined by a key of the phone: the agent declines this contact.
+        // Busy or rejected on the phone counts as declining the contact.
         if leg.agreed == Agreed::Nothing && matches!(cause, BUSY | 21) {
             let contact = contact.to_owned();
             self.acts.push(Act::Work(work::Command::Decline(work::Decline { contact, token })));
@@ -154,10 +155,10 @@ impl Call {
         }
     }
 
-    /// Ends the line to the agent who has the customer, or was to get them.
+    /// Hangs up the leg of the agent who has, or was offered, the customer.
     pub(super) fn drop_leg(&mut self, cause: u32) {
         if let Some(leg) = self.leg.take() {
-            // A customer who is being called back would pick up and hear nobody.
+            // Cancel the callback, or the customer would answer to silence.
             if let Customer::Called { channel } = &self.customer {
                 self.over.push(Request::cancel(channel, NORMAL));
                 self.customer = Customer::Away;
@@ -171,10 +172,10 @@ impl Call {
     pub(super) fn hang_up_leg(&mut self, leg: Leg, cause: u32) {
         let channel = &leg.channel;
         let end = match leg.stage {
-            // It hangs up by itself.
+            // The phone hangs up by itself.
             _ if leg.passing == Passing::Told => return,
             Stage::HungUp | Stage::Gone => return,
-            // The phone's own call was not answered yet, and shows this cause.
+            // The phone's own call is still unanswered, so it displays this cause.
             Stage::Dials => Request::hang_up(channel, cause),
             Stage::Up | Stage::Talks => Request::hang_up(channel, NORMAL),
             Stage::Made | Stage::Dialled | Stage::Rings => Request::cancel(channel, cause),

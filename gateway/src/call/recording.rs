@@ -1,11 +1,11 @@
-//! Recording of conversations, by the rules of the queue, the agent's keys or the agent's page.
+//! Call recording, controlled by the queue's rules, the agent's DTMF keys or the agent workspace.
 //!
-//! After a hold, a consultation or a transfer, customer and agent are in a new bridge. Each bridge
-//! is a part with a file of its own. The connector decides whether and where to record it, as it
+//! After a hold, consultation or transfer, customer and agent are in a new bridge. Each bridge is
+//! one part, with its own file. The connector decides whether and where to record a part, since it
 //! has the rules and the date.
 //!
-//! A variable of the agent's phone keeps the name of the last part and the agent's choices:
-//! `2026-12-21/pbx1-1797746878.0-2@support,paused`. A restarted connector reads it.
+//! A variable on the agent's channel stores the last part's name and the agent's choices for a
+//! restarted connector: `2026-12-21/pbx1-1797746878.0-2@support,paused`.
 
 use std::time::Duration;
 
@@ -14,52 +14,55 @@ use proto::stored::v1::contact_command::{Command, SetRecording};
 use super::{Act, Alarm, Asked, Call};
 use crate::ari::Request;
 
-/// The number of an agent's last keys that are kept. Key sequences are shorter.
+/// Number of recent DTMF digits kept per agent. Key sequences are shorter than this.
 const KEYS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
-/// Asterisk may tell of a key before it has passed its end on: it stretches short keys to 80 ms, and plays those from the start
-/// that came in one message (`__ast_read` in its `channel.c`). A sound for the agent would swallow that end, and the customer
-/// would hear the key instead of a voice for good. So beeps wait as long as the last key lasts, within these limits.
+/// Bounds on how long beeps wait for the last DTMF tone to end.
+///
+/// Asterisk may report a digit before it has forwarded the end of the tone: it stretches short
+/// tones to 80 ms, and plays out digits that arrived in a single message (`__ast_read` in
+/// `channel.c`). Playing audio to the agent would swallow that end, and the customer would hear the
+/// tone indefinitely.
 const KEY_LASTS_MIN: Duration = Duration::from_millis(80);
 const KEY_LASTS_MAX: Duration = Duration::from_secs(2);
-/// And this much longer, for a busy Asterisk.
+/// Extra delay before beeps, to allow for a loaded Asterisk.
 const BEEP_AFTER_KEY: Duration = Duration::from_millis(70);
-/// The agent's choices in the variable.
+/// The agent's choices, as written in the channel variable.
 const WANTED: &str = "wanted";
 const PAUSED: &str = "paused";
 
-/// The recording of a call.
+/// The recording state of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Recording {
     /// The part that is being recorded.
     part: Option<Recorded>,
-    /// The name of the last part. None: nothing was recorded yet.
+    /// The name of the last part, or `None` if nothing has been recorded yet.
     last: Option<String>,
-    /// The agent asked for recording, whatever share of the queue's conversations is recorded.
+    /// Whether the agent requested recording, regardless of the queue's sampling rate.
     is_wanted: bool,
-    /// The agent has paused recording, for a card number.
+    /// Whether the agent has paused recording, for example while taking a card number.
     is_paused: bool,
-    /// The agent has asked for recording or a pause, and waits for the beep.
+    /// Whether the agent's request to record or pause awaits its confirmation beep.
     awaits_beep: bool,
-    /// The last keys that the agent has pressed.
+    /// The agent's most recent DTMF digits.
     keys: String,
-    /// How many keys the agent has pressed in all.
+    /// The total number of digits that the agent has pressed.
     pressed: u32,
-    /// How long the last one lasts.
+    /// The duration of the last digit.
     key_lasts: Duration,
-    /// Beeps that wait for its end.
+    /// The number of beeps to play once the last digit ends.
     beeps: usize,
 }
 
 impl Recording {
-    /// The common start of all parts' names.
+    /// Returns the name prefix shared by all parts.
     fn place(&self) -> Option<String> {
         self.last.as_deref().and_then(split).map(|(place, _)| place.to_owned())
     }
 }
 
-/// The common start of the names of all parts, and the number of this one.
+/// Splits a part's name into the shared prefix and the part's number.
 fn split(name: &str) -> Option<(&str, &str)> {
     let (name, _queue) = name.rsplit_once('@')?;
     name.rsplit_once('-')
@@ -73,7 +76,7 @@ struct Recorded {
     recorder: Recorder,
 }
 
-/// Whether Asterisk has begun to record a part.
+/// Whether Asterisk has started recording a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Recorder {
     Asked,
@@ -87,14 +90,14 @@ pub struct Part {
     pub queue: String,
     /// The bridge of customer and agent.
     pub bridge: String,
-    /// The common start of the names of earlier parts.
+    /// The name prefix of earlier parts.
     pub place: Option<String>,
-    /// Whether the agent asked for recording, if the queue allows it.
+    /// Whether the agent requested recording. The queue must also allow it.
     pub is_wanted: bool,
 }
 
 impl Call {
-    /// The bridge in which customer and agent hear each other.
+    /// Returns the bridge in which customer and agent are talking.
     pub(super) fn talk(&self) -> Option<&str> {
         let agent = &self.leg.as_ref()?.channel;
         let bridge = self.there.bridge_of(&self.line()?).filter(|bridge| bridge.has(agent))?;
@@ -105,17 +108,17 @@ impl Call {
         self.recording.part.as_ref().filter(|part| self.talk() == Some(&part.bridge))
     }
 
-    /// The name under which this part is recorded.
+    /// Returns the recording name of the current part.
     pub(super) fn recorded(&self) -> Option<String> {
         self.part().map(|part| part.name.clone())
     }
 
-    /// Whether the recorder takes part in the conversation.
+    /// Returns whether the recorder has joined the conversation.
     pub(super) fn is_being_recorded(&self) -> bool {
         self.part().is_some_and(|part| part.recorder == Recorder::Runs)
     }
 
-    /// Begins to record: a new part begins, or the agent asked for it.
+    /// Requests recording of the current part, at its start or on the agent's request.
     pub(super) fn record(&mut self) {
         let Some(bridge) = self.talk().map(str::to_owned) else { return };
         if !self.recording.is_paused {
@@ -125,10 +128,10 @@ impl Call {
         }
     }
 
-    /// Repeats the request to record, which may have been lost while Asterisk was away.
+    /// Repeats the record request, which may have been lost while Asterisk was unreachable.
     pub(super) fn record_again(&mut self) {
         match (self.recorded(), self.talk().map(str::to_owned)) {
-            // A running recording answers 409.
+            // Asterisk responds with 409 if the recording is already running.
             (Some(name), Some(bridge)) => {
                 self.ask_and_hear(Request::record(&bridge, &name), Asked::Recording);
             }
@@ -136,10 +139,11 @@ impl Call {
         }
     }
 
-    /// Applies the rules for a part: the start of its name, or None if it is not recorded.
+    /// Applies the recording decision for a part. `place` is the name prefix, or `None` if the part
+    /// is not to be recorded.
     pub fn ruled(&mut self, part: Part, place: Option<String>) {
         let Part { queue, bridge, is_wanted, .. } = part;
-        // The part may have ended meanwhile.
+        // The part may have ended in the meantime.
         if self.talk() != Some(&bridge) || self.recording.is_paused || self.recorded().is_some() {
             return;
         }
@@ -160,7 +164,7 @@ impl Call {
         self.note_recording();
     }
 
-    /// Notes the last part and the agent's choices for the next connector.
+    /// Stores the last part and the agent's choices in a channel variable, for the next connector.
     fn note_recording(&mut self) {
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
         let choices = [(self.recording.is_wanted, WANTED), (self.recording.is_paused, PAUSED)];
@@ -171,9 +175,9 @@ impl Call {
         self.ask(Request::set(&phone, "QC_RECORDING", &noted));
     }
 
-    /// Handles the answer to a request to record.
+    /// Handles the response to a record request.
     pub(super) fn recording_begun(&mut self, status: u16) {
-        // 409: a previous connector has begun the recording.
+        // 409 means that a previous connector started the recording.
         if !(200..300).contains(&status) && status != 409 {
             if self.recorded().is_some() {
                 tracing::error!(contact = self.contact, status, "a conversation is not recorded");
@@ -186,18 +190,18 @@ impl Call {
             let contact = self.contact.clone();
             self.tell(Command::SetRecording(SetRecording { contact, reference }));
         }
-        // The recorder has ended the music of a hold that Asterisk played until then.
+        // Joining the recorder stops any hold music that Asterisk was playing.
         if let Some(part) = &mut self.recording.part {
             part.recorder = Recorder::Runs;
         }
         match self.recorded().filter(|_| self.recording.is_paused) {
-            // The agent pressed the keys before the recording had begun.
+            // The agent paused before the recording had started.
             Some(name) => self.ask(Request::pause_recording(&name, true)),
             None => self.beep(true),
         }
     }
 
-    /// Goes on as a previous connector has noted.
+    /// Resumes recording from the state that a previous connector stored.
     pub(super) fn found_recording(&mut self, noted: Option<&str>) {
         if let Some(noted) = noted {
             self.restore_recording(noted);
@@ -215,8 +219,8 @@ impl Call {
         let part = split(name).map(|(_, part)| part);
         let talk = self.talk().map(str::to_owned);
         let is_new = talk.as_deref().is_some_and(|bridge| bridge.rsplit('-').next() != part);
-        // Earlier releases noted the name alone. If a newer part than that is not recorded, the
-        // agent has paused it.
+        // Earlier releases store only the name. In that case, a newer part that is not being
+        // recorded means that the agent paused.
         let choices = choices.unwrap_or(if is_new { PAUSED } else { "" });
         let has = |choice: &str| choices.split(' ').any(|word| word == choice);
         (self.recording.is_wanted, self.recording.is_paused) = (has(WANTED), has(PAUSED));
@@ -238,8 +242,8 @@ impl Call {
         }
     }
 
-    /// Reports the end of a part. Asterisk does not: when the bridge ends, the application gets no
-    /// more events about its recording.
+    /// Reports the end of a part. Asterisk sends no events for a recording once its bridge is
+    /// destroyed.
     fn part_is_over(&mut self) {
         if let Some(Recorded { name, .. }) = self.recording.part.take() {
             self.acts.push(Act::Recorded(name));
@@ -253,7 +257,7 @@ impl Call {
         self.recording = Recording { last, ..Recording::default() };
     }
 
-    /// Handles a key of the agent who has the customer.
+    /// Handles a DTMF digit from the current agent.
     pub(super) fn agent_presses(&mut self, key: &str, lasts: Duration) {
         self.recording.pressed = self.recording.pressed.wrapping_add(1);
         self.recording.key_lasts = lasts;
@@ -276,7 +280,7 @@ impl Call {
         }
     }
 
-    /// Handles the wish of the agent's page.
+    /// Handles a request from the agent workspace to record or pause.
     pub(super) fn asked_to_record(&mut self, on: bool) {
         if on { self.resume_recording(true) } else { self.pause_recording() }
     }
@@ -291,7 +295,8 @@ impl Call {
         self.beep(false);
     }
 
-    /// Ends a pause. `is_wanted`: records also what the queue's share leaves out.
+    /// Resumes recording. If `is_wanted` is set, also records conversations that the queue's
+    /// sampling would skip.
     fn resume_recording(&mut self, is_wanted: bool) {
         self.recording.awaits_beep = true;
         self.recording.is_wanted |= is_wanted;
@@ -307,7 +312,7 @@ impl Call {
         }
     }
 
-    /// Confirms what the agent asked for, if anything.
+    /// Confirms the agent's pending request, if any, with beeps.
     fn beep(&mut self, is_recorded: bool) {
         if std::mem::take(&mut self.recording.awaits_beep) {
             self.recording.beeps = if is_recorded { 1 } else { 2 };
@@ -323,7 +328,7 @@ impl Call {
         }
     }
 
-    /// Plays the beeps that wait, unless the agent has pressed more keys than these.
+    /// Plays the pending beeps, unless the agent has pressed another key since the timer was set.
     pub(super) fn beep_now(&mut self, pressed: u32) {
         if pressed != self.recording.pressed || self.recording.beeps == 0 {
             return;

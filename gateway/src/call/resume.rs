@@ -1,4 +1,4 @@
-//! Calls that were there before: after a restart of the connector, and after Asterisk was away.
+//! Recovery of existing calls after a connector restart or a lost connection to Asterisk.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use super::there::Sound;
 use super::{Act, Alarm, Awaits, Call, Course, MISSED, SILENT_FOR, Shared, Standing};
 use crate::ari::{Bridge, Channel};
 
-/// The channels and bridges of Asterisk at one moment.
+/// A snapshot of Asterisk's channels and bridges.
 #[derive(Debug, Default)]
 pub struct Inventory {
     /// Channels by id.
@@ -30,22 +30,23 @@ impl Inventory {
 }
 
 impl Call {
-    /// Restores a call of a previous connector. None: the channel is not a customer's.
+    /// Restores a call from a previous connector. Returns `None` if `channel` is not a customer's.
     pub fn found(shared: Arc<Shared>, channel: &Channel, there: &Inventory) -> Option<Self> {
         let contact = channel.variable("QC_CONTACT")?;
-        // quorumcall,call,QUEUE,…: without the application these are the arguments.
+        // The application data is `quorumcall,call,QUEUE,…`; the arguments follow the application
+        // name.
         let args: Vec<String> = arguments(channel);
         let is_on_new_line = !contact.starts_with(&channel.id);
         let (arrival, was_called) = match args.first().map(String::as_str) {
-            // The variables may hold a contact of another city and its offer, whose agent's phone
-            // has transferred it to a queue.
+            // The variables may hold another site's contact and offer, which the agent's phone has
+            // transferred to a queue.
             Some("call") if is_on_new_line && channel.variable("QC_TOKEN").is_some() => {
                 return None;
             }
             Some("call") => (Arrival::new(&shared, &args, channel)?, false),
-            // Asterisk has given this line the place of a caller's, without its arguments.
+            // This channel replaced a caller's, and did not inherit its arguments.
             None => (Arrival::default(), false),
-            // A callback: the number was the customer's own.
+            // A callback to the customer's own number.
             Some("customer") => {
                 let queue = args.get(2).cloned().unwrap_or_default();
                 (Arrival { queue, ..Arrival::default() }, true)
@@ -59,7 +60,7 @@ impl Call {
             false => By::Calling,
         };
         let customer = match channel.is_up() {
-            // The customer's telephone rings.
+            // The customer's phone is ringing.
             false if was_called => Customer::Called { channel: id },
             _ => Customer::Here { channel: id, by },
         };
@@ -83,7 +84,7 @@ impl Call {
             }
         }
         if call.leg.is_none() && call.line().is_none() {
-            return None; // It rings for nobody.
+            return None; // The customer is being dialled, but no agent is waiting.
         }
         call.see(there);
         if was_called && call.talk().is_some() {
@@ -97,13 +98,14 @@ impl Call {
         let line = call.leg.as_ref().and_then(|leg| there.channels.get(&leg.channel));
         call.found_recording(line.and_then(|line| line.variable("QC_RECORDING")));
         call.check_hold();
-        // Ids of bridges and announcements start at the connector's start time, so that no two
-        // connectors use the same.
+        // Start bridge and playback ids at the connector's start time, so that they are unique
+        // across connectors.
         call.made = call.shared.begun;
         Some(call)
     }
 
-    /// A customer who waits for a callback, and whose call ended before this connector started.
+    /// Creates a call for a customer awaiting a callback, whose original call ended before this
+    /// connector started.
     pub fn absent(shared: Arc<Shared>, contact: &str) -> Self {
         let mut call = Self::new(shared, contact, Arrival::default(), Customer::Away);
         (call.standing, call.course) = (Standing::In, Course::Callback);
@@ -111,8 +113,7 @@ impl Call {
         call
     }
 
-    /// Like [`absent`](Self::absent), if the phone of the agent who calls them rings already, or is
-    /// up.
+    /// Like [`absent`](Self::absent), when the calling agent's phone is already ringing or up.
     pub fn found_caller(shared: Arc<Shared>, line: &Channel, there: &Inventory) -> Option<Self> {
         let is_free = there.bridge_of(&line.id).is_none();
         let phone = Phone::of(line).filter(|phone| phone.about.is_none() && is_free)?;
@@ -120,14 +121,15 @@ impl Call {
         call.is_for(&phone);
         let leg = call.found_leg(line, &phone, there)?;
         if leg.is_there() {
-            // The phone may hear a tone, which is started again.
+            // The phone may be playing ringback, which will be restarted.
             call.there.line(&line.id).sound = Sound::Tone(tone_of(leg.token));
         }
         call.leg = Some(leg);
         Some(call)
     }
 
-    /// The customer may have moved to another queue than the dial plan named.
+    /// Adopts the leg's queue, since the customer may have moved from the one named in the dial
+    /// plan.
     fn is_for(&mut self, phone: &Phone) {
         if !phone.queue.is_empty() {
             self.arrival.queue.clone_from(&phone.queue);
@@ -138,19 +140,19 @@ impl Call {
         let bridge = there.bridge_of(&line.id);
         let has_customer =
             |bridge: &Bridge| self.customer.channel().is_some_and(|line| bridge.has(line));
-        // Only a hold by the desktop removes the customer from the bridge. The agent must not be
-        // heard unawares.
+        // Only a desktop hold removes the customer from the bridge. The agent must not become
+        // audible unexpectedly.
         let is_held =
             bridge.is_some_and(|bridge| bridge.id.starts_with(TALK) && !has_customer(bridge));
-        // Whoever was asked may have hung up meanwhile.
+        // The consulted party may have hung up in the meantime.
         let talks = is_held || bridge.is_some_and(|bridge| bridge.channels.len() > 1);
         let stage = match line.state.as_str() {
             "Up" if talks => Stage::Talks,
             "Up" => Stage::Up,
             _ if phone.has_dialled => Stage::Dials,
             "Ringing" | "Ring" => Stage::Rings,
-            // The phone may never have been dialled, and would not ring. The line ends, and the
-            // cluster offers the contact again.
+            // The phone may never have been dialled. The channel is hung up, and the cluster offers
+            // the contact again.
             _ => return None,
         };
         if self.customer.was_called() && !talks {
@@ -168,23 +170,24 @@ impl Call {
         })
     }
 
-    /// The channels that must exist. They are compared with Asterisk's answer a moment later.
+    /// Returns the channels that should exist, for comparison with Asterisk's inventory.
     pub fn lines(&self) -> Vec<String> {
         let legs = self.legs().map(|leg| leg.channel.clone());
         legs.chain(self.customer.channel().map(str::to_owned)).collect()
     }
 
-    /// The bridges of this call.
+    /// Returns the ids of this call's bridges.
     pub fn bridges(&self) -> impl Iterator<Item = &str> {
         self.there.bridges.iter().map(|bridge| bridge.id.as_str()).chain(self.ears())
     }
 
-    /// Whether a channel belongs to this call.
+    /// Returns whether `channel` belongs to this call.
     pub fn owns(&self, channel: &str) -> bool {
         self.lines().iter().any(|line| line == channel) || self.listens(channel)
     }
 
-    /// Applies missed events. `lines` existed when Asterisk was asked.
+    /// Applies missed events by comparing with Asterisk's inventory. `lines` are the channels that
+    /// the call had when the inventory was requested.
     pub fn compare(&mut self, lines: &[String], there: &Inventory) {
         for line in lines {
             match there.channels.get(line) {
@@ -198,13 +201,13 @@ impl Call {
         }
     }
 
-    /// Makes up for requests that were lost with the connection to Asterisk.
+    /// Repeats requests that were lost with the connection to Asterisk.
     fn restore(&mut self, there: &Inventory) {
         self.see(there);
         self.connect_again();
         let talks = |leg: &&Leg| leg.stage == Stage::Talks && self.talk().is_some();
         if let Some(token) = self.leg.as_ref().filter(talks).map(|leg| leg.token) {
-            // The cluster may not know it.
+            // The cluster may not know that the two are bridged.
             let contact = self.contact.clone();
             self.tell(Command::Bridged(Bridged { contact, token }));
             self.record_again();
@@ -212,7 +215,8 @@ impl Call {
         }
     }
 
-    /// A line is dialled once Asterisk reports it. If that event was lost, the phone does not ring.
+    /// Starts the no-ring timer for an undialled leg. A channel is dialled when Asterisk reports
+    /// it, so the phone never rings if that event was lost.
     fn check_dialled(&mut self, line: &str) {
         let is_made = |leg: &&mut Leg| leg.stage == Stage::Made && leg.place != Place::Outside;
         if let Some(token) = self.leg_mut(line).filter(is_made).map(|leg| leg.token) {
@@ -220,23 +224,23 @@ impl Call {
         }
     }
 
-    /// Asterisk was away: requests and events of that time are lost. [`Call::compare`] recovers
-    /// them.
+    /// Records that requests and events were lost while Asterisk was unreachable. [`Call::compare`]
+    /// recovers them.
     pub fn lost_touch(&mut self) {
         self.there.lost_touch();
     }
 }
 
-/// A line to an agent's phone, or from one that has dialled a customer's number.
+/// An agent's leg, as recovered from its channel's arguments and variables.
 struct Phone {
-    /// The contact that the phone is for now.
+    /// The contact that the leg currently serves.
     contact: String,
     token: u64,
-    /// Empty: unknown.
+    /// Empty if unknown.
     agent: String,
-    /// The customer whom a colleague is consulted about.
+    /// For a consultation, the customer's contact.
     about: Option<String>,
-    /// Empty: the connector that created the line did not note it.
+    /// Empty if the connector that created the channel did not record it.
     queue: String,
     has_dialled: bool,
 }
@@ -253,7 +257,8 @@ impl Phone {
             ["dial", queue, ..] => ("", "", "", "", queue),
             _ => return None,
         };
-        // These variables identify a colleague who was consulted first and has the customer now.
+        // The variables override the arguments when a consulted colleague has since taken over the
+        // customer.
         let contact = line.variable("QC_CONTACT").unwrap_or(contact).to_owned();
         let token = line.variable("QC_TOKEN").unwrap_or(token).parse().ok()?;
         let about = Some(about.to_owned()).filter(|about| !about.is_empty() && *about != contact);
@@ -262,11 +267,11 @@ impl Phone {
     }
 }
 
-/// The arguments with which a channel entered the application.
+/// Returns the arguments with which a channel entered the application.
 fn arguments(channel: &Channel) -> Vec<String> {
     let data = channel.dialplan.app_data.split(',').map(|arg| arg.trim_matches('"').to_owned());
     data.skip(1).collect()
 }
 
-/// The prefix of the names of bridges in which customer and agent talk.
+/// The id prefix of bridges in which customer and agent talk.
 const TALK: &str = "qc-talk-";

@@ -1,4 +1,4 @@
-//! An agent's phone rings for an offer, until customer and agent are connected.
+//! Rings an agent's phone for an offer, until customer and agent are bridged.
 
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Bridged, Command};
@@ -14,10 +14,10 @@ impl Call {
     /// Rings an agent's phone for an offer.
     pub(super) fn ring(&mut self, token: u64, agent: &str, phone: &stored::Phone, answers: bool) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
-            return; // Told twice.
+            return; // Duplicate event.
         }
         if self.owes_hang_up() {
-            return; // The cluster has not heard yet that the customer is gone.
+            return; // The cluster does not know yet that the customer has hung up.
         }
         if self.has_given_up() {
             let contact = self.contact.clone();
@@ -29,13 +29,13 @@ impl Call {
         self.drop_leg(ANSWERED_ELSEWHERE);
         let contact = self.contact.clone();
         if self.lacks_way_out() {
-            // The agent is not rung. The cluster has the connector of another city make the call.
+            // Do not ring the agent. The cluster has another site's connector place the call.
             return self.tell_failure(&contact, token, stored::BridgeFailure::NoLine);
         }
         if let Some(spare) = self.spare.take_if(|spare| spare.agent == agent) {
-            // The consulted colleague is on the phone already.
+            // The consulted colleague is already on the line.
             let leg = Leg { token, agreed: Agreed::AtDesktop, hold: Hold::No, ..spare };
-            // The phone's transfer keys name the customer by these variables.
+            // Transfers from the phone identify the contact by these variables.
             self.ask(Request::set(&leg.channel, "QC_CONTACT", &contact));
             self.ask(Request::set(&leg.channel, "QC_TOKEN", &token.to_string()));
             let is_muted = leg.is_muted;
@@ -48,7 +48,8 @@ impl Call {
         self.leg = self.make_leg(&contact, token, agent, phone, answers);
     }
 
-    /// Creates the line to a phone. None: no route leads there, and the cluster is told.
+    /// Creates the leg to a phone. If there is no route to it, reports the failure and returns
+    /// `None`.
     pub(super) fn make_leg(
         &mut self,
         contact: &str,
@@ -59,7 +60,7 @@ impl Call {
     ) -> Option<Leg> {
         let config = &self.shared.config;
         let own = config.site.as_str();
-        // A phone outside is called through this city's line, whatever city the agent belongs to.
+        // External phones are dialled over this site's trunk, whatever the agent's site.
         let place = match phone.site == own {
             _ if phone.name.starts_with('+') => Place::Outside,
             true => Place::Here,
@@ -78,7 +79,7 @@ impl Call {
         let mut variables = vec![
             ("QC_CONTACT", contact.to_owned()),
             ("QC_TOKEN", token.to_string()),
-            // Asterisk reports the phone's own transfers, and leaves them to the connector.
+            // Have Asterisk report the phone's transfers and leave them to the connector.
             ("PJSIP_TRANSFER_HANDLING()", "ari-only".to_owned()),
             ("CONNECTEDLINE(all)", self.arrival.label()),
         ];
@@ -87,8 +88,7 @@ impl Call {
             variables.push(("PJSIP_HEADER(add,X-QC-Token)", token.to_string()));
         }
         if !answers {
-            // The agent has accepted at the desktop. Phones that support this header pick up by
-            // themselves.
+            // The agent has accepted on the desktop, so ask the phone to auto-answer.
             let header = match place {
                 Place::Far => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
                 Place::Here | Place::Outside => {
@@ -97,8 +97,8 @@ impl Call {
             };
             variables.push(header);
         }
-        // After a restart, these arguments tell the connector which customer a colleague is
-        // consulted about, and which queue's rules apply.
+        // After a restart, these arguments identify the customer that a consultation is about, and
+        // the queue whose rules apply.
         let about = if contact == self.contact { "" } else { &self.contact };
         let args = format!("agent,{contact},{token},{agent},{about},{}", self.arrival.queue);
         let application = config.asterisk.application.clone();
@@ -112,8 +112,8 @@ impl Call {
         Some(Leg { agreed, place, endpoint, ..Leg::new(token, agent, &channel) })
     }
 
-    /// The phone of an agent for whom the roster has none: it has the agent's name, in the agent's
-    /// city. None: the phone of this offer was named.
+    /// Returns the default phone for an agent with none on the roster: named after the agent, at
+    /// the agent's site. Returns `None` if this offer already has a leg.
     pub fn unnamed_phone(&self, token: u64, agent: &str) -> Option<stored::Phone> {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return None;
@@ -125,22 +125,22 @@ impl Call {
         Some(stored::Phone { name: agent.to_owned(), site })
     }
 
-    /// The cluster says that the agent has the customer.
+    /// Handles the cluster's confirmation that the agent has accepted.
     pub(super) fn accepted(&mut self, token: u64, agent: &str) {
         if let Some(phone) = self.unnamed_phone(token, agent) {
             self.ring(token, agent, &phone, false);
         }
         let Some(leg) = &mut self.leg else { return };
         if leg.accept() && leg.was_connected() {
-            // A conference has become a conversation of two.
+            // A conference has become a two-party conversation.
             return self.joined(token, true);
         }
-        // A colleague who was asked before does not get the customer.
+        // A previously consulted colleague is not getting the customer.
         self.drop_spare();
         self.call_customer();
     }
 
-    /// Handles a phone that was picked up.
+    /// Handles a phone being answered.
     pub(super) fn picked_up(&mut self, channel: &str) {
         let Some((contact, leg)) = self.offers().find(|(_, leg)| leg.channel == channel) else {
             return;
@@ -153,16 +153,16 @@ impl Call {
         }
     }
 
-    /// Handles the outcome of connecting the two of an offer.
+    /// Handles the outcome of bridging the parties of an offer.
     pub(super) fn joined(&mut self, token: u64, is_done: bool) {
         let is_own = self.leg.as_ref().is_some_and(|leg| leg.token == token);
         let contact = match self.asked(token) {
             _ if is_own => self.contact.clone(),
             Some((question, _)) => question.clone(),
-            None => return, // The offer is over meanwhile.
+            None => return, // The offer has since ended.
         };
         if !is_done {
-            // One of them has just hung up. A further event tells which one.
+            // One party has just hung up. A later event shows which.
             self.tell(Command::BridgeFailed(BridgeFailed { contact, token }));
             return match is_own {
                 true => self.drop_leg(NORMAL),
@@ -184,20 +184,20 @@ impl Call {
         self.fail(token, Leg::unreachable);
     }
 
-    /// Fails an offer whose phone should have rung by now.
+    /// Fails an offer whose phone has not started ringing in time.
     pub(super) fn is_silent(&mut self, token: u64) {
         let is_silent = |leg: &&Leg| leg.token == token && leg.stage < Stage::Rings;
         let stage = self.legs().find(is_silent).map(|leg| leg.stage);
         match stage {
             None => {}
-            // The phone was never dialled, so the agent is not to blame.
+            // The phone was never dialled, so the agent is not at fault.
             Some(Stage::Made) => self.fail(token, |_| stored::BridgeFailure::NoLine),
             Some(_) => self.no_line(token),
         }
     }
 
-    /// The agent whose phone rings by this line is in another call. Some: that offer is over. None: the phone was
-    /// picked up, or rings no longer.
+    /// Fails the offer ringing on `line` because its agent is in another call. Returns the offer's
+    /// token, or `None` if the phone has been answered or is no longer ringing.
     pub fn give_back(&mut self, line: &str) -> Option<u64> {
         let rings = |leg: &Leg| leg.channel == line && leg.stage <= Stage::Rings;
         let token = self.offers().find(|(_, leg)| rings(leg))?.1.token;
@@ -219,7 +219,7 @@ impl Call {
     }
 }
 
-/// The endpoint of a dial string: `kyiv` of `PJSIP/201@kyiv`, `201` of `PJSIP/201`.
+/// Extracts the endpoint from a dial string: `kyiv` from `PJSIP/201@kyiv`, `201` from `PJSIP/201`.
 fn resource(dialled: &str) -> &str {
     let dialled = dialled.strip_prefix("PJSIP/").unwrap_or(dialled);
     match (dialled.split_once('/'), dialled.rsplit_once('@')) {

@@ -1,4 +1,5 @@
-//! Calls as stories: the events, and the requests to Asterisk and the cluster that follow.
+//! Call scenarios: each feeds in events and checks the resulting requests to Asterisk and the
+//! cluster.
 
 mod away;
 mod callbacks;
@@ -71,13 +72,13 @@ fn caller() -> Channel {
     Channel { id: CALLER.into(), state: "Ring".into(), caller, ..Channel::default() }
 }
 
-/// A call, whose actions since the last look can be compared.
+/// A call under test, with helpers for inspecting its pending actions.
 struct Story {
     call: Call,
 }
 
 impl Story {
-    /// A caller who waits.
+    /// Creates a call with a queued caller.
     fn waiting() -> Self {
         let shared = shared();
         let args = ["call".to_owned(), "support".to_owned()];
@@ -89,7 +90,7 @@ impl Story {
         story
     }
 
-    /// Anna, who works with her phone alone, talks with the customer.
+    /// Creates a call in which Anna, a phone-only agent, is talking to the customer.
     fn talking() -> Self {
         let mut story = Self::waiting();
         story.ring(7, "anna", true);
@@ -120,12 +121,12 @@ impl Story {
         self.call.happened(CALLER, what);
     }
 
-    /// The agent presses keys.
+    /// Sends DTMF digits from the agent.
     fn press(&mut self, keys: &str) {
         keys.chars().for_each(|key| self.call.key("qc-7", &key.to_string(), Duration::ZERO));
     }
 
-    /// The part of the conversation that begins, if it may be recorded.
+    /// Returns the new part for which the call requests a recording decision, if any.
     fn part(&mut self) -> Option<Part> {
         self.call.acts().into_iter().find_map(|act| match act {
             Act::Record(part) => Some(part),
@@ -133,14 +134,15 @@ impl Story {
         })
     }
 
-    /// Whether people are joined in a new bridge, and nobody hears anything else.
+    /// Returns whether the last `POST` adds channels to a bridge, with no audio started afterwards.
     fn connects(&mut self) -> bool {
         let wants = self.wants();
         wants.iter().rfind(|want| want.starts_with("POST")).is_some_and(|w| w == "POST addChannel")
     }
 
-    /// The requests and commands in short: the last path segment or the command's name. Those to
-    /// Asterisk come first, because the cluster does not wait for them.
+    /// Takes the pending actions in short form: a request's last path segment, or a command's name.
+    /// Requests to Asterisk are sorted first, since commands to the cluster are independent of
+    /// them.
     fn wants(&mut self) -> Vec<String> {
         let mut acts = self.call.acts();
         acts.sort_by_key(|act| match act {
@@ -151,9 +153,9 @@ impl Story {
         acts.into_iter()
             .filter_map(|act| {
                 Some(match act {
-                    // What follows without a connector is a story of its own.
+                    // Time limits are tested separately.
                     Act::Ask(request, _) if limit(&request).is_some() => return None,
-                    // So is music that Asterisk does not end.
+                    // So is the repeated stopping of music.
                     Act::Wake(_, Alarm::Music) => return None,
                     Act::Ask(request, _) => {
                         let words = request.words();
@@ -169,7 +171,7 @@ impl Story {
                     }
                     Act::Tell(command) => format!("tell {}", told(&command)),
                     Act::Work(command) => format!("work {}", worked(&command)),
-                    // Stories go on when it is over.
+                    // Fire the beep timer immediately.
                     Act::Wake(_, alarm @ Alarm::Beep(_)) => {
                         self.call.handle_alarm(alarm);
                         assert_eq!(self.wants(), ["POST play"]);
@@ -189,7 +191,7 @@ impl Story {
     }
 }
 
-/// The seconds for which a call goes on without a connector, if this request sets them.
+/// Returns the call's time limit in seconds, if this request sets it.
 fn limit(request: &Request) -> Option<u64> {
     let message: serde_json::Value = serde_json::from_str(&request.encode(0)).ok()?;
     let query = &message["query_strings"];
@@ -243,7 +245,7 @@ fn nothing() -> event::Nothing {
 }
 
 #[test]
-fn an_agent_with_a_phone_alone_takes_the_call_by_picking_up() {
+fn phone_only_agent_accepts_by_answering() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     assert_eq!(story.wants(), ["POST create"]);
@@ -257,13 +259,13 @@ fn an_agent_with_a_phone_alone_takes_the_call_by_picking_up() {
     assert_eq!(story.wants(), connects);
     story.call.answered(Asked::Joined(7), 204);
     assert_eq!(story.wants(), ["tell bridged"]);
-    // The event arrives twice, as it does when a phone is watched, too.
+    // The event arrives twice when the phone's endpoint is also subscribed to.
     story.call.changed("qc-7", true);
     assert!(story.wants().is_empty());
 }
 
 #[test]
-fn the_phone_of_an_agent_with_a_desktop_rings_after_the_agent_accepted() {
+fn desktop_agent_phone_rings_after_accept() {
     let mut story = Story::waiting();
     story.happens(Happened::Offered(Offered {
         token: 7,
@@ -280,14 +282,14 @@ fn the_phone_of_an_agent_with_a_desktop_rings_after_the_agent_accepted() {
 }
 
 #[test]
-fn a_caller_who_leaves_takes_the_ringing_phone_along() {
+fn caller_hang_up_cancels_ringing_phone() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     story.call.started("qc-7");
     story.wants();
     story.call.left(CALLER);
     assert_eq!(story.wants(), ["DELETE qc-7", "tell hang-up"]);
-    // The cluster is away: the connector repeats the command until the cluster knows.
+    // The cluster is unreachable, so the connector retries until it succeeds.
     let hang_up = || Command::HangUp(stored::contact_command::HangUp { contact: CALLER.into() });
     story.call.handle_answer(hang_up(), Err(away()));
     assert_eq!(story.wants(), ["tell hang-up"]);
@@ -296,7 +298,7 @@ fn a_caller_who_leaves_takes_the_ringing_phone_along() {
 }
 
 #[test]
-fn when_the_agent_hangs_up_the_dial_plan_goes_on_with_the_customer() {
+fn agent_hang_up_returns_customer_to_dial_plan() {
     let mut story = Story::talking();
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
@@ -306,24 +308,24 @@ fn when_the_agent_hangs_up_the_dial_plan_goes_on_with_the_customer() {
 }
 
 #[test]
-fn a_conversation_is_over_for_the_cluster_too_if_it_heard_of_its_end_too_early() {
+fn hang_up_is_reported_if_early_end_was_rejected() {
     let mut story = Story::talking();
     story.call.gone("qc-7", 16);
     story.wants();
-    // The end was refused: the cluster did not know yet that the two talked.
+    // `End` was rejected because the cluster did not know of the conversation yet.
     story.call.handle_alarm(Alarm::Parted);
     assert_eq!(story.wants().last().map(String::as_str), Some("tell hang-up"));
 }
 
 #[test]
-fn a_customer_whose_agent_hangs_up_just_before_they_are_connected_waits_again() {
+fn customer_is_requeued_if_agent_hangs_up_before_bridge() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     story.call.started("qc-7");
     story.call.changed("qc-7", true);
     story.accepts(7);
     story.wants();
-    // Asterisk connects neither if one is gone.
+    // Asterisk adds neither channel if one is gone.
     story.call.answered(Asked::Joined(7), 400);
     let wants = story.wants();
     assert_eq!(wants[..3], ["DELETE qc-talk-pbx1-1.0-2", "DELETE qc-7", "POST moh"]);
@@ -331,7 +333,7 @@ fn a_customer_whose_agent_hangs_up_just_before_they_are_connected_waits_again() 
 }
 
 #[test]
-fn when_the_agents_phone_falls_silent_the_customer_waits_for_somebody_else() {
+fn customer_is_requeued_when_agent_channel_is_lost() {
     let mut story = Story::talking();
     story.call.gone("qc-7", 44);
     let ends = "DELETE qc-talk-pbx1-1.0-2";
@@ -343,7 +345,7 @@ fn when_the_agents_phone_falls_silent_the_customer_waits_for_somebody_else() {
 }
 
 #[test]
-fn a_phone_that_passes_the_customer_on_hangs_up_by_itself() {
+fn transferring_phone_is_left_to_hang_up() {
     let mut story = Story::talking();
     story.call.phone_passes_on("qc-7");
     story.happens(Happened::Transferred(Transferred::default()));
@@ -354,7 +356,7 @@ fn a_phone_that_passes_the_customer_on_hangs_up_by_itself() {
 }
 
 #[test]
-fn people_who_talk_are_not_parted_because_the_cluster_is_away() {
+fn conversation_survives_cluster_outage() {
     let mut story = Story::talking();
     let bridged = event_of_bridge();
     story.call.handle_answer(Command::Bridged(bridged), Err(away()));
@@ -362,7 +364,7 @@ fn people_who_talk_are_not_parted_because_the_cluster_is_away() {
 }
 
 #[test]
-fn the_cluster_hears_what_the_phone_does_when_it_is_back() {
+fn current_phone_hold_state_is_retried_after_outage() {
     let mut story = Story::talking();
     let hold = || work::Hold { contact: CALLER.into(), token: 7 };
     story.call.phone_holds("qc-7", true);
@@ -371,7 +373,7 @@ fn the_cluster_hears_what_the_phone_does_when_it_is_back() {
     assert_eq!(story.wants(), ["work hold"]);
     story.call.phone_holds("qc-7", false);
     story.wants();
-    // The hold is over by now.
+    // The hold has ended by now.
     story.call.worked(WorkCommand::Hold(hold()), Err(away()));
     assert!(story.wants().is_empty());
     let retrieve = work::Retrieve { contact: CALLER.into(), token: 7 };
@@ -384,12 +386,12 @@ fn event_of_bridge() -> stored::contact_command::Bridged {
 }
 
 #[test]
-fn a_caller_with_long_names_and_a_long_menu_comes_in() {
+fn oversized_caller_data_is_trimmed_to_fit() {
     let mut caller = caller();
     caller.caller.name = "Їжак".repeat(100);
     caller.caller.number = "x".repeat(500);
     caller.dialplan.exten = "9".repeat(500);
-    // An attribute that is too long does not keep out the following ones.
+    // An oversized attribute does not displace the ones after it.
     caller.channelvars.insert("QC_A".into(), "a".repeat(4_000));
     for number in 10..50 {
         caller.channelvars.insert(format!("QC_B{number}"), "b".repeat(110));
@@ -407,7 +409,7 @@ fn a_caller_with_long_names_and_a_long_menu_comes_in() {
 }
 
 #[test]
-fn a_call_has_a_called_number_only_if_its_line_names_one() {
+fn called_number_is_set_only_if_trunk_reports_it() {
     let args = ["call".to_owned(), "support".to_owned()];
     for (extension, called) in [("600", "600"), ("s", "")] {
         let mut caller = caller();
@@ -418,7 +420,7 @@ fn a_call_has_a_called_number_only_if_its_line_names_one() {
 }
 
 #[test]
-fn without_a_connector_callers_wait_for_minutes_and_people_talk_for_hours() {
+fn time_limit_is_minutes_when_waiting_and_hours_when_talking() {
     const MINUTES: u64 = 600;
     const HOURS: u64 = 43_200;
     let limits = |story: &mut Story| -> Vec<u64> {
@@ -427,14 +429,14 @@ fn without_a_connector_callers_wait_for_minutes_and_people_talk_for_hours() {
             Act::Ask(request, _) => Some(request),
             _ => None,
         });
-        // The connector may end at any time: nobody is connected before there is time to talk.
+        // The connector may exit at any time, so the limit must be extended before bridging.
         let before = asks.take_while(|request| !request.words().ends_with("/addChannel"));
         before.filter_map(|request| limit(&request)).collect()
     };
     let mut story = Story::waiting();
     story.call.renew_limit(true);
     assert_eq!(limits(&mut story), [MINUTES]);
-    // The cluster does not answer. An announcement in between changes nothing.
+    // The cluster does not respond. An announcement does not renew the limit.
     story.call.renew_limit(false);
     story.call.handle_alarm(Alarm::Announce(1));
     story.call.announce(Some(QueueEstimate { ahead: 0, wait: None }));
@@ -453,21 +455,21 @@ fn without_a_connector_callers_wait_for_minutes_and_people_talk_for_hours() {
     assert_eq!(limits(&mut story), [MINUTES]);
     story.happens(Happened::Retrieved(nothing()));
     assert_eq!(limits(&mut story), [HOURS]);
-    // The dial plan may connect the customer with somebody else.
+    // The dial plan may connect the customer to another party.
     let mut story = Story::waiting();
     story.call.leaves_the_house("+380441234567");
     assert_eq!(limits(&mut story), [HOURS]);
 }
 
 #[test]
-fn a_late_answer_to_the_arrival_does_not_part_people_who_talk() {
+fn late_enqueue_failure_does_not_end_conversation() {
     let mut story = Story::talking();
     story.enqueued(Err(away()));
     assert!(story.wants().is_empty());
 }
 
 #[test]
-fn a_hang_up_that_overtakes_the_arrival_is_told_again() {
+fn hang_up_that_overtakes_enqueue_is_resent() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let mut story = Story { call: Call::arrives(shared(), CALLER, &caller(), arrival) };
     story.call.left(CALLER);
@@ -477,7 +479,7 @@ fn a_hang_up_that_overtakes_the_arrival_is_told_again() {
     assert!(story.wants().is_empty());
     story.enqueued(Ok(in_queue()));
     assert_eq!(story.wants(), ["tell hang-up"]);
-    // The customer is gone when the offer arrives: no phone rings.
+    // The customer is gone when the offer arrives, so no phone rings.
     story.ring(7, "anna", true);
     assert!(story.wants().is_empty());
     story.call.handle_answer(Command::HangUp(gone), Ok(done()));
@@ -485,15 +487,15 @@ fn a_hang_up_that_overtakes_the_arrival_is_told_again() {
 }
 
 #[test]
-fn announcements_begin_whatever_music_was_heard_before() {
+fn announcements_start_even_if_music_is_already_playing() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let mut story = Story { call: Call::arrives(shared(), CALLER, &caller(), arrival) };
     story.call.handle_alarm(Alarm::Arriving);
     story.wants();
     story.enqueued(Ok(in_queue()));
     assert_eq!(story.wants(), ["wake announce"]);
-    // The customer moves from hold to another queue. The last announcement was due while they
-    // talked.
+    // The customer is transferred from hold to another queue. The last announcement fell due during
+    // the conversation.
     let mut story = Story::talking();
     story.call.handle_alarm(Alarm::Announce(1));
     story.happens(Happened::Held(nothing()));
@@ -503,7 +505,7 @@ fn announcements_begin_whatever_music_was_heard_before() {
 }
 
 #[test]
-fn a_caller_whom_the_cluster_does_not_take_in_time_goes_on_in_the_dial_plan() {
+fn enqueue_timeout_returns_caller_to_dial_plan() {
     let shared = shared();
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let mut story = Story { call: Call::arrives(shared, CALLER, &caller(), arrival) };
@@ -516,7 +518,7 @@ fn a_caller_whom_the_cluster_does_not_take_in_time_goes_on_in_the_dial_plan() {
 }
 
 #[test]
-fn an_offer_that_is_over_gives_the_customer_back_to_the_music() {
+fn ended_offer_returns_customer_to_music() {
     let mut story = Story::talking();
     story.happens(Happened::Held(nothing()));
     assert_eq!(story.wants(), ["POST removeChannel", "POST moh"]);

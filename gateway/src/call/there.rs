@@ -1,49 +1,49 @@
-//! What Asterisk has of a call: who is in which bridge, and what each line plays.
+//! A call's known state in Asterisk: bridge membership, and what each channel plays.
 //!
-//! It is noted with each request, so that nothing is asked for twice. After a restart or a loss,
-//! Asterisk's own list counts.
+//! The state is updated with each request, to avoid duplicate requests. After a restart or a lost
+//! connection, Asterisk's inventory takes precedence.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::ari::Bridge;
 
-/// What a line plays to whoever is on it.
+/// The audio that a channel plays.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) enum Sound {
     #[default]
     Silence,
-    /// A ringing tone: the call was not picked up yet.
+    /// Ringback, because the call has not been answered yet.
     Ringing,
-    /// A tone, by its id.
+    /// A tone, with its playback id.
     Tone(String),
-    /// The music of the queue.
+    /// Queue music.
     Music,
-    /// An announcement, by its id. The music of the queue follows.
+    /// An announcement, with its playback id. Queue music follows.
     Announcement(String),
-    /// The music of a hold by a phone, in a conversation that is recorded.
+    /// Music for a phone hold in a recorded conversation.
     HoldMusic,
-    /// Perhaps music: Asterisk's list does not say.
+    /// Possibly music; Asterisk's inventory does not show it.
     Unknown,
 }
 
-/// A line.
+/// The known state of a channel.
 #[derive(Debug, Default)]
 pub(super) struct Line {
     pub sound: Sound,
-    /// Whether its phone has the other side on hold, as it said last. None: it has said nothing
-    /// since Asterisk was last away.
+    /// Whether the phone has the other party on hold, or `None` if it has not reported since the
+    /// last connection to Asterisk.
     pub holds: Option<bool>,
-    /// The limit of the call that was set last. None: the dial plan's.
+    /// The time limit last set for the call, or `None` if the dial plan's limit applies.
     pub limit: Option<Duration>,
 }
 
-/// The lines and bridges of a call.
+/// The channels and bridges of a call.
 #[derive(Debug, Default)]
 pub(super) struct There {
     pub bridges: Vec<Bridge>,
     lines: BTreeMap<String, Line>,
-    /// Asterisk was away, and may not have got the last requests.
+    /// Whether Asterisk was unreachable and may have missed the latest requests.
     pub is_in_doubt: bool,
 }
 
@@ -56,7 +56,7 @@ impl There {
         self.lines.get(channel).map(|line| line.sound.clone()).unwrap_or_default()
     }
 
-    /// Whether the phone on this line has the other side on hold. None: it has said nothing.
+    /// Returns whether the phone on `channel` has the other party on hold, or `None` if unknown.
     pub fn holds(&self, channel: &str) -> Option<bool> {
         self.lines.get(channel)?.holds
     }
@@ -65,17 +65,17 @@ impl There {
         self.bridges.iter().find(|bridge| bridge.has(channel))
     }
 
-    /// Whether these two hear each other.
+    /// Returns whether two channels are in the same bridge.
     pub fn are_together(&self, one: &str, other: &str) -> bool {
         self.bridge_of(one).is_some_and(|bridge| bridge.has(other))
     }
 
-    /// Whether nobody else of the call is in a bridge with this line.
+    /// Returns whether `channel` shares no bridge with another channel of the call.
     pub fn is_alone(&self, channel: &str) -> bool {
         self.bridge_of(channel).is_none_or(|bridge| bridge.channels.len() < 2)
     }
 
-    /// Forgets a line that is gone, or about to.
+    /// Removes a channel that has ended or is about to.
     pub fn forget(&mut self, channel: &str) {
         self.lines.remove(channel);
         for bridge in &mut self.bridges {
@@ -83,7 +83,7 @@ impl There {
         }
     }
 
-    /// Asterisk has put a line in the place of another one.
+    /// Records that Asterisk replaced the channel `before` with `line`.
     pub fn replace(&mut self, before: &str, line: &str) {
         self.lines.remove(before);
         for channel in self.bridges.iter_mut().flat_map(|bridge| &mut bridge.channels) {
@@ -93,7 +93,7 @@ impl There {
         }
     }
 
-    /// Asterisk was away: requests and events of that time are lost.
+    /// Records that requests and events were lost while Asterisk was unreachable.
     pub fn lost_touch(&mut self) {
         self.is_in_doubt = true;
         self.lines.values_mut().for_each(|line| line.holds = None);

@@ -1,4 +1,4 @@
-//! The cluster's verdict on a contact, after events may have been missed.
+//! Applies the cluster's verdict on a contact after events may have been missed.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use super::{Act, Alarm, Arrival, Awaits, Call, Course, Standing};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 
-/// The time after a verdict in which the events that led to it may still arrive.
+/// How long after a verdict the events that led to it may still arrive.
 const HEARD_WITHIN: Duration = Duration::from_secs(1);
 
 impl Call {
@@ -43,8 +43,8 @@ impl Call {
             Verdict::WithAgent(token) => {
                 self.standing = Standing::In;
                 if was_left {
-                    // The previous connector may have ended before it could tell this. The customer
-                    // would be offered to another agent.
+                    // The previous connector may have exited before reporting the bridge, in which
+                    // case the customer would be offered to another agent.
                     let (contact, token) = (self.contact.clone(), token.0);
                     self.tell(Command::Bridged(Bridged { contact, token }));
                 }
@@ -54,7 +54,7 @@ impl Call {
                 }
             }
             _ if self.outlives_contact() => {}
-            // The customer is on the line, and the cluster does not know the contact: enter it
+            // The customer is on the line but the cluster does not know the contact, so enqueue it
             // again.
             Verdict::Unknown if self.line().is_some() && !has_talked => {
                 self.enqueue();
@@ -70,12 +70,12 @@ impl Call {
         }
     }
 
-    /// The cluster says that an agent has the customer by this offer, but the agent has no line
-    /// here. `to` is who is to have the customer next. None: the phone is yet to ring, or the agent
-    /// has hung up.
+    /// Handles a customer whom the cluster has assigned under this offer, but whose agent has no
+    /// channel here. `to` is the transfer target, or `None` if the phone has yet to ring or the
+    /// agent has hung up.
     pub fn found_alone(&mut self, token: u64, to: Option<Target>) {
         if self.leg.as_ref().is_some_and(|leg| leg.token != token) {
-            return; // Another agent has been offered the customer meanwhile, and may talk with them.
+            return; // The customer has since been offered to another agent, who may be talking.
         }
         match to.filter(|_| self.is_alone(&self.contact)) {
             Some(to) => self.give_to(to, token),
@@ -83,16 +83,18 @@ impl Call {
         }
     }
 
-    /// Enters a caller again whose contact the cluster has given up. It does not reopen contacts, so
-    /// this is a new one. False: nobody waits on the line.
+    /// Enqueues the caller as a new contact, since the cluster does not reopen one that it has
+    /// given up on. Returns `false` if no inbound caller is on the line.
     pub(super) fn enters_anew(&mut self) -> bool {
         let Some(line) = self.line().filter(|_| !self.customer.was_called()) else { return false };
         self.drop_agents();
         self.arrange();
         match self.there.sound(&line) {
-            // The new call takes the line for up, and would play music that nobody hears.
+            // The new call assumes that the channel is up, and would otherwise play inaudible
+            // music.
             Sound::Ringing => self.ask(Request::answer(&line)),
-            // Its end would end the music, too. Music goes on until the new contact has its own.
+            // The end of the announcement would also stop the music, which should continue until
+            // the new contact starts its own.
             Sound::Announcement(playback) => self.ask(Request::stop_playing(&playback)),
             _ => {}
         }
@@ -102,15 +104,15 @@ impl Call {
         true
     }
 
-    /// Whether customer and agent are on the line, whatever the cluster says. Then they talk until
-    /// one of them hangs up.
+    /// Returns whether customer and agent are still talking although the contact is closed. If so,
+    /// marks the call as given up; it continues until one of them hangs up.
     pub(super) fn outlives_contact(&mut self) -> bool {
         let (has_customer, is_conference) = (self.line().is_some(), self.is_conference());
-        // In a conference, the colleague talks on when the agent has hung up.
+        // In a conference, the colleague keeps talking after the agent hangs up.
         let is_there = |leg: &Leg| !leg.is_over() || is_conference;
         let talks = |leg: &&mut Leg| has_customer && leg.was_connected() && is_there(leg);
         let Some(leg) = self.leg.as_mut().filter(talks) else { return false };
-        // Nobody could take the customer off hold any more, and no callback must follow.
+        // A hold could no longer be ended, and no callback must follow.
         leg.hold = Hold::No;
         self.course = Course::Waits;
         if std::mem::replace(&mut self.standing, Standing::GivenUp) != Standing::GivenUp {
@@ -119,7 +121,7 @@ impl Call {
         true
     }
 
-    /// Whether the agent has just hung up on the customer.
+    /// Returns whether the agent has just hung up on the customer.
     pub(super) fn has_talked(&self) -> bool {
         self.leg.as_ref().is_some_and(|leg| leg.stage == Stage::HungUp)
     }
@@ -135,12 +137,12 @@ impl Call {
         let contact = self.contact.clone();
         match &self.leg {
             Some(leg) if leg.token == token && leg.was_connected() => {
-                // The cluster may not know of the connection.
+                // The cluster may not know that the two are bridged.
                 self.tell(Command::Bridged(Bridged { contact, token }));
             }
             Some(leg) if leg.token == token => {
                 if leg.is_there() && !leg.has_accepted() {
-                    // The cluster answers a repeat like the first command.
+                    // `Accept` is idempotent.
                     self.acts
                         .push(Act::Work(work::Command::Accept(work::Accept { contact, token })));
                 }
@@ -152,8 +154,8 @@ impl Call {
         }
     }
 
-    /// The cluster names an offer without any event about it here. The event may follow right after
-    /// this verdict, or have gone to a connector that did not handle it.
+    /// Waits for the event of an offer named in a verdict. The event may follow shortly, or may
+    /// have gone to a connector that did not handle it.
     pub(super) fn is_to_hear(&mut self, token: u64, contact: String) {
         self.unheard.insert(token, contact);
         self.wake(HEARD_WITHIN, Alarm::Unheard(token));
@@ -168,12 +170,12 @@ impl Call {
         };
     }
 
-    /// The event of an offer never arrived.
+    /// Fails an offer whose event never arrived.
     pub(super) fn was_not_told(&mut self, token: u64) {
         let Some(contact) = self.unheard.remove(&token) else { return };
         match contact == self.contact && self.is_to_be_called() {
-            // Without a reason it would count as a failed call, although nobody has called the
-            // customer.
+            // Without a reason this would count as a failed attempt, although the customer was
+            // never dialled.
             true => self.tell_failure(&contact, token, stored::BridgeFailure::NoLine),
             false => self.tell(Command::BridgeFailed(BridgeFailed { contact, token })),
         }

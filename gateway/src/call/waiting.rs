@@ -1,7 +1,7 @@
-//! Announcements for waiting callers: their place, the expected wait, and the offer of a callback.
+//! Announcements for waiting callers: queue position, estimated wait and the callback offer.
 //!
-//! Asterisk's own sounds are used, which exist in many languages. The channel's language selects
-//! them.
+//! These use Asterisk's stock prompts, which exist in many languages and are selected by the
+//! channel's language.
 
 use std::time::Duration;
 
@@ -10,21 +10,21 @@ use super::there::Sound;
 use super::{Act, Alarm, Call, Standing};
 use crate::ari::Request;
 
-/// A customer's place in the queue, and the expected wait.
+/// A customer's queue position and estimated wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueueEstimate {
-    /// Customers ahead in the queue.
+    /// The number of customers ahead in the queue.
     pub ahead: u32,
-    /// The expected wait.
+    /// The estimated wait.
     pub wait: Option<Duration>,
 }
 
 impl Call {
-    /// Plans the next announcement if the customer waits in the queue and none is planned.
+    /// Schedules the next announcement if the customer is queued and none is scheduled.
     pub(super) fn plan_announcement(&mut self) {
         let sound = self.line().map(|line| self.there.sound(&line));
         let hears_queue = matches!(sound, Some(Sound::Music | Sound::Announcement(_)));
-        // Music also plays on hold, and before the cluster has answered. Then there is nothing to
+        // Music also plays on hold and before the cluster has responded, when there is nothing to
         // announce.
         let is_on_hold = self.leg.as_ref().is_some_and(|leg| leg.stage == Stage::Talks);
         if !hears_queue || is_on_hold || self.standing == Standing::Entering {
@@ -44,12 +44,13 @@ impl Call {
         }
         match self.waits() {
             true => self.acts.push(Act::LookUpEstimate),
-            // A phone rings for the customer: announce later.
+            // An agent's phone is ringing, so announce later.
             false => self.arrival.announcement = 0,
         }
     }
 
-    /// Announces the estimate. None: the cluster did not answer, so try again later.
+    /// Plays an announcement. `estimate` is `None` if the cluster did not respond; the next
+    /// announcement tries again.
     pub fn announce(&mut self, estimate: Option<QueueEstimate>) {
         let mut media = estimate.map(words).unwrap_or_default();
         if self.offers_callback() {
@@ -64,12 +65,13 @@ impl Call {
         let playback = self.new_id("say");
         self.acts.push(Act::Own(playback.clone()));
         self.ask(Request::play(&line, &playback, &media));
-        // Asterisk begins it after the announcement, also if no connector is there by then.
+        // Asterisk starts the music after the announcement, even if the connector has exited by
+        // then.
         self.ask(Request::music(&line, &self.shared.config.waiting.music));
         self.there.line(&line).sound = Sound::Announcement(playback);
     }
 
-    /// An announcement has ended, and the music goes on.
+    /// Handles the end of a playback. After an announcement, the music resumes.
     pub fn said(&mut self, playback: &str) {
         if let Some(ear) = self.beeped(playback) {
             return self.listen(&ear);
@@ -82,14 +84,14 @@ impl Call {
     }
 }
 
-/// The estimate as sounds of Asterisk's own queues.
+/// Returns the stock queue prompts that announce an estimate.
 fn words(estimate: QueueEstimate) -> Vec<String> {
     let sound = |name: &str| format!("sound:queue-{name}");
     let mut media = match estimate.ahead {
         0 => vec![sound("youarenext")],
         ahead => vec![sound("thereare"), number(u64::from(ahead) + 1), sound("callswaiting")],
     };
-    // Below a minute, the wait says less than the place.
+    // A wait of up to a minute adds nothing to the queue position.
     if let Some(minutes) = estimate.wait.map(|wait| wait.as_secs().div_ceil(60)).filter(|m| *m > 1)
     {
         media.extend([sound("holdtime"), number(minutes), sound("minutes")]);
@@ -97,8 +99,8 @@ fn words(estimate: QueueEstimate) -> Vec<String> {
     media
 }
 
-/// A number, as a single recording where there is one. Asterisk cannot stop a number that it
-/// composes, so the agent who picks up would wait for its end, and so would all other calls.
+/// Returns the media for a number, as a single prompt where one exists. Asterisk cannot interrupt a
+/// composed number, so an answering agent and all other calls would wait for it to end.
 fn number(number: u64) -> String {
     match number {
         0..=20 => format!("sound:digits/{number}"),
@@ -111,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_callers_usually_hear_can_be_stopped() {
+    fn common_announcements_are_interruptible() {
         let estimate = QueueEstimate { ahead: 3, wait: Some(Duration::from_secs(400)) };
         let said =
             "queue-thereare digits/4 queue-callswaiting queue-holdtime digits/7 queue-minutes";

@@ -1,4 +1,4 @@
-//! `gateway.toml` as people write it.
+//! Parsing and validation of `gateway.toml`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -24,7 +24,7 @@ fn a_short_file_is_enough() {
 }
 
 #[test]
-fn a_trunk_has_the_name_of_its_city_unless_the_file_says_otherwise() {
+fn trunk_name_defaults_to_site_name() {
     let text = "identity = \"me\"\nsite = \"lviv\"\n[asterisk]\npassword = \"x\"\n\
                 [phones.sites]\nodesa = \"PJSIP/{phone}@by-sea\"\n";
     let phones = load(text).expect("a configuration").phones;
@@ -32,7 +32,7 @@ fn a_trunk_has_the_name_of_its_city_unless_the_file_says_otherwise() {
 }
 
 #[test]
-fn programs_need_no_asterisk_and_their_keys_cross_no_network_unencrypted() {
+fn http_needs_no_asterisk_but_requires_tls_off_loopback() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("gateway.toml");
     let load = |http: &str| {
@@ -56,7 +56,7 @@ fn programs_need_no_asterisk_and_their_keys_cross_no_network_unencrypted() {
 }
 
 #[test]
-fn pages_stand_beside_the_port_that_serves_them() {
+fn pages_section_requires_http_section() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("gateway.toml");
     let load = |sections: &str| {
@@ -76,7 +76,7 @@ fn pages_stand_beside_the_port_that_serves_them() {
 }
 
 #[test]
-fn what_is_wrong_is_named() {
+fn errors_name_the_invalid_setting() {
     let head = "identity = \"me\"\nsite = \"lviv\"\n";
     for (text, words) in [
         ("", "[http]"),
@@ -137,7 +137,7 @@ fn files_saved_on_windows_are_read() {
 }
 
 #[test]
-fn the_password_is_in_no_error() {
+fn errors_never_contain_password() {
     let head = "identity = \"me\"\nsite = \"lviv\"\n[asterisk]\n";
     for password in ["4711", "s4711", "\"4711", "[\"4711\"]"] {
         let error = load(&format!("{head}password = {password}\n")).err().expect("refused");
@@ -148,9 +148,9 @@ fn the_password_is_in_no_error() {
 }
 
 #[test]
-fn the_sample_has_each_key_and_shows_the_defaults() {
+fn sample_shows_every_key_with_its_default() {
     let sample = include_str!("../../../deploy/asterisk/gateway.toml");
-    // `#key = value` is a default or an example, `#[table]` one of several keys, `# text` a remark.
+    // `#key = value` is a default or an example, `#[table]` a table header, and `# text` a comment.
     let is_key = |rest: &&str| rest.starts_with(|c: char| c == '[' || c.is_ascii_lowercase());
     let spelt_out: String = sample
         .lines()
@@ -173,7 +173,7 @@ fn the_sample_has_each_key_and_shows_the_defaults() {
 }
 
 #[test]
-fn the_sample_names_each_key_that_the_file_may_have() {
+fn sample_mentions_every_accepted_key() {
     let sample = include_str!("../../../deploy/asterisk/gateway.toml");
     let is_word = |c: char| c.is_alphanumeric() || c == '_';
     let words: BTreeSet<&str> = sample.split(|c| !is_word(c)).collect();
@@ -181,7 +181,7 @@ fn the_sample_names_each_key_that_the_file_may_have() {
         ["asterisk", "http", "pages", "numbers", "phones", "waiting", "recordings", "lookups"];
     let tables = tables.map(|table| format!("identity = \"me\"\nsite = \"lviv\"\n[{table}]\n"));
     for before in std::iter::once(String::new()).chain(tables) {
-        // What is wrong with an unknown key is said together with all that there are.
+        // The error for an unknown key lists all valid keys.
         let error = load(&format!("{before}unknown = 1\n")).err().expect("it is refused");
         let (_, keys) = error.split_once("expected").expect(&error);
         let keys: Vec<&str> = keys.split('`').skip(1).step_by(2).collect();

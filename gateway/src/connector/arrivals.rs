@@ -1,5 +1,5 @@
-//! Channels that enter the application: callers, phones with a pressed key, and channels that the
-//! connector created.
+//! Handles channels entering the application: callers, phones dialling feature codes, and channels
+//! that the connector created.
 
 use super::Connector;
 use crate::ari::cause::NORMAL;
@@ -17,7 +17,7 @@ impl Connector {
             Some("csat") => self.opinion(args, channel),
             Some("left") => self.phone_has_left(channel),
             None if self.is_sent(channel) => self.line_is_sent(channel),
-            // The call of this channel is over, or belonged to a previous connector.
+            // The channel's call has ended, or belonged to a previous connector.
             _ if self.call_of(&channel.id).is_none() => {
                 self.ask(Request::hang_up(&channel.id, NORMAL));
             }
@@ -31,7 +31,7 @@ impl Connector {
     pub(super) fn arrives(&mut self, args: &[String], channel: &Channel) {
         let owner = self.call_of(&channel.id);
         if owner.is_some_and(|call| call.has_line(&channel.id)) {
-            return; // Reconciliation found it.
+            return; // Already found by reconciliation.
         }
         let Some(arrival) = Arrival::new(&self.shared, args, channel) else {
             tracing::error!(
@@ -40,7 +40,7 @@ impl Connector {
             );
             return self.ask(Request::go_on(&channel.id));
         };
-        // The caller may have been in a queue before, and come back from the dial plan.
+        // The caller may have been queued before and returned through the dial plan.
         let contact = match channel.variable("QC_CONTACT") {
             None => channel.id.clone(),
             Some(before) => next_visit(&channel.id, before),
@@ -49,7 +49,7 @@ impl Connector {
         self.take_in(call);
     }
 
-    /// Enters a caller again who waits on the line, and whose contact is closed.
+    /// Enqueues a waiting caller again after their contact was closed.
     pub(super) fn enters_anew(&mut self, before: &str, line: String, arrival: Arrival) {
         let contact = next_visit(&line, before);
         let channel = Channel { id: line, state: "Up".to_owned(), ..Channel::default() };
@@ -58,8 +58,8 @@ impl Connector {
     }
 }
 
-/// The contact of a call that comes again: its channel's id with a number. The old id would only
-/// return the closed contact's answers.
+/// Returns the contact id for a call that re-enters a queue: the channel id plus a visit number.
+/// Reusing the old id would only replay the closed contact's responses.
 fn next_visit(channel: &str, before: &str) -> String {
     let visit =
         before.strip_prefix(channel).and_then(|rest| rest.strip_prefix(".v")?.parse::<u32>().ok());
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_visit_of_a_call_is_a_contact_of_its_own() {
+    fn each_queue_visit_gets_new_contact_id() {
         let second = next_visit("pbx1-17.0", "pbx1-17.0");
         assert_eq!(second, "pbx1-17.0.v2");
         assert_eq!(next_visit("pbx1-17.0", &second), "pbx1-17.0.v3");

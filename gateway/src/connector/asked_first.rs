@@ -1,12 +1,14 @@
-//! Customers whose agent's line has ended while no connector was there.
+//! Recovers customers whose agent's channel ended while no connector was running.
 //!
-//! Usually the agent has hung up, and the conversation is over. But the agent may have called a colleague
-//! first, and the phone may have had Asterisk join its two lines ([`super::transfers`]). For that, Asterisk
-//! brings a line of its own into the application after half a second. Without a connector it cannot do so
-//! (`stasis_app_exec` in `res/res_stasis.c`), and ends both lines of the phone.
+//! Usually the agent hung up and the conversation is over. But the agent may have consulted a
+//! colleague, and the phone may have asked Asterisk for an attended transfer
+//! ([`super::transfers`]). To complete it, Asterisk puts a channel of its own into the application
+//! after half a second. Without a connector this fails (`stasis_app_exec` in `res/res_stasis.c`),
+//! and both of the phone's channels are hung up.
 //!
-//! Asterisk does not keep whom the agent had called. So while the phone has a second call, the customer's
-//! line has a variable with that, and the next connector passes the customer on.
+//! Asterisk does not remember whom the agent called. While the phone has a second call, its target
+//! is therefore stored in a variable on the customer's channel, so that the next connector can
+//! complete the transfer.
 
 use std::collections::HashSet;
 
@@ -18,25 +20,26 @@ use super::errands::Done;
 use crate::ari::{Channel, Request, is_customers, phone_of};
 use crate::call::{Call, Inventory};
 
-/// The variable of the customer's line: `7,202,borys` for the agent of offer 7 who has called 202, where the
-/// phone `borys` was picked up. Both are empty if it was the phone that was called.
+/// The variable on the customer's channel. `7,202,borys` means that the agent of offer 7 dialled
+/// 202 and the phone `borys` answered. The last two fields are empty if the second call was
+/// inbound.
 const ASKED: &str = "QC_ASKED";
-/// Asterisk's variable with the other end of a call that it has put through.
+/// The Asterisk variable that holds the peer of a dialled call.
 const PEER: &str = "DIALEDPEERNAME";
-/// Asterisk's application on the line of a phone that was called.
+/// The application that Asterisk shows on a called phone's channel.
 const CALLED: &str = "AppDial";
 
-/// Another call of an agent's phone, beside that with the customer.
+/// A second call on an agent's phone, besides the one with the customer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SecondCall {
     /// The dialled number.
     to: String,
-    /// The phone or trunk that was picked up.
+    /// The phone or trunk that answered.
     asked: Option<String>,
 }
 
 impl SecondCall {
-    /// Reads the variable. None: the agent of this offer had no second call.
+    /// Parses the variable. Returns `None` if the agent of this offer had no second call.
     fn read(noted: &str, token: u64) -> Option<Self> {
         let (of, call) = noted.split_once(',')?;
         let (to, asked) = call.split_once(',').filter(|_| of == token.to_string())?;
@@ -45,14 +48,14 @@ impl SecondCall {
     }
 }
 
-/// The future of a customer whose agent's line has ended unheard.
+/// What to do with a customer whose agent's channel ended unobserved.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Alone {
-    /// The conversation is over, or the phone is yet to ring.
+    /// The conversation is over, or the phone has yet to ring.
     Over,
-    /// The agent had them on hold. They wait in this queue again.
+    /// The customer was on hold, and returns to this queue.
     Waits(String),
-    /// The agent wanted to pass them on. The queue is theirs if that is impossible.
+    /// The agent was transferring the customer. The queue is the fallback.
     PassedOn(SecondCall, String),
 }
 
@@ -72,18 +75,18 @@ impl Alone {
 }
 
 impl Connector {
-    /// The call of the customer whose agent has this line as a second one.
+    /// Returns the customer's call if `line` is a second call on its agent's phone.
     fn call_beside(&self, line: &Channel) -> Option<&Call> {
         let phone = line.phone().filter(|_| !is_customers(line))?;
         let is_at = |call: &&Call| call.agents_phone() == Some(phone) && !call.owns(&line.id);
         self.calls.values().find(is_at)
     }
 
-    /// Notes the call of a phone that was answered, if its agent has a customer.
+    /// Records a phone's answered second call, if its agent has a customer.
     pub(super) fn note_second(&mut self, line: &Channel) {
         let Some(call) = self.call_beside(line) else { return };
         let (Some(customer), Some((agent, token))) = (call.line(), call.agent()) else { return };
-        // After a restart, a trunk to another city looks like a phone.
+        // After a restart, a trunk to another site is indistinguishable from a phone.
         let (agent, there) = (agent.to_owned(), self.agent_of(line.phone().unwrap_or_default()));
         let was_called = line.dialplan.app_name == CALLED;
         let to = if was_called { String::new() } else { line.dialplan.exten.clone() };
@@ -99,21 +102,22 @@ impl Connector {
         });
     }
 
-    /// Continues once it is known who was called. That call may be over.
+    /// Stores the second call's target once it is known, unless that call has already ended.
     pub(super) fn second_is_known(&mut self, line: &str, customer: &str, noted: &str) {
         if self.phones.elsewhere.has_line(line) || self.owners.get(line).is_some() {
             self.ask(Request::set(customer, ASKED, noted));
         }
     }
 
-    /// Handles the end of a line: the agent may stay with the customer.
+    /// Clears the stored second call when its channel ends, since the agent may return to the
+    /// customer.
     pub(super) fn forget_second(&mut self, line: &Channel) {
         if let Some(customer) = self.call_beside(line).and_then(Call::line) {
             self.ask(Request::set(&customer, ASKED, ""));
         }
     }
 
-    /// The same for second calls that have ended while nobody heard it.
+    /// Clears the stored second calls that ended unobserved.
     pub(super) fn forget_ended_seconds(&mut self, there: &Inventory) {
         let others = there.channels.values().filter(|line| !is_customers(line));
         let phones: HashSet<&str> = others.filter_map(Channel::phone).collect();
@@ -125,13 +129,13 @@ impl Connector {
         }
     }
 
-    /// Looks what is to become of a customer without an agent's phone.
+    /// Looks up what to do with a customer whose agent has no channel.
     pub(super) fn look_up_alone(&mut self, contact: &str, token: u64) {
         let line = self.calls.get(contact).and_then(Call::line);
         let noted = line.map(|line| self.ask_for(&line, Request::variable(&line, ASKED)));
         let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
         self.run_errand(async move {
-            // Without an answer, the agent counts as having hung up.
+            // If the lookup fails, assume that the agent hung up.
             let live = directory.contact(&contact, true).await.unwrap_or_default();
             let noted = match noted {
                 Some(noted) => noted.await,
@@ -149,7 +153,7 @@ impl Connector {
             Alone::PassedOn(SecondCall { to, asked }, queue) => {
                 let found = self.colleague(&to, asked);
                 return self.run_errand(async move {
-                    // Nobody is put through to a number outside by mistake.
+                    // Fall back to the queue rather than risk an unintended external transfer.
                     let to = found.await.ok().flatten().or(Some(Target::Queue(queue)));
                     Some(Done::PassesOn { contact, token, to })
                 });
@@ -166,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_customer_left_alone_is_passed_on_if_the_agent_had_called_somebody_and_waits_if_on_hold() {
+    fn customer_without_agent_is_transferred_or_requeued() {
         let alone = |stage: &str, token: u64, noted: Option<&str>| {
             let with = Some(stored::Engagement { token: 7, ..Default::default() });
             let (queue, stage) = ("sales".into(), stage.into());

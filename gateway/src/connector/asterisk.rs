@@ -1,4 +1,4 @@
-//! Asterisk: its connection, and its events for each part of the connector.
+//! Tracks the connection to Asterisk and dispatches its events within the connector.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -13,12 +13,12 @@ use crate::call::{Asked, Call};
 use crate::config::Config;
 use crate::error::GatewayError;
 
-/// After this time without Asterisk, its callers are no longer offered to agents.
+/// Once Asterisk has been unreachable for this long, its callers are no longer offered.
 const AWAY_FOR: Duration = Duration::from_secs(1);
-/// After refused connections for this long, Asterisk has ended. If only its HTTP server restarts,
-/// it is back sooner, and its calls go on meanwhile.
+/// Once connections have been refused for this long, Asterisk is considered to have exited. If only
+/// its HTTP server restarts, it returns sooner and its calls survive.
 pub(super) const ENDED_AFTER: Duration = Duration::from_secs(10);
-/// Events that no call uses. They are most of Asterisk's events.
+/// Event types that are filtered out as unused. They make up most of Asterisk's events.
 const LEFT_OUT: [&str; 9] = [
     "ChannelVarset",
     "ChannelDialplan",
@@ -31,32 +31,32 @@ const LEFT_OUT: [&str; 9] = [
     "Dial",
 ];
 
-/// Whether Asterisk can be reached.
+/// The state of the connection to Asterisk.
 pub(super) enum Reach {
-    /// It has never accepted the login. Its address may be wrong.
+    /// Asterisk has never accepted the login. The address may be wrong.
     Never {
-        /// Whether it is known to be unreachable.
+        /// Whether Asterisk is known to be unreachable.
         is_away: bool,
     },
     Connected,
     Away {
-        /// The time since which its address has refused connections.
+        /// When Asterisk's address started refusing connections.
         refused_since: Option<Instant>,
     },
 }
 
-/// Asterisk, and what it was asked.
+/// The link to Asterisk and its pending requests.
 pub(super) struct Asterisk {
     pub link: Link,
     pub reach: Reach,
-    /// Requests whose answers a call waits for.
+    /// Requests whose responses a call is waiting for.
     pub asked: HashMap<u64, (String, Asked)>,
     pub inquiries: Inquiries,
     pub transfer_fault: TransferFault,
 }
 
 impl Asterisk {
-    /// Starts to connect.
+    /// Starts connecting to Asterisk.
     pub fn new(config: &Config) -> Self {
         Self {
             link: Link::open(config.asterisk.clone()),
@@ -67,7 +67,7 @@ impl Asterisk {
         }
     }
 
-    /// It was away, and does not answer earlier requests.
+    /// Discards the pending requests, which will not be answered after a reconnection.
     fn lost_touch(&mut self) {
         self.asked.clear();
         self.inquiries.lost_touch();
@@ -87,8 +87,8 @@ impl Connector {
                 self.ask_for_version();
                 let application = self.shared.config.asterisk.application.clone();
                 self.ask(Request::filter(&application, &LEFT_OUT));
-                // Subscribes to transfers at the phones of this city, also of calls that another
-                // city carries.
+                // Subscribe to this site's phones, to see their transfers even in calls hosted by
+                // another site.
                 self.ask(Request::subscribe(&application, "endpoint:PJSIP"));
                 let lamps = self
                     .phones
@@ -105,7 +105,8 @@ impl Connector {
                 self.calls.values_mut().for_each(Call::lost_touch);
                 self.reconciliation.is_connected_anew();
                 self.reconcile();
-                // Who talks at them is known by then.
+                // The response follows reconciliation, so the calls on each endpoint are known by
+                // then.
                 self.ask_for_states();
             }
             Heard::Lost { why, has_ended } => self.asterisk_is_lost(&why, has_ended),
@@ -185,7 +186,7 @@ impl Connector {
                 self.unowned.keys.remove(&channel.id);
                 self.leaves_pair(&channel.id);
                 self.transfers.hangs_up(&channel.id);
-                // For an agent's line, the cause follows with its end.
+                // For an agent's channel, the cause arrives when it is destroyed.
                 self.with_owner(&channel.id, |call, id| call.left(id));
             }
             Event::ChannelDestroyed { channel, cause } => {

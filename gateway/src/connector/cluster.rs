@@ -1,4 +1,4 @@
-//! Events of the cluster about calls and agents.
+//! Handles cluster events about calls and agents.
 
 use client::{ClientError, Committed, IngressNews};
 use proto::stored::v1 as stored;
@@ -18,7 +18,8 @@ impl Connector {
                 self.phones.far.has_cluster(self.streams.is_attached());
                 self.look_for_nodes();
                 if streams == 1 {
-                    // Nobody may have answered at the last comparison, or another side.
+                    // The last reconciliation may have had no response, or one from the other side
+                    // (cluster or island).
                     self.look_for_lost();
                 }
             }
@@ -34,7 +35,7 @@ impl Connector {
                 self.on_answer(command, result);
                 self.streams.end_retry();
             }
-            // The previous streams have delivered this already.
+            // Already delivered by the previous streams.
             IngressNews::Happened { index, .. } | IngressNews::Verdict { index, .. }
                 if self.streams.is_repeated(index) => {}
             IngressNews::Happened { index, event } => {
@@ -66,7 +67,7 @@ impl Connector {
             self.streams.forget_hang_up(contact);
         }
         if self.sides.is_between() && self.is_unheard_arrival(&command, &result) {
-            // Nobody is sent away just before the other side serves them.
+            // Retry, so that no caller is rejected just before the other side can serve them.
             return self.tell(command);
         }
         if self.enters_mended(&command, &result) {
@@ -79,7 +80,8 @@ impl Connector {
         }
     }
 
-    /// Whether the cluster has not answered the arrival of a caller. A caller who has hung up since belongs in the reports, too.
+    /// Returns whether this is an enqueue that the cluster did not answer. Callers who have since
+    /// hung up are included, since they belong in the reports.
     fn is_unheard_arrival(
         &self,
         command: &Command,
@@ -96,7 +98,7 @@ impl Connector {
             what => tracing::debug!(contact, happened = ?what),
         }
         if let Happened::RecordingPlayed(played) = what {
-            // The contact may be closed long since.
+            // The contact may have closed long ago.
             return self.play_recording(contact, played);
         }
         if self.is_in_use(contact, &what) {
@@ -104,7 +106,7 @@ impl Connector {
         }
         if let Some(about) = self.questions.get(contact).cloned() {
             if let Happened::Overheard(Overheard { phone: Some(phone), .. }) = what {
-                // Nobody listens to what colleagues ask each other.
+                // Consultations cannot be monitored.
                 let mut asker = Asker::new(contact, phone, self.shared.config.site.as_str());
                 return self.tell_asker(asker.hears(stored::ListenerPhone::Unreachable));
             }
@@ -120,7 +122,7 @@ impl Connector {
         let is_offered =
             matches!(what, Happened::Offered(_) | Happened::Ring(_) | Happened::Accepted(_));
         if !self.calls.contains_key(contact) && is_offered {
-            // A customer who asked for a callback before this connector started.
+            // A callback requested before this connector started.
             self.streams.current.hold(contact, None);
             self.calls.insert(contact.to_owned(), Call::absent(self.shared.clone(), contact));
         }
@@ -130,7 +132,7 @@ impl Connector {
     pub(super) fn handle_phone_agents(&mut self, news: PhoneAgentNews) {
         match news {
             PhoneAgentNews::Answered { line, is_done } => self.answer_key(line, is_done),
-            // Another agent has the phone by now.
+            // Another agent is using the phone by now.
             PhoneAgentNews::IsReady { agent, phone, ready: false }
                 if self.phones.agents.agent_at(&phone).is_some_and(|there| there != agent) => {}
             PhoneAgentNews::IsReady { agent, phone, ready } => {
@@ -145,7 +147,7 @@ impl Connector {
         }
     }
 
-    /// Hangs up contacts that the cluster has, and whose calls are no longer here.
+    /// Hangs up contacts that are live in the cluster but no longer have a call here.
     pub(super) fn hang_up_lost(&mut self, contacts: Vec<String>) {
         for contact in contacts {
             let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_to_be_called());

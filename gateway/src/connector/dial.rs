@@ -1,4 +1,4 @@
-//! Calls that agents dial at their phones, on behalf of a queue:
+//! Outbound calls that agents dial on their phones on behalf of a queue:
 //! `Stasis(quorumcall,dial,QUEUE,NUMBER)`.
 
 use proto::stored::v1::agent_command::{Call as Calls, Command};
@@ -9,7 +9,7 @@ use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
 use crate::call::Call;
 
-/// An agent's phone that has dialled.
+/// An outbound call dialled on an agent's phone.
 pub(super) struct Dialled {
     line: Channel,
     agent: Option<String>,
@@ -20,7 +20,7 @@ pub(super) struct Dialled {
 impl Connector {
     pub(super) fn dials(&mut self, args: &[String], line: &Channel) {
         if !self.unowned.keys.insert(line.id.clone()) {
-            return; // Reconciliation found it.
+            return; // Already found by reconciliation.
         }
         let (Some(queue), Some(number), Some(phone)) = (args.get(1), args.get(2), line.phone())
         else {
@@ -37,8 +37,8 @@ impl Connector {
         });
     }
 
-    /// Continues once the agent is known. The cluster must agree before the customer's telephone
-    /// rings.
+    /// Continues an outbound call once its agent is known. The cluster must approve the call before
+    /// the customer is dialled.
     pub(super) fn calls_out(&mut self, dialled: Dialled) {
         let Dialled { line, agent, queue, number } = dialled;
         // The phone may have hung up.

@@ -1,10 +1,10 @@
-//! Phones that hang up as soon as they have asked for a transfer, while another city has the
+//! Handles phones that hang up immediately after requesting a transfer, when another site hosts the
 //! customer.
 //!
-//! For that city, the end of the phone's line would be the end of the conversation. So when a phone
-//! here hangs up, the dial plan first shows the line to the other city to this connector:
-//! `Stasis(quorumcall,left)`. If the phone has just asked for a transfer, the line stays until the
-//! cluster has decided, and the other city ends it. All other lines end at once.
+//! The other site would take the end of the phone's channel as the end of the conversation. So when
+//! a local phone hangs up, the dial plan first passes the inter-site channel to this connector:
+//! `Stasis(quorumcall,left)`. If the phone has just requested a transfer, the channel stays up
+//! until the cluster has decided and the other site ends it. Any other channel ends immediately.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -16,16 +16,16 @@ use super::{Connector, Due};
 use crate::ari::{Channel, Request};
 use crate::call::PASSED_ON_WITHIN;
 
-/// A phone that hangs up this soon after it has asked for a transfer does so because of it, also if
-/// the transfer was refused: Asterisk does not tell these phones the outcome.
+/// A hang-up within this time of a transfer request is attributed to the transfer, even a rejected
+/// one, since Asterisk does not report the outcome to these phones.
 const ASKED_WITHIN: Duration = Duration::from_secs(5);
-/// The time for Asterisk to take the customer off hold after the phone has hung up. Until that is
-/// done, it cannot send the other city a cause.
+/// Time allowed for Asterisk to take the customer off hold after the phone hangs up. Until then it
+/// cannot send a cause to the other site.
 const OFF_HOLD_WITHIN: Duration = Duration::from_secs(1);
-/// The cause (Q.850) with which the other city's connector looks for another agent.
+/// The Q.850 cause that makes the other site's connector requeue the customer.
 const NEEDS_AGENT: u32 = 38;
 
-/// A transfer that a phone has asked for.
+/// A transfer requested by a phone.
 #[derive(Debug)]
 struct Asked {
     at: Instant,
@@ -34,39 +34,40 @@ struct Asked {
 
 #[derive(Debug)]
 enum Stage {
-    /// The cluster is yet to decide, and the phone is there.
+    /// The transfer is pending, and the phone is still connected.
     Talks,
-    /// The cluster is yet to decide, and the phone has hung up. This is its line to the other city.
+    /// The transfer is pending, and the phone has hung up. Holds the channel to the other site.
     HungUp(String),
     Refused,
 }
 
-/// The future of a line to another city whose phone here has hung up.
+/// What to do with an inter-site channel whose local phone has hung up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     /// The conversation is over.
     Ends,
-    /// The cluster is about to decide on a transfer.
+    /// A transfer is pending in the cluster.
     Waits,
-    /// The transfer was refused, and the customer needs another agent.
+    /// The transfer was rejected, and the customer needs another agent.
     NeedsAgent,
 }
 
-/// The latest transfers by phones here whose customers another city has.
+/// Recent transfers by local phones whose customers are hosted by another site.
 #[derive(Debug, Default)]
 pub(super) struct EarlyHangUps {
     asked: HashMap<Talk, Asked>,
 }
 
 impl EarlyHangUps {
-    /// Notes that a phone asks for a transfer.
+    /// Records a phone's transfer request.
     pub fn asks(&mut self, talk: Talk, now: Instant) {
-        // Earlier ones are decided.
+        // Older transfers have been decided.
         self.asked.retain(|_, asked| now < asked.at + ASKED_WITHIN + PASSED_ON_WITHIN);
         self.asked.insert(talk, Asked { at: now, stage: Stage::Talks });
     }
 
-    /// Notes that a transfer was refused. Some: the line of a phone that has hung up.
+    /// Records that a transfer was rejected. Returns the inter-site channel if the phone has
+    /// already hung up.
     fn refused(&mut self, talk: &Talk) -> Option<String> {
         let asked = self.asked.get_mut(talk)?;
         match std::mem::replace(&mut asked.stage, Stage::Refused) {
@@ -75,7 +76,7 @@ impl EarlyHangUps {
         }
     }
 
-    /// Decides about a line whose phone has hung up.
+    /// Decides what to do with a channel whose phone has hung up.
     fn hangs_up(&mut self, talk: &Talk, line: &str, now: Instant) -> Fate {
         let is_early = |asked: &&mut Asked| now < asked.at + ASKED_WITHIN;
         match self.asked.get_mut(talk).filter(is_early) {
@@ -90,7 +91,7 @@ impl EarlyHangUps {
 }
 
 impl Connector {
-    /// Handles the line to another city whose phone here has hung up.
+    /// Handles the inter-site channel of a local phone that has hung up.
     pub(super) fn phone_has_left(&mut self, line: &Channel) {
         let now = Instant::now();
         let talk = Talk::of(line);
@@ -104,7 +105,7 @@ impl Connector {
         }
     }
 
-    /// Handles the refusal of a transfer by a phone here whose customer another city has.
+    /// Handles the rejection of a local phone's transfer of a customer hosted by another site.
     pub(super) fn far_transfer_is_refused(&mut self, talk: &Talk) {
         if let Some(line) = self.transfers.early_hang_ups.refused(talk) {
             self.needs_agent_soon(line);
@@ -115,7 +116,8 @@ impl Connector {
         self.timeline.note(Instant::now() + OFF_HOLD_WITHIN, Due::NeedsAgent(line));
     }
 
-    /// Ends a line, so that the other city looks for another agent. It may have ended already.
+    /// Hangs up a channel so that the other site requeues the customer. The channel may have ended
+    /// already.
     pub(super) fn needs_agent(&mut self, line: &str) {
         self.ask(Request::hang_up(line, NEEDS_AGENT));
     }
@@ -130,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_line_of_a_phone_that_has_just_asked_for_a_transfer_is_kept() {
+    fn channel_is_kept_only_after_recent_transfer_request() {
         let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
         early.asks(talk(7), asked);
         assert_eq!(early.hangs_up(&talk(8), "trunk", asked), Fate::Ends, "it has another customer");
@@ -142,12 +144,12 @@ mod tests {
     }
 
     #[test]
-    fn a_customer_needs_another_agent_though_the_refusal_comes_before_the_phone_hangs_up() {
+    fn rejection_before_hang_up_still_requeues_customer() {
         let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
         early.asks(talk(7), asked);
         assert_eq!(early.refused(&talk(7)), None, "the phone is still there");
         assert_eq!(early.hangs_up(&talk(7), "trunk", asked), Fate::NeedsAgent);
-        // She tries it again with another number.
+        // The agent tries again with another number.
         early.asks(talk(7), asked);
         assert_eq!(early.hangs_up(&talk(7), "trunk", asked), Fate::Waits);
     }

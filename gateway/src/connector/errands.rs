@@ -1,4 +1,4 @@
-//! Errands: requests to the cluster outside the streams. Each runs as a task, and reports its
+//! Background requests to the cluster, outside the streams. Each runs as a task and reports its
 //! result to the connector.
 
 use client::{ClientError, Committed, event_age_ms};
@@ -22,78 +22,80 @@ use crate::nodes::Node;
 use crate::phone_agents::Wish;
 use crate::recordings::Keep;
 
-/// The result of an errand.
+/// The result of a background request.
 pub(super) enum Done {
-    /// The outcome of a command in an agent's name.
+    /// The outcome of a command submitted on an agent's behalf.
     Work {
         about: String,
         command: WorkCommand,
         happened: Instant,
         result: Result<Committed, ClientError>,
     },
-    /// A new caller about whom the CRM was asked.
+    /// A new caller, after the CRM lookup.
     Known(Box<Known>),
-    /// A customer's place in the queue, and the expected wait.
+    /// A customer's queue position and estimated wait.
     Estimate { contact: String, estimate: Option<QueueEstimate> },
-    /// The confirmation to call a customer for this offer, at this number.
+    /// Confirmation that the customer may be dialled for this offer, with the number.
     Number { contact: String, token: u64, number: Option<String> },
-    /// The refusal to call a customer for this offer.
+    /// The customer must not be dialled for this offer.
     NotCalled { contact: String, token: u64 },
-    /// What was to become of a customer whose agent has no line here.
+    /// What to do with a customer whose agent has no channel here.
     Alone { contact: String, token: u64, alone: Alone },
-    /// Who gets such a customer, whom the agent wanted to pass on.
+    /// The target for such a customer, if the agent was transferring them.
     PassesOn { contact: String, token: u64, to: Option<Target> },
-    /// The second call of an agent's phone, as it is noted on the customer's line.
+    /// The second call of an agent's phone, as stored on the customer's channel.
     Second { line: String, customer: String, noted: String },
-    /// Whether the phone on this line has the other side on hold.
+    /// Whether the phone on this channel has the other party on hold.
     PhoneHold { contact: String, phone: String, holds: bool },
-    /// The number of a consulted person outside.
+    /// The number of a consulted external party.
     Outsider { about: String, question: String, number: Option<String> },
-    /// Whether to record a part of a conversation, and the start of its name.
+    /// The name prefix for a part of a conversation, or `None` if it is not to be recorded.
     Recording { contact: String, part: Part, place: Option<String> },
-    /// The parts of a recording that this line plays.
+    /// The parts of a recording to play on this channel.
     Parts { line: String, parts: Vec<String> },
-    /// A call that an agent dialled at the phone.
+    /// An outbound call that an agent dialled on the phone.
     Dials(super::dial::Dialled),
-    /// Whether the cluster allows the agent's call.
+    /// Whether the cluster allows the agent's outbound call.
     Allowed { contact: String, is_allowed: bool },
-    /// The current nodes of the cluster.
+    /// The cluster's current nodes.
     Nodes(Vec<Node>),
     /// Recordings of erased customers.
     Erased(Vec<String>),
-    /// The retention times of recordings.
+    /// The retention periods of recordings.
     Keep(Keep),
-    /// Recordings past their retention time.
+    /// Recordings past their retention period.
     Over(Vec<String>),
-    /// Contacts that the cluster counts as calls of this connector.
+    /// Contacts that the cluster attributes to this connector.
     Calls(Vec<String>),
-    /// A duty key that an agent pressed at this phone, on this line.
+    /// A feature code that an agent dialled on this phone and channel.
     Key { agent: String, phone: String, line: Option<String>, wish: Wish },
-    /// The outcome of a duty key that was pressed on this line.
+    /// The outcome of the feature code dialled on this channel.
     Answered { line: String, is_done: bool },
-    /// Agents of this city who are not ready because their phones were in another call.
+    /// Agents at this site who are not ready because their phones were in another call.
     OnOtherCalls(Vec<(String, proto::stored::v1::Phone)>),
-    /// Agents who can get offers, at phones of this city.
+    /// Agents at this site's phones who can receive offers.
     Ready(Vec<(String, proto::stored::v1::Phone)>),
-    /// The phone for this offer is in another call, as the cluster knows now.
+    /// The phone for this offer is in another call, and the cluster has been notified.
     InUse { contact: String, token: u64 },
-    /// The phone that another city rings by this line is in another call. The cluster may know it now.
+    /// The phone that another site rings on this channel is in another call. `is_told` is whether
+    /// the cluster was notified in time.
     Guarded { line: String, phone: String, contact: String, is_told: bool },
-    /// The cluster knows of a conversation that another city carries, in this life of it.
+    /// The cluster, in this epoch, knows of a conversation hosted by another site.
     KnowsTalk { talk: super::far::Talk, life: Option<u64> },
     /// The cluster does not know yet that this conversation has ended.
     FarGoesOn(super::far::Ended),
-    /// The line of a phone here has ended, and the cluster has stranded the call's contact. The agent may count as busy.
+    /// A local phone's channel has ended and the cluster has stranded the contact. The agent may
+    /// still count as busy.
     FarStranded,
-    /// The cluster may still have conversations that ended with Asterisk.
+    /// The cluster may still have conversations that ended when Asterisk exited.
     FreesAgents,
-    /// The lines of customers on hold at a phone or trunk that has been silent since then.
+    /// The channels of customers held at a phone or trunk that has been offline since `since`.
     OnHold { endpoint: String, since: Instant, lines: Vec<String> },
-    /// A phone's transfer to an agent or a number.
+    /// The outcome of a phone's transfer.
     Transfer(super::transfers::PassedOn),
 }
 
-/// The way by which errands report to the connector.
+/// The channel through which background requests report to the connector.
 pub(super) struct Errands {
     pub does: UnboundedSender<Done>,
     pub done: UnboundedReceiver<Done>,
@@ -108,12 +110,12 @@ impl Default for Errands {
 }
 
 impl Connector {
-    /// Runs an errand in the background.
+    /// Runs a request in a background task.
     pub(super) fn run_errand(&self, errand: impl Future<Output = Option<Done>> + Send + 'static) {
         let does = self.errands.does.clone();
         tokio::spawn(async move {
             if let Some(done) = errand.await {
-                // The connector may have ended meanwhile.
+                // The connector may have exited.
                 let _ = does.send(done);
             }
         });
@@ -194,7 +196,7 @@ impl Connector {
         }
     }
 
-    /// Sends the cluster a command in an agent's name.
+    /// Submits a command on an agent's behalf.
     pub(super) fn work(&self, about: &str, command: WorkCommand) {
         let (client, about) = (self.cluster.client.clone(), about.to_owned());
         let mut side = self.sides.now.clone();
@@ -202,7 +204,7 @@ impl Connector {
         self.run_errand(async move {
             let result = tokio::select! {
                 result = client.command(|channel| report(channel, command.clone(), happened)) => result,
-                // Whether it is done is for the other side to say.
+                // After a switch between cluster and island, the new side determines the outcome.
                 Ok(()) = side.changed() => {
                     Err(ClientError::Unknown { last: "the connector went over".to_owned() })
                 }
@@ -225,9 +227,9 @@ impl Connector {
         self.run_errand(async move {
             match directory.absent(&question, None).await {
                 Ok(Absent::CallBack(number)) => Some(Done::Outsider { about, question, number }),
-                // The agent has ended the question.
+                // The agent has ended the consultation.
                 Ok(Absent::HungUp | Absent::Over) => None,
-                // The question ends when the time to connect the two is over.
+                // The connect timeout will end the consultation.
                 Err(error) => {
                     tracing::warn!(question, %error, "whom is the agent to ask?");
                     None
@@ -252,7 +254,7 @@ impl Connector {
     }
 }
 
-/// Sends a command in an agent's name to one node.
+/// Sends a command on an agent's behalf to one node.
 pub(super) async fn send(
     channel: tonic::transport::Channel,
     command: WorkCommand,
@@ -260,7 +262,7 @@ pub(super) async fn send(
     report(channel, command, Instant::now()).await
 }
 
-/// Like [`send`], for a command that reports an event and may be late.
+/// Like [`send`], but attaches the age of the event that the command reports.
 async fn report(
     channel: tonic::transport::Channel,
     command: WorkCommand,

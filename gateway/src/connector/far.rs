@@ -1,10 +1,11 @@
-//! Conversations of phones here that another city's connector carries. That connector tells the
-//! cluster when one ends. If it is lost together with its Asterisk, this connector does so: the
-//! phone's line has ended, so the agent is free, and nobody talks with a customer who was being
-//! called back. Another city may call them.
+//! Conversations on local phones that are hosted by another site's connector.
 //!
-//! No connector sees an agent's phone at home. So if only Asterisk is lost, the connector beside it
-//! ends the conversation.
+//! That connector normally reports the end of such a conversation. If it is lost along with its
+//! Asterisk, this connector does so when the phone's channel ends: the agent is released, and an
+//! interrupted callback can be retried by another site.
+//!
+//! No connector observes the phone of an agent working from home. So if only Asterisk is lost, its
+//! own connector ends the conversation.
 
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
@@ -24,14 +25,14 @@ use super::{Connector, Due};
 use crate::ari::Channel;
 use crate::call::Call;
 
-/// The time for the other connector to report the end of a line, and the interval of further
-/// checks.
+/// Time allowed for the other connector to report the end of a channel, and the interval between
+/// further checks.
 const TOLD_WITHIN: Duration = Duration::from_secs(2);
-/// The time for the cluster to notice that the other connector is gone. If its machine has lost
-/// power, nodes notice it after 20 s.
+/// Time allowed for the cluster to detect the loss of the other connector. Nodes detect a power
+/// failure of its machine after 20 s.
 const MISSED_WITHIN: Duration = Duration::from_secs(60);
 
-/// A contact, and the offer by which an agent here has it.
+/// A contact, and the offer under which a local agent has it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Talk {
     pub contact: String,
@@ -39,7 +40,8 @@ pub(super) struct Talk {
 }
 
 impl Talk {
-    /// Reads the variables that the dial plan has set for the line of a phone here.
+    /// Reads the contact and token from the variables that the dial plan set on a local phone's
+    /// channel.
     pub fn of(channel: &Channel) -> Option<Self> {
         let contact = channel.variable("QC_CONTACT")?.to_owned();
         let token = channel.variable("QC_TOKEN")?.parse().ok()?;
@@ -47,25 +49,25 @@ impl Talk {
     }
 }
 
-/// A conversation whose last line here has ended.
+/// A conversation whose last local channel has ended.
 #[derive(Clone, Debug)]
 pub(super) struct Ended {
     talk: Talk,
     at: Instant,
 }
 
-/// The cluster's view of a conversation whose last line here has ended.
+/// The cluster's view of a conversation whose last local channel has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Far {
-    /// The agent no longer has it.
+    /// The agent no longer has the contact.
     Over,
     /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may count the phone as in use.
     Stranded,
-    /// The connector that carries it will end it.
+    /// The hosting connector will end the conversation.
     Carried,
-    /// This agent has it, and the connector that carries it is gone, or the agent's session.
+    /// This agent still has the contact, but the hosting connector or the agent's session is gone.
     Orphaned(String),
-    /// The agent was to call the customer back, and no connector has said what came of it.
+    /// The agent was to call the customer back, and no connector has reported the outcome.
     Unreported,
 }
 
@@ -79,7 +81,7 @@ impl Far {
             }
             ("connected" | "held", Some(_)) => Self::Carried,
             ("accepted", Some(_)) if is_callback => Self::Unreported,
-            // The cluster knows whether that was this offer.
+            // The cluster will check whether the timeout belongs to this offer.
             ("scheduled" | "stranded", _) if is_callback && has_timed_out(&live.way) => {
                 Self::Unreported
             }
@@ -91,7 +93,7 @@ impl Far {
     }
 }
 
-/// Whether the time to connect customer and agent was over at the end of the latest offer.
+/// Returns whether the latest offer ended with a connect timeout.
 fn has_timed_out(way: &[stored::Moment]) -> bool {
     let end = way.iter().rev().find_map(|moment| match moment.what {
         Some(What::OfferEnded(end)) => Some(end),
@@ -100,21 +102,21 @@ fn has_timed_out(way: &[stored::Moment]) -> bool {
     end == Some(i32::from(stored::OfferEnd::BridgeTimeout))
 }
 
-/// The lines that other cities have opened to phones here.
+/// The channels that other sites have opened to local phones.
 #[derive(Debug, Default)]
 pub(super) struct FarCalls {
     lines: HashMap<String, Line>,
-    /// Conversations of which Asterisk tells the application more than the states of their lines.
+    /// Conversations subscribed to for more than channel state events.
     watched: HashSet<Talk>,
     cluster: Cluster,
 }
 
-/// The cluster, and the life of it that this connector knows. One that was recovered or restored has
-/// a new life.
+/// The connection to the cluster, with the last known epoch. Recovery and restore start a new
+/// epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cluster {
     Connected(Option<u64>),
-    /// It may begin anew, and others may be connected with it before this connector is.
+    /// Disconnected. The cluster may start a new epoch, which other connectors may see first.
     Away(Option<u64>),
 }
 
@@ -124,20 +126,20 @@ impl Default for Cluster {
     }
 }
 
-/// A line of a phone here, or to the city that has its customer.
+/// A channel to a local phone, or to the site that hosts its customer.
 #[derive(Debug)]
 struct Line {
     talk: Talk,
     /// The phone or trunk.
     endpoint: String,
     is_up: bool,
-    /// The life of the cluster in which the line was seen first. Another one may not know of the
-    /// conversation.
+    /// The epoch in which the channel was first seen. In a later epoch the cluster may not know of
+    /// the conversation.
     life: Option<u64>,
 }
 
 impl FarCalls {
-    /// Notes a line. True: its conversation is not watched yet.
+    /// Records a channel. Returns `true` if its conversation is not subscribed to yet.
     pub fn see(&mut self, channel: &Channel) -> bool {
         let Some(talk) = Talk::of(channel) else { return false };
         let endpoint = channel.phone().unwrap_or_default().to_owned();
@@ -147,7 +149,7 @@ impl FarCalls {
         self.watched.insert(talk)
     }
 
-    /// Handles the end of a line. Some: no other line here has this conversation.
+    /// Handles the end of a channel. Returns its conversation if this was the last local channel.
     pub fn over(&mut self, line: &str) -> Option<Talk> {
         let Line { talk, .. } = self.lines.remove(line)?;
         if self.lines.values().any(|other| other.talk == talk) {
@@ -157,17 +159,17 @@ impl FarCalls {
         Some(talk)
     }
 
-    /// Whether the phone has any line to another city.
+    /// Returns whether `phone` has any channel to another site.
     pub fn has(&self, phone: &str) -> bool {
         self.lines.values().any(|line| line.endpoint == phone)
     }
 
-    /// Whether this line rings. False: it was picked up, or is over.
+    /// Returns whether `line` is ringing, rather than answered or ended.
     pub fn rings(&self, line: &str) -> bool {
         self.lines.get(line).is_some_and(|line| !line.is_up)
     }
 
-    /// The lines by which this phone rings.
+    /// Returns the channels that are ringing `phone`.
     pub fn ringing(&self, phone: &str) -> impl Iterator<Item = (&str, &Talk)> {
         let lines =
             self.lines.iter().filter(move |(_, line)| line.endpoint == phone && !line.is_up);
@@ -179,12 +181,12 @@ impl FarCalls {
         life
     }
 
-    /// The cluster has said in this life that it knows of the conversation.
+    /// Records that the cluster knows of the conversation in epoch `life`.
     pub fn is_known(&mut self, talk: &Talk, life: Option<u64>) {
         self.lines.values_mut().filter(|line| line.talk == *talk).for_each(|line| line.life = life);
     }
 
-    /// The connector is connected with the cluster in this life of it.
+    /// Records a connection to the cluster in epoch `life`.
     pub fn has_cluster(&mut self, life: Option<u64>) {
         self.cluster = Cluster::Connected(life);
     }
@@ -197,17 +199,18 @@ impl FarCalls {
         self.cluster != Cluster::Connected(line.life)
     }
 
-    /// Conversations at this phone of which the cluster may not know.
+    /// Returns the conversations on `phone` that the cluster may not know of.
     pub fn in_doubt(&self, phone: &str) -> impl Iterator<Item = &Talk> {
         let lines = self.lines.values().filter(move |line| line.endpoint == phone);
         lines.filter(|line| self.is_in_doubt(line)).map(|line| &line.talk)
     }
 
-    /// The lines of this phone, each with the line to the city that has its customer.
+    /// Returns each channel of `phone`, paired with the channel to the site that hosts its
+    /// customer.
     ///
-    /// Whoever ends such a conversation ends that line, not the phone's. When the phone's line
-    /// ends first, Asterisk takes the customer off hold, and cannot send the other city a cause
-    /// until that is done.
+    /// To end such a conversation, hang up the inter-site channel, not the phone's. If the phone's
+    /// channel ends first, Asterisk takes the customer off hold, and cannot send a cause to the
+    /// other site until that is done.
     pub fn talks_at(&self, phone: &str) -> impl Iterator<Item = (&str, &str)> {
         let own = self.lines.iter().filter(move |(_, line)| line.endpoint == phone);
         own.flat_map(move |(own, Line { talk, .. })| {
@@ -216,7 +219,7 @@ impl FarCalls {
         })
     }
 
-    /// Asterisk was away, and may have forgotten what the application watches.
+    /// Clears the subscriptions, which Asterisk may have dropped while unreachable.
     pub fn lost_touch(&mut self) {
         self.watched.clear();
     }
@@ -232,14 +235,15 @@ impl Connector {
         let was_in_doubt = known.is_some_and(|line| self.phones.far.is_in_doubt(line));
         if let Some(talk) = self.phones.far.over(line) {
             if was_in_doubt {
-                // The cluster may know of no conversation that ends, only that the phone is in use.
+                // The cluster may know only that the phone is in use, not of the conversation
+                // itself.
                 self.look_at_phones();
             }
             self.look_later(Ended { talk, at: Instant::now() });
         }
     }
 
-    /// Handles the end of those lines that no longer exist.
+    /// Handles the end of each of `lines` that no longer exists.
     pub(super) fn compare_far(&mut self, lines: &[String], is_there: impl Fn(&str) -> bool) {
         for line in lines.iter().filter(|line| !is_there(line)) {
             self.far_line_is_gone(line);
@@ -250,8 +254,8 @@ impl Connector {
         self.timeline.note(Instant::now() + TOLD_WITHIN, Due::FarIsOver(ended));
     }
 
-    /// Ends a conversation for its agent, or leaves its customer to another city, unless the
-    /// connector that carries it is alive.
+    /// Ends a conversation on its agent's behalf, or hands its callback to another site, unless the
+    /// hosting connector is alive.
     pub(super) fn end_far(&self, ended: Ended) {
         let cluster = self.cluster.clone();
         self.run_errand(async move {
@@ -264,7 +268,8 @@ impl Connector {
                 Far::Over => return None,
                 Far::Stranded => return Some(Done::FarStranded),
                 Far::Carried => {}
-                // Without the agent's session, the connector may be alive.
+                // If it is the agent's session that is gone, the hosting connector may still be
+                // alive.
                 Far::Orphaned(agent) => {
                     if cluster.directory.is_at_work(&agent).await.unwrap_or(false) {
                         tracing::info!(contact, "an agent is free whose caller's Asterisk is gone");
@@ -282,7 +287,8 @@ impl Connector {
         });
     }
 
-    /// Tells the cluster that a ready agent talks, if it does not know of the conversation.
+    /// Reports a ready agent as being on another call if the cluster does not know of the
+    /// conversation.
     pub(super) fn check_talk(&self, agent: String, phone: &stored::Phone, talk: Talk) {
         let (cluster, life, phone) = (self.cluster.clone(), self.phones.far.life(), phone.clone());
         self.run_errand(async move {
@@ -294,14 +300,14 @@ impl Connector {
         });
     }
 
-    /// Schedules another check for agents who have a call of an ended Asterisk.
+    /// Schedules another check for agents whose calls ended when Asterisk exited.
     pub(super) fn free_agents_later(&mut self) {
         self.timeline.note(Instant::now() + TOLD_WITHIN, Due::FreeAgents);
     }
 
-    /// Ends the conversations that an ended Asterisk carried, until the cluster has none left, and
-    /// leaves the customers whom it was calling back to another city. Other calls under this
-    /// connector's name belong to a machine that has replaced this one.
+    /// After Asterisk has exited, ends its conversations until the cluster has none left, and hands
+    /// its callbacks to another site. Other calls under this connector's name belong to a machine
+    /// that has replaced this one.
     pub(super) fn free_agents(&self) {
         let own: HashSet<String> = self.calls.keys().cloned().collect();
         let called: Vec<Talk> = self.calls.values().filter_map(called_back).collect();
@@ -327,21 +333,21 @@ impl Connector {
     }
 }
 
-/// The offer by which a call was calling its customer back.
+/// Returns the contact and offer if `call` is a callback in progress.
 fn called_back(call: &Call) -> Option<Talk> {
     Some(Talk { contact: call.contact().to_owned(), token: call.calls_back_by()? })
 }
 
 impl Access {
-    /// Ends a conversation in its agent's name. The next check sees the outcome.
+    /// Ends a conversation on its agent's behalf. The next check verifies the outcome.
     async fn end(&self, contact: String, token: u64) {
         let end = Command::End(End { contact, token });
         let _ = self.client.command(|channel| send(channel, end.clone())).await;
     }
 
-    /// Tells the cluster that there is no line for a callback any more, so that another city makes it.
-    /// Without this it would wait until the two could not be talking any longer. False: the cluster
-    /// does not know it yet.
+    /// Reports that a callback has lost its channel, so that another site places it. Otherwise the
+    /// cluster would wait until the conversation could no longer be in progress. Returns `false` if
+    /// the report must be repeated.
     async fn hand_over(&self, Talk { contact, token }: Talk) -> bool {
         let why = stored::BridgeFailure::NoLine.into();
         let failed = BridgeFailedBecause { contact, token, why };
@@ -353,8 +359,8 @@ impl Access {
     }
 }
 
-/// Whether the cluster knows what it was told of a callback. It refuses this in the `wrong-state`:
-/// it has not noticed yet that the connector is gone that was making the call.
+/// Returns whether the report on a callback needs no retry. A `wrong-state` rejection means that
+/// the cluster has not yet detected the loss of the connector that placed the call.
 fn is_known<T>(told: &Result<T, ClientError>) -> bool {
     match told {
         Err(ClientError::Refused { code, .. }) => code != "wrong-state",
@@ -376,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn a_conversation_is_over_with_the_last_line_that_belongs_to_it() {
+    fn conversation_ends_with_its_last_channel() {
         let mut far = FarCalls::default();
         let of_lviv = [("QC_CONTACT", "pbx2-1.0"), ("QC_TOKEN", "7")];
         assert!(far.see(&line("trunk", &of_lviv)), "it is to be watched");
@@ -388,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn the_line_to_another_city_is_found_by_the_phone_that_has_its_customer() {
+    fn inter_site_channel_is_found_by_phone() {
         let mut far = FarCalls::default();
         let on = |id: &str, phone: &str| Channel {
             name: format!("PJSIP/{phone}-00000001"),
@@ -404,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_that_has_begun_anew_may_not_know_of_the_conversations_before() {
+    fn conversations_from_earlier_epoch_are_in_doubt() {
         let mut far = FarCalls::default();
         far.has_cluster(Some(1));
         let at = |phone: &str| Channel {
@@ -432,7 +438,7 @@ mod tests {
         assert_eq!(in_doubt(&far), ["marko"]);
     }
 
-    /// A customer whom Lena was to call back by offer 7. It may have ended.
+    /// Returns the status of a callback assigned to Lena under offer 7, which may have ended.
     fn callback(stage: &str, ended: Option<stored::OfferEnd>) -> ContactStatus {
         let with = stored::Engagement { token: 7, agent: "lena".into(), ..Default::default() };
         let end = |end: stored::OfferEnd| Some(What::OfferEnded(end.into()));
@@ -447,15 +453,15 @@ mod tests {
     }
 
     #[test]
-    fn a_customer_is_left_to_another_city_if_nobody_has_said_what_came_of_the_call() {
+    fn unreported_callback_is_handed_to_another_site() {
         use stored::OfferEnd as E;
         for (stage, ended, far) in [
             ("accepted", None, Far::Unreported),
             ("scheduled", Some(E::BridgeTimeout), Far::Unreported),
             ("stranded", Some(E::BridgeTimeout), Far::Unreported),
-            // The connector was there, and has said that they did not answer.
+            // The connector was running and reported no answer.
             ("scheduled", Some(E::BridgeFailed), Far::Over),
-            // The next agent is to call them.
+            // The callback has been offered to the next agent.
             ("offered", Some(E::BridgeTimeout), Far::Over),
             ("connected", None, Far::Carried),
             ("wrap-up", None, Far::Over),
@@ -471,14 +477,14 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_is_freed_only_from_a_conversation_that_has_lost_somebody() {
+    fn only_orphaned_conversation_releases_its_agent() {
         let orphaned = ContactStatus { orphaned: true, ..callback("held", None) };
         assert_eq!(Far::of(&orphaned, 7), Far::Orphaned("lena".into()));
         assert_eq!(Far::of(&orphaned, 6), Far::Over, "another agent has it");
     }
 
     #[test]
-    fn the_cluster_is_told_again_while_the_lost_connector_counts_as_there() {
+    fn report_is_retried_until_connector_loss_is_detected() {
         let refused = |code: &str| ClientError::Refused { code: code.into(), message: "".into() };
         assert!(!is_known::<()>(&Err(refused("wrong-state"))));
         assert!(!is_known::<()>(&Err(ClientError::Unknown { last: "".into() })));

@@ -1,14 +1,14 @@
-//! Phones here that ring while they are in a call.
+//! Stops local phones from ringing while they are in a call.
 //!
-//! Another city's connector knows of its own calls and of what the cluster says. But after a restore, the
-//! cluster has forgotten later conversations, and of supervisors' calls it never knows. So the connector
-//! beside the phone ends such a line: busy. If an agent was to get a caller, it first tells the cluster that
-//! the phone is in use. Then the agent gets nothing else, and is not to blame.
+//! Another site's connector knows only its own calls and what the cluster reports. But after a
+//! restore the cluster has lost later conversations, and it never knows of supervisors' calls. The
+//! phone's local connector therefore hangs up such a channel as busy. For an offer, it first
+//! reports the phone as in use, so that the agent gets no other offers and is not at fault.
 //!
-//! The connector's own offers end likewise: the agent may have called somebody while the phone rang, or just
-//! before.
+//! The connector's own offers are ended in the same way, since the agent may have placed a call
+//! just before or while the phone rang.
 //!
-//! The phone may ring for that moment. Asterisk passes the cause on to the other city (`wait_for_answer` in
+//! The phone may ring briefly. Asterisk forwards the cause to the other site (`wait_for_answer` in
 //! `apps/app_dial.c`, and `quorumcall-cities` in the dial plan).
 
 use std::time::Duration;
@@ -21,18 +21,19 @@ use super::far::Talk;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request, is_listeners};
 
-/// The time for each question to the cluster. The agent's phone rings meanwhile.
+/// Timeout for each request to the cluster, during which the agent's phone keeps ringing.
 const SAID_WITHIN: Duration = Duration::from_secs(1);
 
 impl Connector {
-    /// Handles a phone that rings.
+    /// Checks whether a ringing phone is already in a call.
     pub(super) fn guard(&mut self, line: &Channel) {
         let Some(phone) = line.phone().filter(|_| line.rings() && !self.is_ours(line)) else {
             return;
         };
         match Talk::of(line) {
             Some(talk) => self.guard_offer(&line.id, phone, &talk),
-            // Whoever wants to listen waits for the answer, and their agent's work is no matter.
+            // A monitoring request is waiting for the outcome, and does not affect the agent's
+            // state.
             None if is_listeners(line) && self.talks(phone) => {
                 tracing::info!(phone, "nobody can listen here: the phone is in a call");
                 self.ask(Request::hang_up(&line.id, BUSY));
@@ -41,7 +42,7 @@ impl Connector {
         }
     }
 
-    /// Looks what else a phone rings for whose agent is in a call by this line.
+    /// Checks the other channels ringing the phone whose agent is in a call on `line`.
     pub(super) fn guard_ringing(&mut self, line: &str) {
         let Some(phone) = self.phones.elsewhere.engaged_by(line) else { return };
         self.phones.far.ringing(phone).for_each(|(line, talk)| self.guard_offer(line, phone, talk));
@@ -68,7 +69,7 @@ impl Connector {
         let contact = talk.contact.clone();
         self.run_errand(async move {
             if let Some(talk) = before.filter(|_| !is_busy) {
-                // An agent may have room for two.
+                // The agent may have capacity for two contacts.
                 let knows = directory.has_call(&phone, &site, &talk.contact);
                 if let Ok(Ok(true)) = timeout(SAID_WITHIN, knows).await {
                     return Some(Done::KnowsTalk { talk, life });
@@ -80,8 +81,9 @@ impl Connector {
         });
     }
 
-    /// Ends a line to a phone that is in another call, unless the agent has picked up, or that call is over.
-    /// The cluster learns of its end also if nobody rings the phone any more.
+    /// Hangs up a channel to a phone that is in another call, unless the agent has answered or that
+    /// call has ended. The cluster is notified of the end of that call even if the phone is no
+    /// longer ringing.
     pub(super) fn refuse(&mut self, line: &str, phone: String, contact: &str, is_told: bool) {
         let is_busy = self.has_other_call(&phone, contact);
         if is_busy && self.phones.far.rings(line) {
@@ -89,7 +91,7 @@ impl Connector {
         } else if is_busy {
             let mut given_back = None;
             self.with_owner(line, |call, line| given_back = call.give_back(line));
-            // The agent may have accepted it at a desktop. The phone is not to ring again.
+            // The agent may have accepted on a desktop, so keep the phone from ringing again.
             self.phones.in_use.extend(given_back);
         }
         if is_busy != is_told {

@@ -1,5 +1,4 @@
-//! Questions to Asterisk whose answers somebody waits for: whether it has a phone or a number, and
-//! the values of variables.
+//! Awaitable queries to Asterisk: whether a phone or number exists, and the values of variables.
 
 use std::collections::HashMap;
 
@@ -9,14 +8,14 @@ use tokio::sync::oneshot;
 use super::Connector;
 use crate::ari::Request;
 
-/// The questions without an answer.
+/// The pending queries.
 #[derive(Debug, Default)]
 pub(super) struct Inquiries {
-    /// By the number of the request.
+    /// Response senders, by request number.
     open: HashMap<u64, oneshot::Sender<Said>>,
 }
 
-/// An answer.
+/// The response to a query.
 #[derive(Debug)]
 struct Said {
     is_found: bool,
@@ -31,31 +30,32 @@ impl Said {
 }
 
 impl Inquiries {
-    /// Waits for the answer to the question with this number. None: there will be none.
+    /// Returns a future for the response to request `number`, which yields `None` if there will be
+    /// no response.
     fn answer(&mut self, number: u64) -> impl Future<Output = Option<Said>> + Send + use<> {
         let (tells, told) = oneshot::channel();
         self.open.insert(number, tells);
         async move { told.await.ok() }
     }
 
-    /// Whether this is the answer to a question.
+    /// Delivers a response to its pending query. Returns `false` if there is no such query.
     pub fn is_answer(&mut self, number: u64, status: u16, body: &str) -> bool {
         let Some(asks) = self.open.remove(&number) else { return false };
         let said: Value = serde_json::from_str(body).unwrap_or_default();
         let value = said["value"].as_str().map(str::to_owned);
-        // Whoever asked may not need it any more.
+        // The receiver may have been dropped.
         let _ = asks.send(Said { is_found: status == 200, value });
         true
     }
 
-    /// Asterisk was away, and does not answer earlier questions.
+    /// Cancels the pending queries, which will not be answered after a reconnection.
     pub fn lost_touch(&mut self) {
         self.open.clear();
     }
 }
 
 impl Connector {
-    /// Asks Asterisk whether it has something. Without an answer it has not.
+    /// Queries whether something exists in Asterisk. No response counts as `false`.
     pub(super) fn ask_whether(
         &mut self,
         about: &str,
@@ -65,7 +65,7 @@ impl Connector {
         async move { answer.await.unwrap_or(false) }
     }
 
-    /// Asks Asterisk whether something is so. None: it was lost before it answered.
+    /// Sends a yes-or-no query. Yields `None` if the connection is lost first.
     pub(super) fn ask_if(
         &mut self,
         about: &str,
@@ -75,7 +75,7 @@ impl Connector {
         async move { Some(said.await?.is_yes()) }
     }
 
-    /// Asks Asterisk for a variable. None: it has no value, or Asterisk was lost before it answered.
+    /// Reads a variable. Yields `None` if it is empty or the connection is lost first.
     pub(super) fn ask_for(
         &mut self,
         about: &str,
@@ -100,11 +100,11 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn asterisk_has_a_phone_or_a_number_unless_it_says_no() {
+    async fn phone_or_number_exists_unless_asterisk_denies_it() {
         for (status, body, has_it) in [
             (200, r#"{"value":"1"}"#, true),
             (200, r#"{"value":"0"}"#, false),
-            // The function is not loaded, so nobody knows.
+            // The function is not loaded, so the result is unknown.
             (200, r#"{"value":""}"#, true),
             (200, r#"{"technology":"PJSIP","resource":"anna","state":"online"}"#, true),
             (404, r#"{"message":"Endpoint not found"}"#, false),
@@ -114,7 +114,7 @@ mod tests {
             assert!(inquiries.is_answer(7, status, body));
             assert_eq!(answer.await.map(|said| said.is_yes()), Some(has_it), "{body}");
         }
-        // An earlier connection does not say no, either.
+        // A lost connection is not a negative response either.
         let mut inquiries = Inquiries::default();
         let answer = inquiries.answer(7);
         inquiries.lost_touch();

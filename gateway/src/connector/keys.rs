@@ -1,4 +1,4 @@
-//! Keys that agents and callers press: ready, a break, a rating.
+//! Feature codes and DTMF input from agents and callers: ready, break, rating.
 
 use std::time::Duration;
 
@@ -15,22 +15,22 @@ use crate::ari::{Channel, Request};
 use crate::directory::{Directory, Seat};
 use crate::phone_agents::{Disposition, PATIENCE, Wish};
 
-/// The duration of the tone that answers a key.
+/// How long the channel stays up for the confirmation tone.
 const TONE_FOR: Duration = Duration::from_millis(700);
-/// The tone for success.
+/// The confirmation tone.
 const TONE: &str = "tone:440/400";
 
-/// The request behind a duty key.
+/// The request behind an agent's feature code.
 enum Key {
     Known(Wish),
-    /// A break. The reason is the key's own, or the one in `gateway.toml`.
+    /// A break, with its code and the fallback reason from `gateway.toml`.
     Break(String, Option<String>),
-    /// The end of the wrap-up, with the disposition of this key.
+    /// The end of wrap-up, with a disposition code.
     Done(String),
 }
 
 impl Key {
-    /// None: the key has no meaning.
+    /// Resolves the code. Returns `None` if it is not defined.
     async fn look_up(self, directory: &Directory) -> Option<Wish> {
         let choices = |list, key: String| async move {
             let found = directory.choices(list, &key).await;
@@ -56,10 +56,10 @@ impl Key {
 }
 
 impl Connector {
-    /// Handles a duty key of an agent's phone: `Stasis(quorumcall,duty,VERB,PHONE[,KEY])`.
+    /// Handles a feature code from an agent's phone: `Stasis(quorumcall,duty,VERB,PHONE[,KEY])`.
     pub(super) fn key_of_duty(&mut self, args: &[String], channel: &Channel) {
         if !self.unowned.keys.insert(channel.id.clone()) {
-            return; // Reconciliation found it.
+            return; // Already found by reconciliation.
         }
         let key = args.get(3).cloned().unwrap_or_default();
         let wish = match args.get(1).map(String::as_str) {
@@ -80,7 +80,8 @@ impl Connector {
         let Some(phone) = phone.or_else(|| channel.phone().map(str::to_owned)) else {
             return self.ask(Request::hang_up(&channel.id, BUSY));
         };
-        // At a shared desk, agents identify themselves by their own phone's name on the roster.
+        // When hot-desking, agents identify themselves by the name of their own phone on the
+        // roster.
         let is_ready = matches!(wish, Key::Known(Wish::Ready));
         let own = Some(key).filter(|own| is_ready && !own.is_empty());
         let (cluster, line) = (self.cluster.clone(), channel.id.clone());
@@ -98,8 +99,8 @@ impl Connector {
             if let Wish::Break(reason) = &wish
                 && !is_here
             {
-                // An open desktop stays open for a break. Only an agent who logs in at the phone
-                // alone gives it up.
+                // A break keeps an open desktop session. Only logging in on the phone alone
+                // replaces it.
                 let seat = directory.seat(&agent).await;
                 let seat = seat.inspect_err(|error| tracing::warn!(%error, "where is the agent?"));
                 if let Seat::Desktop(epoch) = seat.ok()?? {
@@ -118,7 +119,7 @@ impl Connector {
         });
     }
 
-    /// Continues once the agent is known.
+    /// Executes a feature code once the agent is known.
     pub(super) fn fulfil(&mut self, agent: &str, phone: String, line: Option<String>, wish: Wish) {
         let site = self.shared.config.site.as_str().to_owned();
         let phone = stored::Phone { name: phone, site };
@@ -128,10 +129,10 @@ impl Connector {
         }
     }
 
-    /// Answers a key with a tone, or with a refusal.
+    /// Confirms a feature code with a tone, or rejects it with busy.
     pub(super) fn answer_key(&mut self, line: String, is_done: bool) {
         if !self.unowned.keys.contains(&line) {
-            return; // It has hung up.
+            return; // The phone has hung up.
         }
         if !is_done {
             return self.ask(Request::hang_up(&line, BUSY));
@@ -141,7 +142,8 @@ impl Connector {
         self.timeline.note(Instant::now() + TONE_FOR, Due::HangUp(line));
     }
 
-    /// Handles a customer's rating, 1 (bad) to 5 (good): `Stasis(quorumcall,csat,CONTACT,KEY)`.
+    /// Handles a customer's rating from 1 (worst) to 5 (best):
+    /// `Stasis(quorumcall,csat,CONTACT,KEY)`.
     pub(super) fn opinion(&mut self, args: &[String], channel: &Channel) {
         let key = args.get(2).and_then(|key| key.parse::<u32>().ok());
         if let (Some(contact), Some(key @ 1..=5)) = (args.get(1), key) {

@@ -1,11 +1,11 @@
-//! The ends of agents' lines, of which some belong to a transfer that has failed.
+//! Distinguishes an agent's hang-up from a channel ended by a failed transfer.
 //!
-//! A phone may have Asterisk join its two lines ([`super::transfers`]). Asterisk first takes the
-//! customer off hold. Then it waits half a second for sound from a line of its own (`local_call` in
-//! `main/core_local.c`). If a bridge or one of the lines has ended meanwhile, it cannot join them,
-//! and ends the agent's line to the customer, as if the agent had hung up. The report of the
-//! failure may come later. So if a line ends soon after a hold, and the phone had a second one, its
-//! call does not know at once. The customer hears nothing meanwhile.
+//! A phone may ask Asterisk to join its two channels ([`super::transfers`]). Asterisk first takes
+//! the customer off hold, then waits half a second for audio from a local channel (`local_call` in
+//! `main/core_local.c`). If a bridge or one of the channels ends in that time, the join fails and
+//! Asterisk ends the agent's channel to the customer, as if the agent had hung up. The failure may
+//! be reported later. So when a channel ends soon after a hold and its phone had a second channel,
+//! the event is withheld from the call for a while. The customer hears silence in the meantime.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -16,25 +16,25 @@ use super::{Connector, Due};
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, is_customers};
 
-/// The time from the end of a hold to the report. Asterisk itself needs 0.5 s.
+/// Maximum time from the end of a hold to the transfer report. Asterisk itself needs 0.5 s.
 const REPORTED_WITHIN: Duration = Duration::from_secs(2);
 
-/// A line whose hold is over.
+/// A channel recently taken off hold.
 #[derive(Debug)]
 struct OffHold {
     since: Instant,
-    /// The line has ended, and its call does not know.
+    /// Whether the channel has ended and the event is being withheld from its call.
     has_ended: bool,
 }
 
-/// Lines that Asterisk may be about to join with others.
+/// Channels that Asterisk may be about to join with others.
 #[derive(Debug, Default)]
 pub(super) struct LineEnds {
     lines: HashMap<String, OffHold>,
 }
 
 impl LineEnds {
-    /// Notes the end of a hold.
+    /// Records the end of a hold.
     fn off_hold(&mut self, line: &str, now: Instant) {
         self.lines.retain(|_, line| line.has_ended || now < line.since + REPORTED_WITHIN);
         if !self.keeps(line) {
@@ -42,7 +42,7 @@ impl LineEnds {
         }
     }
 
-    /// Notes the end of a line. Some: its call must not know before.
+    /// Records the end of a channel. Returns the time until which to withhold the event, if any.
     fn keep(&mut self, line: &str, now: Instant) -> Option<Instant> {
         let line = self.lines.get_mut(line)?;
         let until = line.since + REPORTED_WITHIN;
@@ -50,19 +50,20 @@ impl LineEnds {
         line.has_ended.then_some(until)
     }
 
-    /// Whether this line has ended, and its call does not know.
+    /// Returns whether the end of `line` is being withheld from its call.
     pub fn keeps(&self, line: &str) -> bool {
         self.lines.get(line).is_some_and(|line| line.has_ended)
     }
 
-    /// Forgets a line. True: it has ended, and its call does not know.
+    /// Stops tracking a channel. Returns `true` if its end was being withheld.
     fn release(&mut self, line: &str) -> bool {
         self.lines.remove(line).is_some_and(|line| line.has_ended)
     }
 }
 
 impl Connector {
-    /// After Asterisk was away, a hold may just have ended on any agent's line among these.
+    /// Treats every agent channel in `lines` as just taken off hold, since that event may have been
+    /// missed while Asterisk was unreachable.
     pub(super) fn may_be_off_hold<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
         lines.filter(|line| is_customers(line)).for_each(|line| self.is_off_hold(line));
     }
@@ -74,8 +75,8 @@ impl Connector {
         }
     }
 
-    /// Whether the phone of this line has a second one. Of a phone in another city, only the
-    /// connector there knows that.
+    /// Returns whether the channel's phone may have a second channel. Assumed for a phone at
+    /// another site, where only the local connector knows.
     fn may_be_joined(&self, line: &Channel) -> bool {
         let call = self.call_of(&line.id);
         let (Some(call), Some(phone)) = (call, line.phone()) else { return false };
@@ -84,7 +85,7 @@ impl Connector {
             || self.calls.values().any(|call| call.is_from(phone))
     }
 
-    /// Handles the end of a line.
+    /// Handles the end of a channel.
     pub(super) fn line_has_ended(&mut self, line: &str, cause: u32) {
         let call = self.call_of(line);
         let looks_like_goodbye = cause == NORMAL && call.is_some_and(|call| call.ends_with(line));
@@ -98,8 +99,8 @@ impl Connector {
         }
     }
 
-    /// Tells the call of a line that the line has ended, if it does not know: the phone's transfer is
-    /// known, or there was none.
+    /// Delivers a withheld channel end to its call, once the transfer is known or has been ruled
+    /// out.
     pub(super) fn tell_end(&mut self, line: &str) {
         if self.transfers.line_ends.release(line) {
             self.line_is_over(line, NORMAL);
@@ -117,15 +118,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_that_asterisk_ends_after_it_has_failed_to_join_it_waits_for_the_report() {
+    fn channel_end_after_failed_join_waits_for_report() {
         let (mut ends, begun) = (LineEnds::default(), Instant::now());
         ends.off_hold("boryss", begun);
         let failed = begun + Duration::from_millis(520);
         assert_eq!(ends.keep("boryss", failed), Some(begun + REPORTED_WITHIN));
-        // Both events come twice.
+        // Both events arrive twice.
         ends.off_hold("boryss", failed);
         assert_eq!(ends.keep("boryss", failed), Some(begun + REPORTED_WITHIN));
-        // Others go on meanwhile.
+        // Other channels are unaffected.
         ends.off_hold("lenas", begun + REPORTED_WITHIN);
         assert!(ends.keeps("boryss") && !ends.keeps("lenas"));
         assert!(ends.release("boryss"), "the report has come");
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_a_line_is_told_at_once_if_asterisk_cannot_be_joining_it() {
+    fn channel_end_is_immediate_if_no_join_is_possible() {
         let (mut ends, begun) = (LineEnds::default(), Instant::now());
         assert_eq!(ends.keep("annas", begun), None);
         ends.off_hold("annas", begun);

@@ -1,4 +1,4 @@
-//! New callers. A CRM may be asked about them before the cluster gets them.
+//! Optional CRM lookup for new callers before they are enqueued.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -14,10 +14,10 @@ use crate::config::Config;
 use crate::contact::{CALLBACK, attributes};
 use crate::crm::{Crm, Known};
 
-/// Callers whom the cluster has not taken yet.
+/// Callers that the cluster has not accepted yet.
 pub(super) struct NewCallers {
     crm: Arc<Crm>,
-    /// By contact: those to whom the CRM has added something, without that.
+    /// The original enqueue of each contact that the CRM has enriched, by contact id.
     plain: HashMap<String, Enqueue>,
 }
 
@@ -45,8 +45,8 @@ impl Connector {
         self.tell(Command::Enqueue(contact));
     }
 
-    /// Enters a caller again, without what is wrong in the CRM's answer, if the cluster has refused it with that: there may
-    /// be no such agent. False: it was something else.
+    /// Retries a rejected enqueue without the invalid part of the CRM's response, such as an
+    /// unknown agent. Returns `false` if this is not the rejection of an enriched enqueue.
     pub(super) fn enters_mended(
         &mut self,
         command: &Command,
@@ -61,7 +61,7 @@ impl Connector {
         true
     }
 
-    /// Reads whom the queues ask, now and from time to time.
+    /// Reads the queues' CRM rules, and schedules the next refresh.
     pub(super) fn read_card_rules(&mut self) {
         self.timeline.note(Instant::now() + self.new_callers.crm.pause(), Due::CardRules);
         let (crm, client) = (self.new_callers.crm.clone(), self.cluster.client.clone());

@@ -1,8 +1,7 @@
-//! The nodes of the cluster, which change while the connector runs, and the way to an island.
+//! Tracks the cluster's changing set of nodes, and switches to and from an island.
 //!
-//! When the nodes change, the connector opens streams to the new ones beside the old streams. The
-//! new streams take over once the first of them is attached, so the cluster never misses the
-//! connector.
+//! When the nodes change, the connector opens new streams alongside the old ones. They take over
+//! once the first is attached, so the cluster never sees the connector as absent.
 
 use std::collections::BTreeSet;
 use std::mem;
@@ -20,10 +19,10 @@ use crate::error::GatewayError;
 use crate::island::{Sides, way_to};
 use crate::nodes::{Node, ask, connect, find};
 
-/// The number of cities with a stream to the connector: the loss of one interrupts nothing.
+/// Number of sites that the connector keeps a stream to, so that losing one causes no interruption.
 const SITES: usize = 2;
 
-/// The connector's access to the cluster, or to the island of its city. Errands take a pointer to it along.
+/// The connector's access to the cluster, or to its site's island. Shared with background requests.
 #[derive(Clone)]
 pub(super) struct Access {
     identity: Arc<Identity>,
@@ -32,14 +31,14 @@ pub(super) struct Access {
     /// The nodes of the cluster.
     nodes: Vec<Node>,
     side: Side,
-    /// The nodes of this side.
+    /// The nodes of the current side (cluster or island).
     pub endpoints: Vec<Endpoint>,
     pub client: Client,
     pub directory: Directory,
 }
 
 impl Access {
-    /// Finds the nodes of the cluster at the start, and goes to this side.
+    /// Discovers the cluster's nodes at start-up, then switches to `side`.
     pub async fn find(
         identity: Arc<Identity>,
         site: &str,
@@ -57,7 +56,7 @@ impl Access {
         Ok(found)
     }
 
-    /// Whether this city is cut off from the others.
+    /// Returns whether this site is in island mode.
     pub fn is_island(&self) -> bool {
         self.side != Side::Cluster
     }
@@ -70,11 +69,11 @@ impl Access {
         Ok(())
     }
 
-    /// Moves to the current nodes of the cluster. False: it stays with those that it knows.
+    /// Switches to the cluster's current nodes. Returns `false` if it keeps the known ones.
     fn learn(&mut self, site: &str, nodes: Vec<Node>) -> bool {
         let are_same =
             nodes.iter().collect::<BTreeSet<_>>() == self.nodes.iter().collect::<BTreeSet<_>>();
-        // An answer may come when the city is cut off already.
+        // The response may arrive after the site has entered island mode.
         if self.is_island() || nodes.is_empty() || are_same {
             return false;
         }
@@ -100,14 +99,14 @@ impl Access {
 }
 
 impl Connector {
-    /// Goes over with all calls and agents: to the island of this city, or back to the cluster.
+    /// Switches all calls and agents to the site's island, or back to the cluster.
     pub(super) fn go_over(&mut self) {
         let (site, side) = (&self.shared.config.site, self.sides.now.borrow_and_update().clone());
         if let Err(error) = Arc::make_mut(&mut self.cluster).go_over(site.as_str(), side) {
             tracing::error!(%error, "the calls stay where they are");
             return;
         }
-        // What was said of them there may not hold here.
+        // The previous side's view of the calls may not hold on the new side.
         self.calls.values_mut().for_each(Call::lost_cluster);
         self.phones.far.lost_cluster();
         self.phones.agents.go_over(self.cluster.endpoints.clone());
@@ -118,24 +117,24 @@ impl Connector {
 
     pub(super) fn look_for_nodes(&self) {
         if self.cluster.is_island() {
-            return; // It knows no node but its own.
+            return; // An island knows only its own node.
         }
         let client = self.cluster.client.clone();
         self.run_errand(async move {
-            // Without an answer, the connector keeps the nodes that it knows.
+            // If the request fails, keep the known nodes.
             ask(&client).await.ok().map(|cluster| Done::Nodes(cluster.nodes))
         });
     }
 
     pub(super) fn learn(&mut self, nodes: Vec<Node>) {
-        // Errands under way go on with the nodes that they know.
+        // Requests in flight continue with the old nodes.
         if Arc::make_mut(&mut self.cluster).learn(self.shared.config.site.as_str(), nodes) {
             self.phones.agents.learn(self.cluster.endpoints.clone());
             self.streams.successor = Some(self.new_streams());
         }
     }
 
-    /// Opens streams to the known nodes. They name all calls when they open.
+    /// Opens streams to the known nodes, claiming all current calls.
     pub(super) fn new_streams(&self) -> Ingress {
         let mut streams =
             self.cluster.open_streams(self.shared.config.waiting.patience, &self.sides);
@@ -152,11 +151,11 @@ impl Connector {
         }
     }
 
-    /// Lets new streams take over once one of them is open.
+    /// Switches to the successor streams once one of them is attached.
     pub(super) fn handle_successor(&mut self, news: IngressNews) {
         let IngressNews::Attached { .. } = news else { return };
         let Some(mut streams) = self.streams.successor.take() else { return };
-        // Some calls have arrived since.
+        // More calls may have arrived since the streams were opened.
         self.name_calls(&mut streams);
         self.streams.hand_over(streams);
         self.handle_cluster(news);

@@ -1,18 +1,19 @@
-//! Phones and trunks that no longer answer while their agent has a customer on hold.
+//! Detects phones and trunks that go offline while their agent has a customer on hold.
 //!
-//! Asterisk ends a line from which no sound arrives (`rtp_timeout`). But on hold phones are silent,
-//! so it waits for minutes, or for good if the customer hears the connector's music. It also asks
-//! phones and trunks regularly whether they are there (`qualify_frequency`). By that, the customer
-//! gets another agent, also if another city has the customer's call: it sees how its line to this
-//! city ends.
+//! Asterisk ends a channel that receives no audio (`rtp_timeout`), but phones are silent on hold,
+//! so it waits for minutes, or indefinitely if the customer hears the connector's music. Asterisk
+//! also probes phones and trunks periodically (`qualify_frequency`). The connector uses these
+//! probes to requeue the customer. This also works for a call hosted by another site, which sees
+//! how its channel to this site ends.
 //!
-//! Asterisk reports a phone after one question without an answer, and asks again only at the next
-//! regular time (`sip_options_contact_status_notify_task` in `res/res_pjsip/pjsip_options.c`). A
-//! break of a few seconds is enough for that, and must not part anybody. So while a phone is
-//! silent, the connector looks once for each question who is on hold there. Whoever was on hold at
-//! the last look, too, gets another agent: the phone has missed a second question.
+//! Asterisk reports a phone as offline after one missed probe, and probes again only at the next
+//! interval (`sip_options_contact_status_notify_task` in `res/res_pjsip/pjsip_options.c`). An
+//! outage of a few seconds can cause this, and must not end a conversation. So while a phone is
+//! offline, the connector checks once per probe interval which customers it has on hold. A customer
+//! on hold at two consecutive checks is requeued, since the phone has missed a second probe.
 //!
-//! Asterisk reports only changes. So at each connection, the connector asks who is silent already.
+//! Asterisk reports only changes, so on each connection the connector queries which endpoints are
+//! already offline.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -25,41 +26,42 @@ use super::errands::Done;
 use super::{Connector, Due};
 use crate::ari::{Endpoint, Request, addresses, phones};
 
-/// Stands for the time between two questions if Asterisk does not tell it, or asks none.
+/// The probe interval assumed if Asterisk reports none or does not probe.
 const ASKED_EVERY: Duration = Duration::from_secs(60);
-/// Stands for the time for an answer, likewise. It is Asterisk's own default.
+/// The probe timeout assumed if Asterisk reports none. This is Asterisk's own default.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(3);
-/// The longest of these times in seconds.
+/// Upper bound for the probe interval and timeout, in seconds.
 const DAY_S: f64 = 86_400.0;
-/// The cause (Q.850) of a line whose other end has fallen silent, as Asterisk gives it.
+/// The Q.850 cause that Asterisk uses for a media timeout.
 const SILENT: u32 = 44;
 
-/// A phone or trunk that does not answer.
+/// An offline phone or trunk.
 #[derive(Debug)]
 struct Silence {
     since: Instant,
-    /// Whether Asterisk has reported it. Otherwise it was silent already at the connection.
+    /// Whether Asterisk reported the change, as opposed to the endpoint being offline on
+    /// connection.
     is_reported: bool,
-    /// The time in which it misses one more question.
+    /// The time it takes to miss one more probe.
     misses_within: Duration,
-    /// The lines of its customers on hold at the last look.
+    /// The channels of the customers on hold at the last check.
     on_hold: Vec<String>,
 }
 
-/// Phones and trunks that do not answer.
+/// The offline phones and trunks.
 #[derive(Debug, Default)]
 pub(super) struct Offline {
     silent: HashMap<String, Silence>,
-    /// The request for the states of all phones and trunks.
+    /// The number of the request for all endpoint states.
     states: Option<u64>,
-    /// Requests to Asterisk to say how often it asks one that is silent since then, by number.
+    /// Pending requests for probe settings, by number, with the endpoint and when it went offline.
     requests: HashMap<u64, (String, Instant)>,
 }
 
 impl Offline {
-    /// Notes one that does not answer. False: that is known.
+    /// Records an endpoint as offline. Returns `false` if it already was.
     fn note(&mut self, endpoint: &str, is_reported: bool, now: Instant) -> bool {
-        // Events may come twice. The first one counts.
+        // Events may arrive twice. The first one counts.
         if self.silent.contains_key(endpoint) {
             return false;
         }
@@ -69,19 +71,19 @@ impl Offline {
         true
     }
 
-    /// Notes one that answers again.
+    /// Records that an endpoint is back online.
     fn answers(&mut self, endpoint: &str) {
         self.silent.remove(endpoint);
     }
 
-    /// Applies the settings for the addresses of one that has not answered since then. False: it
-    /// has, or Asterisk never asks it. One without addresses counts as silent, too, but can be
-    /// called by a URI.
+    /// Applies the AOR settings of an endpoint that has been offline since `since`. Returns `false`
+    /// if it has come back or Asterisk never probes it. An endpoint without an AOR also shows as
+    /// offline, but can be dialled by URI.
     fn learn(&mut self, endpoint: &str, since: Instant, addresses: &str) -> bool {
         let Some(silence) = self.silence(endpoint, since) else { return false };
         match misses_within(addresses) {
             Some(time) => silence.misses_within = time,
-            // Its addresses have another name.
+            // The endpoint's AOR has a different name.
             None if silence.is_reported => {}
             None => {
                 self.answers(endpoint);
@@ -91,41 +93,42 @@ impl Offline {
         true
     }
 
-    /// Asterisk was away, and may have said meanwhile that an endpoint answers again.
+    /// Resets the state, since endpoints may have come back while Asterisk was unreachable.
     pub fn lost_touch(&mut self) {
         *self = Self::default();
     }
 
-    /// An endpoint that has not answered since then. None: it has.
+    /// Returns the endpoint's state if it has been offline continuously since `since`.
     fn silence(&mut self, endpoint: &str, since: Instant) -> Option<&mut Silence> {
         self.silent.get_mut(endpoint).filter(|silence| silence.since == since)
     }
 }
 
 impl Silence {
-    /// Notes the lines of customers on hold. Returns those that were on hold at the last look, too.
+    /// Records the channels now on hold, and returns those that were also on hold at the last
+    /// check.
     fn look(&mut self, on_hold: Vec<String>) -> Vec<String> {
         let before = std::mem::replace(&mut self.on_hold, on_hold);
         before.into_iter().filter(|line| self.on_hold.contains(line)).collect()
     }
 }
 
-/// The phones and trunks that do not answer, by the states of all. Those without a line have nobody
-/// on hold, and are left out.
+/// Returns the offline endpoints in a list of states. Endpoints without channels have no held
+/// customers and are omitted.
 fn silent(states: &str) -> Vec<String> {
     let all: Vec<Endpoint> = serde_json::from_str(states).unwrap_or_default();
     let silent = all.into_iter().filter(|one| one.is_offline() && !one.channel_ids.is_empty());
     silent.map(|one| one.resource).collect()
 }
 
-/// The time in which a phone or trunk misses one more question, by the settings for its addresses.
-/// None: there are no such addresses.
+/// Returns the time it takes to miss one more probe, given an endpoint's AOR settings, or `None` if
+/// there is no such AOR.
 fn misses_within(addresses: &str) -> Option<Duration> {
     let settings: Vec<Value> = serde_json::from_str(addresses).ok()?;
     let time = |name: &str| {
         let setting = settings.iter().find(|setting| setting["attribute"] == name)?;
         let seconds = setting["value"].as_str()?.parse::<f64>().ok()?.min(DAY_S);
-        // A frequency of 0: Asterisk asks nothing.
+        // A frequency of 0 disables probing.
         (seconds > 0.0).then(|| Duration::from_secs_f64(seconds))
     };
     let every = time("qualify_frequency").unwrap_or(ASKED_EVERY);
@@ -133,12 +136,12 @@ fn misses_within(addresses: &str) -> Option<Duration> {
 }
 
 impl Connector {
-    /// Asks for the states of all phones and trunks.
+    /// Requests the states of all phones and trunks.
     pub(super) fn ask_for_states(&mut self) {
         self.phones.offline.states = Some(self.asterisk.link.ask_after_all(phones()));
     }
 
-    /// Whether these are the states of all phones and trunks.
+    /// Handles the list of endpoint states. Returns `false` for any other response.
     pub(super) fn are_states(&mut self, number: u64, body: &str) -> bool {
         if self.phones.offline.states != Some(number) {
             return false;
@@ -149,7 +152,7 @@ impl Connector {
         true
     }
 
-    /// Handles the change of a phone or trunk.
+    /// Handles a state change of a phone or trunk.
     pub(super) fn endpoint_changes(&mut self, endpoint: &Endpoint) {
         match endpoint.is_offline() {
             true => self.falls_silent(&endpoint.resource, true),
@@ -165,7 +168,7 @@ impl Connector {
         }
     }
 
-    /// Whether this is the answer how often Asterisk asks a phone or trunk.
+    /// Handles an endpoint's probe settings. Returns `false` for any other response.
     pub(super) fn is_frequency(&mut self, number: u64, body: &str) -> bool {
         let Some((endpoint, since)) = self.phones.offline.requests.remove(&number) else {
             return false;
@@ -176,14 +179,14 @@ impl Connector {
         true
     }
 
-    /// Looks who is on hold at a phone or trunk that has not answered since then. Asterisk knows
-    /// it, also if the hold began while no connector was there.
+    /// Checks which customers are on hold at an endpoint that has been offline since `since`.
+    /// Asterisk knows this even if the hold started while no connector was running.
     pub(super) fn stays_offline(&mut self, endpoint: String, since: Instant) {
         let Some(silence) = self.phones.offline.silence(&endpoint, since) else { return };
         let again = Instant::now() + silence.misses_within;
         self.timeline.note(again, Due::StaysOffline(endpoint.clone(), since));
-        // For each conversation: the line by which the endpoint has it, the line that would have to
-        // end, and whether the customer is certainly on hold.
+        // For each conversation: the endpoint's channel, the channel to hang up, and whether the
+        // customer is known to be on hold.
         let own = self.calls.values().filter_map(|call| call.talks_at(&endpoint));
         let own = own.map(|(line, is_held)| (line.to_owned(), line.to_owned(), is_held));
         let far = self.phones.far.talks_at(&endpoint);
@@ -199,8 +202,8 @@ impl Connector {
         });
     }
 
-    /// Ends the conversations of a phone or trunk that has not answered since then, if it has
-    /// missed a question while their customers were on hold.
+    /// Ends the conversations of an offline endpoint that missed a probe while their customers were
+    /// on hold.
     pub(super) fn are_on_hold(&mut self, endpoint: &str, since: Instant, lines: Vec<String>) {
         let Some(silence) = self.phones.offline.silence(endpoint, since) else { return };
         for line in silence.look(lines) {
@@ -215,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_phone_is_silent_until_it_answers() {
+    fn phone_stays_offline_until_it_responds() {
         let (mut offline, lost) = (Offline::default(), Instant::now());
         let later = lost + ANSWERS_WITHIN;
         assert!(offline.note("kyiv", true, lost));
@@ -225,27 +228,27 @@ mod tests {
         assert!(offline.silence("kyiv", lost).is_none(), "it has answered");
         assert!(offline.note("kyiv", true, later));
         assert!(offline.silence("kyiv", lost).is_none(), "it has answered in between");
-        // It answers again while nobody hears it, and then falls silent once more.
+        // The endpoint comes back unobserved, then goes offline again.
         offline.lost_touch();
         assert!(offline.note("kyiv", true, lost));
     }
 
     #[test]
-    fn a_customer_gets_another_agent_when_the_phone_misses_a_second_question_during_the_hold() {
+    fn held_customer_is_requeued_after_second_missed_probe() {
         let mut offline = Offline::default();
         let lost = Instant::now();
         offline.note("anna", true, lost);
         let anna = offline.silence("anna", lost).expect("it is silent");
         let ann = || vec!["anns".to_owned()];
         assert!(anna.look(Vec::new()).is_empty());
-        // Anna hears nobody, and puts the customer on hold at the desktop.
+        // Anna hears nothing, and holds the customer from the desktop.
         assert!(anna.look(ann()).is_empty(), "it may answer the next question");
         assert_eq!(anna.look(ann()), ann());
         assert!(anna.look(Vec::new()).is_empty(), "they are no longer on hold");
     }
 
     #[test]
-    fn the_connector_looks_as_often_as_asterisk_asks() {
+    fn check_interval_follows_probe_settings() {
         let settings = |every: &str| {
             format!(
                 r#"[{{"attribute":"max_contacts","value":"1"}},
@@ -259,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phone_that_was_silent_before_the_connection_is_known_by_its_state() {
+    fn phone_offline_before_connection_is_found_in_state_list() {
         let states = r#"[
             {"technology":"PJSIP","resource":"anna","state":"offline","channel_ids":["qc-7"]},
             {"technology":"PJSIP","resource":"borys","state":"online","channel_ids":["qc-8"]},
@@ -269,13 +272,13 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_asterisk_never_asks_is_not_silent() {
+    fn unprobed_trunk_is_not_treated_as_offline() {
         let since = Instant::now();
         let no_addresses = r#"{"message":"Object with id 'provider' not found"}"#;
         for is_reported in [false, true] {
             let mut offline = Offline::default();
             offline.note("provider", is_reported, since);
-            // The addresses of one that Asterisk has asked have another name.
+            // If Asterisk did probe the endpoint, its AOR has a different name.
             assert_eq!(offline.learn("provider", since, no_addresses), is_reported);
             assert_eq!(offline.silence("provider", since).is_some(), is_reported);
         }

@@ -1,8 +1,8 @@
-//! Customers on lines that no call of the connector has: in a menu, in a survey, or with somebody outside. The cluster is
-//! told, so that nobody calls them meanwhile, from whichever city.
+//! Tracks customers on channels that belong to no call: in an IVR menu, in a survey, or with an
+//! external party. The cluster is notified so that no site dials them in the meantime.
 //!
-//! It is told of those who had a contact. Of anybody else on a line of the telephone system it is told only when they are about
-//! to be called back: who calls the company is not its business.
+//! Customers who had a contact are always reported. Other callers on the PBX are reported only when
+//! about to be called back, since the cluster has no need to know who calls the company.
 
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
@@ -14,29 +14,31 @@ use super::{Connector, Due};
 use crate::ari::Channel;
 use crate::numbers::is_customers;
 
-/// Mostly the dial plan hangs up at once after a contact. A line that is still there after this time stays.
+/// The dial plan usually hangs up right after a contact. A channel still up after this delay is
+/// reported.
 const STAYS_AFTER: Duration = Duration::from_millis(500);
 
-/// The lines of customers.
+/// The channels of customers.
 #[derive(Debug, Default)]
 pub(super) struct OpenLines {
-    /// By channel.
+    /// By channel id.
     lines: HashMap<String, Line>,
-    /// Those that have ended since Asterisk was asked for its channels: its answer may still have them.
+    /// Channels that have ended since Asterisk's channel list was requested, and may still appear
+    /// in it.
     ended: HashSet<String>,
 }
 
 #[derive(Debug)]
 struct Line {
     number: String,
-    /// The contact that it has or had.
+    /// The channel's current or last contact.
     contact: Option<String>,
-    /// What the cluster was told, and is to be told the end of.
+    /// The report sent to the cluster, which must be withdrawn when the channel ends.
     told: Option<OnTheLine>,
 }
 
 impl OpenLines {
-    /// The lines that are known when Asterisk is asked for its channels.
+    /// Returns the known channels. Called when Asterisk's channel list is requested.
     pub fn before_question(&mut self) -> Vec<String> {
         self.ended.clear();
         self.lines.keys().cloned().collect()
@@ -51,14 +53,14 @@ impl OpenLines {
             .insert(channel.to_owned(), Line { number, contact: contact.map(Into::into), told });
     }
 
-    /// What tells the cluster that the customer stays on this line.
+    /// Returns the command that reports the customer as still on this channel.
     fn stays(&mut self, channel: &str) -> Option<OnTheLine> {
         let Line { number, contact, told } = self.lines.get_mut(channel)?;
         let contact = contact.as_deref().unwrap_or(channel).to_owned();
         Some(told.get_or_insert(OnTheLine { contact, number: number.clone(), stays: true }).clone())
     }
 
-    /// Forgets a line. Some: what tells the cluster of its end.
+    /// Removes a channel. Returns the command that reports its end, if it had been reported.
     fn end(&mut self, channel: &str) -> Option<OnTheLine> {
         let (channel, line) = self.lines.remove_entry(channel)?;
         self.ended.insert(channel);
@@ -67,10 +69,12 @@ impl OpenLines {
 }
 
 impl Connector {
-    /// Notes a line, if a customer may be on it. Asterisk tells the ends of those of PJSIP only.
+    /// Tracks a channel if a customer may be on it. Asterisk reports the end of PJSIP channels
+    /// only.
     pub(super) fn see_customer(&mut self, channel: &Channel) {
         let number = self.shared.config.numbers.complete(&channel.caller.number);
-        // Lines to agents in other cities show the customer's number, also before the customer is called.
+        // Channels to agents at other sites carry the customer's number, even before the customer
+        // is dialled.
         let is_for_agent = channel.variable("QC_TOKEN").is_some();
         if channel.phone().is_some() && is_customers(&number) && !is_for_agent {
             self.open_lines.see(&channel.id, number, channel.variable("QC_CONTACT"));
@@ -79,7 +83,8 @@ impl Connector {
         }
     }
 
-    /// Handles a line that goes on in the dial plan, or ends. It may have ended already: each event comes twice.
+    /// Handles a channel that continues in the dial plan or ends. It may have ended already, since
+    /// each event arrives twice.
     pub(super) fn leaves_connector(&mut self, channel: &Channel) {
         if self.open_lines.lines.contains_key(&channel.id) {
             self.see_customer(channel);
@@ -87,14 +92,15 @@ impl Connector {
         }
     }
 
-    /// Handles a line that its call may have left to others.
+    /// Schedules a check of a channel that its call may have handed off.
     pub(super) fn may_stay(&mut self, channel: &str) {
         if self.open_lines.lines.contains_key(channel) {
             self.timeline.note(Instant::now() + STAYS_AFTER, Due::Stays(channel.to_owned()));
         }
     }
 
-    /// Tells the cluster that a customer who had a contact is still on this line, unless the contact itself says so.
+    /// Reports that a customer who had a contact is still on this channel, unless the contact
+    /// already shows that.
     pub(super) fn renew_line(&mut self, channel: &str) {
         let line = self.open_lines.lines.get(channel);
         if line.is_some_and(|line| line.contact.is_some() || line.told.is_some()) {
@@ -102,14 +108,15 @@ impl Connector {
         }
     }
 
-    /// Whether somebody with this number is on a line here that no contact has. If so, the cluster is told.
+    /// Returns whether `number` is on a local channel without a contact, and if so notifies the
+    /// cluster.
     pub(super) fn is_on_open_line(&mut self, number: &str) -> bool {
         let lines = self.open_lines.lines.iter().filter(|(_, line)| line.number == number);
         let lines: Vec<String> = lines.map(|(channel, _)| channel.clone()).collect();
         lines.iter().any(|channel| self.tell_stays(channel))
     }
 
-    /// Returns whether the line is one without a contact.
+    /// Reports the channel to the cluster if it has no contact, and returns whether it did.
     fn tell_stays(&mut self, channel: &str) -> bool {
         if self.call_of(channel).is_some_and(|call| call.stands_for(channel)) {
             return false;
@@ -120,7 +127,7 @@ impl Connector {
         true
     }
 
-    /// Handles the end of a line.
+    /// Handles the end of a channel.
     pub(super) fn customer_is_gone(&mut self, channel: &str) {
         if let Some(end) = self.open_lines.end(channel) {
             self.tell(Command::OnTheLine(end));
@@ -133,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_end_of_a_line_is_told_by_the_names_by_which_the_cluster_knows_it() {
+    fn channel_end_is_reported_with_original_identifiers() {
         let mut lines = OpenLines::default();
         lines.see("1", "+380441234567".into(), None);
         assert_eq!(lines.end("1"), None, "the cluster has never heard of it");

@@ -1,11 +1,11 @@
-//! The owners of lines and announcements, and the lines without one.
+//! Ownership of channels and playbacks, and channels without an owner.
 
 use std::collections::{HashMap, HashSet};
 
 use super::pairs::Pairs;
 use super::players::Players;
 
-/// The contact of each line and announcement that calls have created.
+/// Maps each channel and playback to the contact of its call.
 #[derive(Debug, Default)]
 pub(super) struct Owners {
     contacts: HashMap<String, String>,
@@ -24,17 +24,18 @@ impl Owners {
         self.contacts.remove(id);
     }
 
-    /// Forgets the leftovers of calls that are over. Asterisk does not report the end of each line,
-    /// and of none while it is away.
+    /// Removes the leftovers of ended calls. Asterisk does not report the end of every channel, and
+    /// reports none while unreachable.
     pub fn prune(&mut self, is_call: impl Fn(&str) -> bool, is_there: impl Fn(&str) -> bool) {
         self.contacts.retain(|id, contact| is_call(contact) || is_there(id));
     }
 }
 
-/// Lines in the application that belong to no call.
+/// Channels in the application that belong to no call.
 #[derive(Default)]
 pub(super) struct Unowned {
-    /// Lines on which an agent has pressed a duty key, or has dialled a number, until the answer.
+    /// Channels on which an agent has dialled a feature code or a number, until the request is
+    /// answered.
     pub keys: HashSet<String>,
     pub players: Players,
     pub pairs: Pairs,
@@ -45,7 +46,8 @@ impl Unowned {
         self.keys.contains(line) || self.players.has(line) || self.pairs.has(line)
     }
 
-    /// Asterisk was away: requests to end lines may be lost. The comparison ends those that are left.
+    /// Resets the state after Asterisk was unreachable, when hang-up requests may have been lost.
+    /// Reconciliation ends the remaining channels.
     pub fn lost_touch(&mut self) {
         self.keys.clear();
         self.players.lost_touch();
@@ -57,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_there_or_belongs_to_a_call_is_remembered() {
+    fn prune_keeps_only_live_channels_and_calls() {
         let mut owners = Owners::default();
         for (id, contact) in [("caller", "over"), ("survey", "over"), ("agent", "talks")] {
             owners.insert(id.into(), contact);

@@ -1,6 +1,6 @@
-//! Customers whom agents have left with somebody outside. For the cluster they are gone. When one
-//! of the two hangs up, the connector ends the other line. After a restart it finds the pairs by
-//! their bridges.
+//! Customers that agents have left with an external party, and that the cluster no longer tracks.
+//! When one of the two hangs up, the connector ends the other channel. After a restart it recovers
+//! the pairs from their bridges.
 
 use std::collections::HashMap;
 
@@ -8,13 +8,13 @@ use super::Connector;
 use crate::ari::cause::NORMAL;
 use crate::ari::{Bridge, Request};
 
-/// The prefix of their bridges' names.
+/// The id prefix of the pairs' bridges.
 const NAMED: &str = "qc-pair-";
 
-/// Pairs of lines that end together.
+/// Pairs of channels that end together.
 #[derive(Debug, Default)]
 pub(super) struct Pairs {
-    /// By line: the other line, and the bridge of both.
+    /// Maps each channel to its peer and their bridge.
     lines: HashMap<String, (String, String)>,
 }
 
@@ -32,17 +32,17 @@ impl Pairs {
         self.lines.values().any(|(_, there)| there == bridge)
     }
 
-    /// The bridges, each once for every line in it.
+    /// Returns the bridge ids, once per channel.
     pub fn bridges(&self) -> Vec<String> {
         self.lines.values().map(|(_, bridge)| bridge.clone()).collect()
     }
 
-    /// Forgets the pairs of these bridges.
+    /// Removes the pairs in these bridges.
     fn forget(&mut self, known: &[String]) {
         self.lines.retain(|_, (_, bridge)| !known.contains(bridge));
     }
 
-    /// Removes the pair of a line that has ended. Some: the other line, and the bridge.
+    /// Removes the pair of an ended channel, and returns the peer and the bridge.
     fn part(&mut self, line: &str) -> Option<(String, String)> {
         let (other, bridge) = self.lines.remove(line)?;
         self.lines.remove(&other);
@@ -51,7 +51,7 @@ impl Pairs {
 }
 
 impl Connector {
-    /// Handles the end of a line: the other line of its pair ends, too.
+    /// Handles the end of a channel by hanging up its peer.
     pub(super) fn leaves_pair(&mut self, line: &str) {
         if let Some((other, bridge)) = self.unowned.pairs.part(line) {
             self.ask(Request::hang_up(&other, NORMAL));
@@ -59,8 +59,8 @@ impl Connector {
         }
     }
 
-    /// Takes over the existing pairs, and ends those of which one line has ended unnoticed. `known`
-    /// are the bridges when Asterisk was asked; pairs made since then stay.
+    /// Adopts the existing pairs, and ends those that lost a channel unobserved. `known` holds the
+    /// bridges at the time of the request; pairs created since then are kept.
     pub(super) fn find_pairs(&mut self, known: &[String], there: &[Bridge]) {
         self.unowned.pairs.forget(known);
         for Bridge { id, channels, .. } in
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_hangs_up_ends_the_line_of_the_other_and_nobody_elses() {
+    fn hang_up_ends_only_the_paired_channel() {
         let mut pairs = Pairs::default();
         pairs.add("qc-pair-1", ["ann".into(), "bank".into()]);
         pairs.add("qc-pair-2", ["olha".into(), "shop".into()]);

@@ -1,8 +1,8 @@
-//! Phones in other calls: the cluster is told, so that their agents get no offers.
+//! Reports phones that are in other calls, so that their agents get no offers.
 //!
-//! The cluster knows which calls it has given to an agent. Every other line of a phone is another call, also if this
-//! connector carries it: a conversation that the cluster has given up, a supervisor who listens, a recording that is
-//! played, or an agent who waits in a queue as a caller.
+//! The cluster knows the calls that it has assigned to an agent. Any other channel of a phone is an
+//! "other call", even if this connector hosts it: a conversation that the cluster has given up on,
+//! monitoring, playback of a recording, or an agent waiting in a queue as a caller.
 
 use std::collections::HashSet;
 use std::time::Duration;
@@ -26,14 +26,14 @@ use crate::elsewhere::Elsewhere;
 use crate::island::Sides;
 use crate::phone_agents::{PhoneAgentNews, PhoneAgents};
 
-/// A shorter call keeps nobody from work: a duty key, a wrong number.
+/// Shorter calls, such as feature codes and wrong numbers, do not make an agent unavailable.
 const LASTS_FOR: Duration = Duration::from_secs(1);
 
-/// The phones of this city, beside the calls that the connector carries.
+/// The state of this site's phones, apart from the connector's own calls.
 pub(super) struct Phones {
     pub elsewhere: Elsewhere,
     pub far: FarCalls,
-    /// Offers for which no phone rings, or no longer, as it is in another call.
+    /// Offers whose phone is not, or no longer, rung because it is in another call.
     pub in_use: HashSet<u64>,
     pub offline: Offline,
     pub agents: PhoneAgents,
@@ -41,7 +41,7 @@ pub(super) struct Phones {
 }
 
 impl Phones {
-    /// Agents at phones work with these nodes.
+    /// Creates the state. Phone-only agents connect to `endpoints`.
     pub fn new(endpoints: Vec<Endpoint>, sides: &Sides) -> Self {
         let (tells, agent_news) = mpsc::unbounded_channel();
         Self {
@@ -54,7 +54,7 @@ impl Phones {
         }
     }
 
-    /// Asterisk was away: events of that time are lost.
+    /// Resets the state that depends on events lost while Asterisk was unreachable.
     pub fn lost_touch(&mut self) {
         self.far.lost_touch();
         self.offline.lost_touch();
@@ -62,13 +62,13 @@ impl Phones {
 }
 
 impl Connector {
-    /// Handles a phone's line, which may belong to this connector, or to another city's.
+    /// Tracks a phone's channel, which may belong to this connector or to another site's.
     pub(super) fn see_phone(&mut self, channel: &Channel) {
         let Some(phone) = channel.phone() else { return };
         let is_ours = self.is_ours(channel);
         let is_known = is_ours || channel.variable("QC_CONTACT").is_some();
         if is_known && !self.is_other_call(&channel.id) {
-            // Asterisk may join a phone's two lines, and tells only who watches one of them.
+            // Asterisk reports joining a phone's two channels only to subscribers of one of them.
             if !is_ours && self.phones.far.see(channel) {
                 let source = format!("channel:{}", channel.id);
                 self.ask(Request::subscribe(&self.shared.config.asterisk.application, &source));
@@ -85,7 +85,7 @@ impl Connector {
         self.guard_ringing(&channel.id);
     }
 
-    /// Handles another call of a phone that has lasted for a moment.
+    /// Handles another call on a phone that has lasted long enough to count.
     pub(super) fn lasts(&mut self, line: &str) {
         if let Some(phone) = self.phones.elsewhere.lasts(line) {
             self.phone_in_use(phone, true);
@@ -93,27 +93,28 @@ impl Connector {
         self.guard_ringing(line);
     }
 
-    /// Whether the connector carries this line.
+    /// Returns whether this connector hosts the channel.
     pub(super) fn is_ours(&self, channel: &Channel) -> bool {
         let application = format!("{},", self.shared.config.asterisk.application);
         self.owners.get(&channel.id).is_some()
             || channel.dialplan.app_data.starts_with(&application)
     }
 
-    /// Whether a line that the connector carries is another call for the agent at its phone.
+    /// Returns whether a channel hosted by this connector counts as another call for its phone's
+    /// agent.
     pub(super) fn is_other_call(&self, line: &str) -> bool {
         let call = self.call_of(line);
         call.map_or_else(|| self.unowned.players.has(line), |call| call.is_other_call(line))
     }
 
-    /// Handles a conversation that the cluster has given up. It must know that the phone is in use before it offers the
-    /// agent anything.
+    /// Handles a conversation that the cluster has given up on. The cluster must learn that the
+    /// phone is in use before it makes the agent another offer.
     pub(super) fn talks_on(&mut self, contact: &str) {
         for [line, phone, agent] in self.calls.get(contact).map(Call::given_up).unwrap_or_default()
         {
             self.phones.elsewhere.see(&line, &phone);
             self.lasts(&line);
-            // The line may lead to another city, or to a phone outside.
+            // The channel may lead to another site or to an external phone.
             if !agent.is_empty() {
                 self.phones.elsewhere.is_with(&line, &agent);
                 self.agent_on_other_call(agent, true);
@@ -121,7 +122,7 @@ impl Connector {
         }
     }
 
-    /// Handles a line that has ended, or that turns out to be the connector's own.
+    /// Handles a channel that has ended, or turns out to be the connector's own.
     pub(super) fn phone_is_free(&mut self, channel: &str) {
         if let Some(agent) = self.phones.elsewhere.talks_by(channel) {
             self.has_talked_outside(agent.to_owned());
@@ -131,7 +132,8 @@ impl Connector {
         }
     }
 
-    /// Frees an agent whose conversation has ended, if it was at a phone outside: that one is watched by nobody else.
+    /// Releases an agent whose conversation on an external phone has ended, since nothing else
+    /// observes that phone.
     fn has_talked_outside(&self, agent: String) {
         let cluster = self.cluster.clone();
         self.run_errand(async move {
@@ -142,7 +144,7 @@ impl Connector {
         });
     }
 
-    /// Tells the cluster whether an agent's phone is in another call.
+    /// Reports in the background whether an agent's phone is in another call.
     pub(super) fn phone_in_use(&self, phone: String, in_use: bool) {
         let told = self.tell_in_use(phone, in_use);
         self.run_errand(async move {
@@ -151,7 +153,7 @@ impl Connector {
         });
     }
 
-    /// The same for whoever waits until the cluster knows.
+    /// Like `phone_in_use`, but returns a future that completes once the report has been submitted.
     pub(super) fn tell_in_use(
         &self,
         phone: String,
@@ -166,8 +168,8 @@ impl Connector {
         }
     }
 
-    /// Checks agents who have just become ready. An agent may have sat down at a phone that was in
-    /// a call already, or the cluster was away when the call began.
+    /// Checks the phones of agents who have just become ready. The phone may already have been in a
+    /// call at login, or the cluster may have been unreachable when the call started.
     pub(super) fn check_ready(&self, agents: Vec<(String, stored::Phone)>) {
         for (agent, phone) in agents {
             if self.phones.elsewhere.is_busy(&phone.name) {
@@ -186,14 +188,14 @@ impl Connector {
         });
     }
 
-    /// Whether a phone is not to be rung, as it is in another call that this connector sees. For an offer, the cluster may not
-    /// know that yet: it is told, and then gets the contact back.
+    /// Returns whether a phone must not be rung because this connector sees it in another call. For
+    /// an offer, also reports the phone as in use and then returns the contact to the cluster.
     pub(super) fn is_in_use(&mut self, contact: &str, what: &Happened) -> bool {
         let (token, agent, phone) = match what {
             Happened::Ring(Ring { token, agent, phone: Some(phone), .. }) => {
                 (token, agent, phone.clone())
             }
-            // The phone would be rung now.
+            // This event would ring the phone.
             Happened::Accepted(Accepted { token, .. }) if self.phones.in_use.contains(token) => {
                 return true;
             }
@@ -241,13 +243,14 @@ impl Connector {
         true
     }
 
-    /// Whether a phone of this city is in another call than that of this contact, of which the cluster may not know.
+    /// Returns whether a local phone is in a call, other than that of `contact`, which the cluster
+    /// may not know of.
     pub(super) fn has_other_call(&self, phone: &str, contact: &str) -> bool {
         self.has_call_here(phone, contact)
             || self.phones.far.in_doubt(phone).any(|talk| talk.contact != contact)
     }
 
-    /// The same for calls that no other city carries.
+    /// Like `has_other_call`, ignoring calls hosted by other sites.
     pub(super) fn has_call_here(&self, phone: &str, contact: &str) -> bool {
         let is_in = |call: &Call| {
             call.calls_from(phone) || call.contact() != contact && call.may_talk_at(phone)
@@ -255,29 +258,32 @@ impl Connector {
         self.phones.elsewhere.is_busy(phone) || self.calls.values().any(is_in)
     }
 
-    /// Whether a phone of this city is in a call, other than to listen: then it rings for what is wanted now.
+    /// Returns whether a local phone is in a call. Monitoring and playback do not count, so a new
+    /// request still rings the phone.
     pub(super) fn talks(&self, phone: &str) -> bool {
-        // Of the connector's own lines, the calls say who talks.
+        // For the connector's own channels, the calls determine who is talking.
         self.calls.values().any(|call| call.is_at(phone))
             || self.phones.far.has(phone)
             || !self.phones.elsewhere.calls_at(phone).all(|line| self.is_ours_or_listens(line))
     }
 
-    /// Whether another call of a phone is the connector's own, or one to listen to another city.
+    /// Returns whether a phone's other call is hosted by this connector, or monitors a call at
+    /// another site.
     fn is_ours_or_listens(&self, line: &str) -> bool {
         self.owners.get(line).is_some()
             || self.unowned.players.has(line)
             || self.phones.elsewhere.listens(line)
     }
 
-    /// The lines by which a phone of this city rings for somebody who wants to listen: the connector rings a phone in
-    /// another call for nothing else.
+    /// Returns the channels ringing a local phone for monitoring or playback, the only purposes for
+    /// which the connector rings a phone in another call.
     pub(super) fn ears_ringing(&self, phone: &str) -> Vec<String> {
         let lines = self.phones.elsewhere.ringing(phone);
         lines.filter(|line| self.is_ours_or_listens(line)).map(str::to_owned).collect()
     }
 
-    /// Whether somebody wants to listen at a phone of this city that is in a call.
+    /// Returns whether `phone` is a local phone that is in a call, and so unavailable for
+    /// monitoring or playback.
     pub(super) fn cannot_listen(&self, phone: &stored::Phone) -> bool {
         let in_use = phone.site == self.shared.config.site.as_str() && self.talks(&phone.name);
         if in_use {
@@ -286,7 +292,8 @@ impl Connector {
         in_use
     }
 
-    /// Looks for agents whose phones the cluster may know wrongly: after a loss of either side, and once a minute.
+    /// Checks for agents whose phone state in the cluster may be stale. Runs after either
+    /// connection is lost, and once a minute.
     pub(super) fn look_at_phones(&self) {
         let site = self.shared.config.site.as_str().to_owned();
         let (cluster, city) = (self.cluster.clone(), site.clone());
@@ -300,12 +307,12 @@ impl Connector {
         );
     }
 
-    /// Looks for the agent at a phone of this city. None: the phone has no agent.
+    /// Looks up the agent at a local phone. Yields `None` if there is none.
     pub(super) fn agent_of(
         &self,
         phone: &str,
     ) -> impl Future<Output = Result<Option<String>, ClientError>> + Send + use<> {
-        // The agent who has logged in here is known without asking.
+        // An agent who logged in on this phone is known without a query.
         let here = self.phones.agents.agent_at(phone).map(str::to_owned);
         let (cluster, phone) = (self.cluster.clone(), phone.to_owned());
         let site = self.shared.config.site.clone();
@@ -317,11 +324,12 @@ impl Connector {
         }
     }
 
-    /// Makes agents ready again whose other call has ended. The connector may have restarted
-    /// meanwhile, or the cluster may have missed the end.
+    /// Makes agents ready again whose other call has ended. The connector may have restarted in the
+    /// meantime, or the cluster may have missed the end.
     pub(super) fn free_phones(&self, agents: Vec<(String, stored::Phone)>) {
-        // An agent at a phone outside may talk by another city's line, whose connector says when that is over. The
-        // last connector here may not have said so.
+        // An agent on an external phone may be talking over another site's trunk, whose connector
+        // reports the end. Check these agents only at start-up, since the previous local connector
+        // may not have reported it.
         let is_first = self.reconciliation.is_first();
         let is_known = |phone: &stored::Phone| is_first || !phone.name.starts_with('+');
         for (agent, phone) in agents.into_iter().filter(|(_, phone)| is_known(phone)) {
@@ -337,7 +345,7 @@ impl Connector {
 }
 
 impl Access {
-    /// Sends the cluster a command about an agent.
+    /// Submits an agent command.
     pub async fn give(&self, command: Command) -> Result<Committed, ClientError> {
         let command = stored::AgentCommand { command: Some(command) };
         let submission = stored::Submission {
@@ -348,11 +356,11 @@ impl Access {
         self.client.submit(submission.encode_to_vec().into()).await
     }
 
-    /// Tells the cluster whether an agent's phone is in another call.
+    /// Reports whether an agent's phone is in another call.
     pub async fn is_on_other_call(&self, agent: String, in_use: bool) {
         let command = Command::PhoneInUse(PhoneInUse { agent: agent.clone(), in_use });
         match self.give(command).await {
-            // The cluster runs older rules, or no longer has the agent.
+            // A rejection means that the feature level is too low, or the agent no longer exists.
             Ok(_) | Err(ClientError::Refused { .. }) => {
                 tracing::debug!(agent, in_use, "the cluster knows of another call");
             }

@@ -1,4 +1,4 @@
-//! Playback of recordings: the listener's phone rings, and plays one part after the other.
+//! Playback of recordings: rings the listener's phone and plays the parts in sequence.
 
 use std::collections::HashMap;
 
@@ -12,26 +12,26 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::Asker;
 
-/// Lines on which recordings are played.
+/// The channels used for playback.
 #[derive(Default)]
 pub(super) struct Players {
     wanted: HashMap<String, Wanted>,
-    /// By request: the line that it creates.
+    /// The channel being created, by request number.
     asked: HashMap<u64, String>,
     made: u32,
 }
 
 struct Wanted {
-    /// The recording to play. Empty: it is played.
+    /// The recording to play. Empty once playback has started.
     recording: String,
     asker: Asker,
 }
 
 impl Players {
-    /// Creates the line for a recording.
+    /// Registers a playback and returns the id of its channel.
     fn add(&mut self, begun: u32, recording: String, asker: Asker) -> String {
         self.made += 1;
-        // The start time keeps the name different from those of previous connectors.
+        // The start time keeps the id distinct from those of previous connectors.
         let line = format!("qc-player-{begun}-{}", self.made);
         self.wanted.insert(line.clone(), Wanted { recording, asker });
         line
@@ -41,7 +41,8 @@ impl Players {
         self.wanted.contains_key(line)
     }
 
-    /// Asterisk was away: nobody may hear that a line has ended, or end it after the last part.
+    /// Drops all playbacks after Asterisk was unreachable, since the end of a channel or of the
+    /// last part may have been missed.
     pub fn lost_touch(&mut self) {
         self.wanted.clear();
         self.asked.clear();
@@ -49,7 +50,7 @@ impl Players {
 }
 
 impl Connector {
-    /// Rings the phone of somebody who wants to hear a recording.
+    /// Rings the phone of a user who has requested a recording.
     pub(super) fn play_recording(&mut self, contact: &str, played: RecordingPlayed) {
         let Some(phone) = played.phone else { return };
         let config = &self.shared.config;
@@ -73,7 +74,8 @@ impl Connector {
         self.unowned.players.asked.insert(number, line);
     }
 
-    /// Whether this answers a request for a line to a listener. The listener learns if there is none.
+    /// Handles the response to creating a playback channel, and reports a failure to the listener.
+    /// Returns `false` for any other response.
     pub(super) fn is_player(&mut self, number: u64, status: u16) -> bool {
         let Some(line) = self.unowned.players.asked.remove(&number) else { return false };
         if !(200..300).contains(&status)
@@ -84,42 +86,42 @@ impl Connector {
         true
     }
 
-    /// Handles the phone of a listener that rings.
+    /// Handles a listener's phone starting to ring.
     pub(super) fn player_rings(&mut self, line: &str) {
         let player = self.unowned.players.wanted.get_mut(line);
         let told = player.and_then(|wanted| wanted.asker.rings());
         self.tell_asker(told);
     }
 
-    /// Handles the end of a listener's line.
+    /// Handles the end of a listener's channel.
     pub(super) fn player_is_over(&mut self, line: &str, cause: u32) {
         let player = self.unowned.players.wanted.remove(line);
         self.tell_asker(player.and_then(|mut wanted| wanted.asker.has_no_line(cause)));
     }
 
-    /// Tells somebody who wants to listen whether their phone rings.
+    /// Submits the report on a listener's phone, if any.
     pub(super) fn tell_asker(&mut self, told: Option<Command>) {
         if let Some(told) = told {
             self.tell(told);
         }
     }
 
-    /// Rings the phone once its line exists.
+    /// Rings the phone once its channel exists.
     pub(super) fn player_started(&mut self, channel: &Channel) {
         let ring_for = self.shared.config.phones.ring_for;
         self.ask(match self.unowned.players.has(&channel.id) {
             true => Request::dial(&channel.id, ring_for),
-            // The line belonged to a previous connector.
+            // The channel belonged to a previous connector.
             false => Request::hang_up(&channel.id, NORMAL),
         });
     }
 
-    /// Looks for the parts once the phone was picked up.
+    /// Looks up the recording's parts once the phone is answered.
     pub(super) fn player_is_up(&mut self, line: &str) {
         let Some(wanted) = self.unowned.players.wanted.get_mut(line) else { return };
         let place = std::mem::take(&mut wanted.recording);
         if place.is_empty() {
-            return; // Told twice.
+            return; // Duplicate event.
         }
         let (recordings, line) = (self.shared.config.recordings.clone(), line.to_owned());
         self.run_errand(async move {
@@ -138,7 +140,7 @@ impl Connector {
         self.ask(Request::play(line, line, &media));
     }
 
-    /// Hangs up after the playback, which has the name of its line.
+    /// Hangs up after a playback, whose id is that of its channel.
     pub(super) fn played(&mut self, playback: &str) {
         if self.unowned.players.has(playback) {
             self.ask(Request::hang_up(playback, NORMAL));
@@ -151,7 +153,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_line_is_kept_after_the_loss_of_asterisk_and_no_name_used_twice() {
+    fn lost_asterisk_drops_playbacks_and_ids_stay_unique() {
         let mut players = Players::default();
         let add = |players: &mut Players| {
             let asker = Asker::new("pbx1-1.0", Default::default(), "kyiv");

@@ -1,5 +1,5 @@
-//! Reconciliation: compares Asterisk's channels and bridges with the connector's calls, whenever
-//! the websocket opens and once a minute.
+//! Reconciles the connector's calls with Asterisk's channels and bridges, on each connection and
+//! once a minute.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -12,69 +12,71 @@ use crate::ari::{Bridge, Channel, Request, bridges, channels, is_customers, lamp
 use crate::call::{Act, Call, Inventory};
 use crate::phone_agents::{Lamp, Wish};
 
-/// The first argument of lines that connectors create.
+/// The first Stasis argument of channels that connectors create.
 const MADE_HERE: [&str; 6] = ["agent", "customer", "dial", "listener", "player", "snoop"];
 
-/// The comparisons so far.
+/// The state of reconciliation.
 #[derive(Default)]
 pub(super) struct Reconciliation {
     question: Option<Question>,
-    /// The time of the last question.
+    /// When the inventory was last requested.
     asked: Option<Instant>,
-    /// The last time at which the cluster has decided something.
+    /// When the cluster last responded with a quorum.
     answered: Option<Instant>,
     occasion: Occasion,
-    /// The number of completed comparisons.
+    /// The number of completed reconciliations.
     times: u32,
 }
 
-/// Asterisk is asked what it has: the numbers of the requests, and what was known then.
+/// A pending inventory request: its request numbers, and the connector's state when it was sent.
 struct Question {
     bridges: u64,
     channels: u64,
     lamps: u64,
     known: Known,
-    /// The bridges that it has. None: it has not said so.
+    /// Asterisk's bridges, or `None` until they have been received.
     found: Option<Vec<Bridge>>,
 }
 
-/// What the connector knows when it asks. Whatever comes later may be missing in the answer.
+/// The connector's state when the inventory was requested. Anything newer may be missing from the
+/// response.
 #[derive(Default)]
 struct Known {
-    /// The lines of each call.
+    /// The channels of each call.
     lines: BTreeMap<String, Vec<String>>,
-    /// The lines of phones in other calls.
+    /// The channels of phones in other calls.
     elsewhere: Vec<String>,
-    /// The lines to phones here that other cities have opened.
+    /// The channels that other sites have opened to local phones.
     far: Vec<String>,
-    /// The bridges of customers who were left with somebody outside.
+    /// The bridges of customers left with an external party.
     pairs: Vec<String>,
-    /// The lines of customers.
+    /// The channels of customers.
     customers: Vec<String>,
 }
 
-/// The reason for the next comparison.
+/// The reason for the next reconciliation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Occasion {
-    /// A minute is over.
+    /// The regular interval has elapsed.
     #[default]
     Minute,
-    /// Asterisk was away, and events of that time are lost.
+    /// Asterisk was unreachable, and events were lost.
     Connection,
 }
 
 impl Reconciliation {
-    /// Whether the existing calls are known.
+    /// Returns whether the existing calls have been recovered.
     pub fn is_known(&self) -> bool {
         self.times > 0
     }
 
-    /// Whether the connector has compared once since it started.
+    /// Returns whether exactly one reconciliation has completed.
     pub fn is_first(&self) -> bool {
         self.times == 1
     }
 
-    /// Whether to ask again. Each connection starts a new minute, and only the last one counts.
+    /// Returns whether a reconciliation is due. Each connection restarts the interval, superseding
+    /// earlier timers.
     pub fn is_due(&self, now: Instant) -> bool {
         self.asked.is_none_or(|asked| now >= asked + RECONCILED_EVERY)
     }
@@ -87,12 +89,13 @@ impl Reconciliation {
         self.occasion = Occasion::Connection;
     }
 
-    /// The majority of the cluster has answered.
+    /// Records that the cluster has responded with a quorum.
     pub fn note_answer(&mut self) {
         self.answered = Some(Instant::now());
     }
 
-    /// Notes a question. True: the cluster has decided something since the last one.
+    /// Records an inventory request. Returns `true` if the cluster has responded since the previous
+    /// one.
     fn ask(&mut self, now: Instant) -> bool {
         let before = self.asked.replace(now);
         self.answered.is_some_and(|answered| before.is_none_or(|before| answered >= before))
@@ -100,8 +103,8 @@ impl Reconciliation {
 }
 
 impl Connector {
-    /// Asks for Asterisk's channels, after all lines that were requested exist. Lines requested
-    /// later are not missed.
+    /// Requests Asterisk's inventory, ordered after all pending channel creations. Channels
+    /// requested later are not treated as missing.
     pub(super) fn reconcile(&mut self) {
         let now = Instant::now();
         self.timeline.note(now + RECONCILED_EVERY, Due::Reconciliation);
@@ -126,7 +129,7 @@ impl Connector {
         });
     }
 
-    /// Whether this is an answer for the comparison.
+    /// Handles a response to the inventory requests. Returns `false` for any other response.
     pub(super) fn is_stock(&mut self, number: u64, status: u16, body: &str) -> bool {
         let Some(question) = &mut self.reconciliation.question else { return false };
         if number == question.bridges {
@@ -134,7 +137,7 @@ impl Connector {
         } else if number == question.channels {
             let channels = serde_json::from_str::<Vec<Channel>>(body).ok();
             let (known, bridges) = (std::mem::take(&mut question.known), question.found.take());
-            // Lines cannot be told apart without the bridges.
+            // Channels cannot be classified without the bridges.
             if let (200, Some(channels), Some(bridges)) = (status, channels, bridges) {
                 let channels = channels.into_iter().map(|channel| (channel.id.clone(), channel));
                 self.compare(known, &Inventory { channels: channels.collect(), bridges });
@@ -196,18 +199,19 @@ impl Connector {
             } else if args.first().is_some_and(|kind| kind == "duty") {
                 match channel.is_up() {
                     false => self.key_of_duty(&args, channel),
-                    // The line was answered with a tone, and nobody has ended it.
+                    // The channel was answered with a tone, but never hung up.
                     true => strays.push(channel.id.clone()),
                 }
             } else if args.first().is_some_and(|kind| MADE_HERE.contains(&kind.as_str())) {
                 strays.push(channel.id.clone());
             } else if args.is_empty() && self.is_sent(channel) && is_customers(channel) {
-                // A phone has transferred while no connector was there.
+                // A phone transferred while no connector was running.
                 if !self.reconciliation.is_known() {
                     self.line_is_sent(channel);
                 }
             } else if args.is_empty() && !self.reconciliation.is_known() {
-                // Asterisk has joined two lines by this one, which the last connector was to end.
+                // Asterisk joined two channels through this one, which the previous connector
+                // should have hung up.
                 strays.push(channel.id.clone());
             }
         }
@@ -226,7 +230,7 @@ impl Connector {
         self.protect_lines(there.channels.values());
         let calls = &self.calls;
         self.owners.prune(|contact| calls.contains_key(contact), is_there);
-        // These are phones of calls that are over, or that have no owner any more.
+        // These are phones whose calls have ended or have no owner any more.
         for stray in strays {
             if self.calls.values().any(|call| call.owns(&stray)) {
                 continue;
@@ -253,12 +257,12 @@ impl Connector {
         self.streams.current.hold(&contact, call.talks_by());
         self.take_in(call);
         if self.reconciliation.is_known() {
-            // The open streams have not named this call.
+            // The open streams have not claimed this call.
             self.act(&contact, Act::Claim);
         }
     }
 
-    /// Bridges that connectors created, and that no call uses any more.
+    /// Returns the bridges that connectors created and no call uses any more.
     fn left_over(&self, there: &[Bridge]) -> Vec<String> {
         let used: HashSet<&str> = self.calls.values().flat_map(Call::bridges).collect();
         let ids = there.iter().map(|bridge| &bridge.id);
@@ -266,8 +270,8 @@ impl Connector {
         ids.filter(|id| id.starts_with("qc-") && !is_used(id)).cloned().collect()
     }
 
-    /// Looks for calls that the cluster has and Asterisk has not, and for agents who were without a
-    /// connector for a while.
+    /// Looks for calls that exist in the cluster but not in Asterisk, and for agents who were left
+    /// without a connector.
     pub(super) fn look_for_lost(&self) {
         let site = self.shared.config.site.as_str().to_owned();
         let (directory, name) = (self.cluster.directory.clone(), self.cluster.name.clone());
@@ -284,8 +288,8 @@ impl Connector {
         self.look_for_agents();
     }
 
-    /// Looks for agents at phones whom an earlier connector had, for the first minutes: the loss of their sessions may be noticed
-    /// late, and on an island not before it begins.
+    /// Looks for a previous connector's phone-only agents during the first few minutes. The loss of
+    /// their sessions may be detected late, and on an island not until it starts.
     fn look_for_agents(&self) {
         if self.reconciliation.times > 2 {
             return;
@@ -296,7 +300,7 @@ impl Connector {
             let left = directory.left_alone(&site).await.unwrap_or_default();
             for (agent, phone) in left {
                 let phone = phone.name;
-                // The connector may have ended meanwhile.
+                // The connector may have exited.
                 let _ = does.send(Done::Key { agent, phone, line: None, wish: Wish::GoOn });
             }
             None
@@ -309,7 +313,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn callers_who_wait_have_a_cluster_if_it_has_decided_something_since_the_last_comparison() {
+    fn cluster_counts_as_reachable_if_it_responded_since_last_reconciliation() {
         let (mut last, begun) = (Reconciliation::default(), Instant::now());
         assert!(!last.ask(begun));
         last.answered = Some(begun + RECONCILED_EVERY / 2);
@@ -318,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn connections_that_come_and_go_do_not_ask_more_often() {
+    fn reconnections_do_not_multiply_reconciliations() {
         let asked = Instant::now();
         let last = Reconciliation { asked: Some(asked), ..Reconciliation::default() };
         assert!(!last.is_due(asked + RECONCILED_EVERY / 2));

@@ -12,13 +12,13 @@ use crate::call::Part;
 use crate::config::Config;
 use crate::recordings::{Archive, is_drawn, place};
 
-/// The interval at which all files are reviewed, which may be a hundred thousand on a share.
+/// Interval between reviews of all files, of which a network share may hold 100,000.
 const REVIEW_EVERY: Duration = Duration::from_secs(600);
 
-/// Copies recordings, and reports those to be deleted.
+/// Opens the archive, which copies recordings and reports those due for deletion.
 pub(super) fn archive(config: &Config, does: UnboundedSender<Done>) -> Archive {
     Archive::open(config.recordings.clone(), move |names| {
-        // The connector may have ended meanwhile.
+        // The connector may have exited.
         let _ = does.send(Done::Over(names));
     })
 }
@@ -35,14 +35,14 @@ impl Connector {
         });
     }
 
-    /// Asks Asterisk whether a phone has the other side of a recorded conversation on hold.
+    /// Queries whether a phone in a recorded conversation has the other party on hold.
     pub(super) fn look_up_phone_hold(&mut self, contact: &str, phone: String) {
-        // The request keeps its place among those of the call.
+        // Keep the request in order with the call's other requests.
         let holds = self.ask_if(contact, Request::holds(&phone));
         let contact = contact.to_owned();
         self.run_errand(async move {
-            // If Asterisk was lost, it is asked again. A wrong answer would end the music of a
-            // hold.
+            // If the connection is lost, the query is repeated later. A wrong result would stop the
+            // hold music.
             let holds = holds.await?;
             Some(Done::PhoneHold { contact, phone, holds })
         });
@@ -52,14 +52,14 @@ impl Connector {
         self.timeline.note(Instant::now() + REVIEW_EVERY, Due::Recordings);
         let directory = self.cluster.directory.clone();
         self.run_errand(async move {
-            // Without the rules nothing is deleted; the next review is soon enough.
+            // Without the rules nothing is deleted until the next review.
             let keep = directory.keep().await.ok()?;
             (!keep.is_empty()).then_some(Done::Keep(keep))
         });
         let directory = self.cluster.directory.clone();
         let site = self.shared.config.site.to_string();
         self.run_errand(async move {
-            // A cluster that was not upgraded has erased nobody.
+            // A cluster that has not been upgraded has no erasures.
             let places = directory.erased(&site).await.ok()?;
             (!places.is_empty()).then_some(Done::Erased(places))
         });

@@ -1,4 +1,4 @@
-//! The connector's streams to the cluster, of which each set takes over from the one before.
+//! The connector's streams to the cluster, and the handover between successive sets of streams.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,13 @@ use tokio::time::Instant;
 
 use super::retry::Retry;
 
-/// The streams, with what they have delivered and what they carry.
+/// The streams, with their delivery position and in-flight commands.
 pub(super) struct Streams {
     pub current: Ingress,
     /// Streams to other nodes, which replace the current ones once they are open.
     pub successor: Option<Ingress>,
     delivered: Delivered,
-    /// Commands without an answer, each with the time of its event.
+    /// In-flight commands by tag, each with the time of its event.
     told: BTreeMap<u64, (Command, Instant)>,
     retry: Retry<Command>,
     /// The times of hang-ups that the cluster has not confirmed, by contact. A hang-up that overtakes its caller's arrival is
@@ -28,7 +28,7 @@ impl Streams {
         Self { current, successor: None, delivered, told: BTreeMap::new(), retry, hang_ups }
     }
 
-    /// Sends the cluster a command.
+    /// Submits a command to the cluster.
     pub fn tell(&mut self, command: Command) {
         let mut happened = self.retry.event_time(&command);
         if let Command::HangUp(hang_up) = &command {
@@ -48,45 +48,45 @@ impl Streams {
         }
     }
 
-    /// Notes that a command was answered. If it is sent again before [`end_retry`](Self::end_retry), it keeps the time of its
-    /// event.
+    /// Marks a command as answered. If it is resent before [`end_retry`](Self::end_retry), it keeps
+    /// its original event time.
     pub fn is_answered(&mut self, tag: u64) {
         self.retry = self.told.remove(&tag).into();
     }
 
-    /// Notes that the last answer is handled, so that an equal command reports a new event.
+    /// Marks the last response as handled, so that an identical command counts as a new event.
     pub fn end_retry(&mut self) {
         self.retry = Retry::default();
     }
 
-    /// Forgets the time of a contact's hang-up.
+    /// Discards the time of a contact's hang-up.
     pub fn forget_hang_up(&mut self, contact: &str) {
         self.hang_ups.remove(contact);
     }
 
-    /// Notes that a stream is open. Returns the life of the cluster.
+    /// Records that a stream is attached, and returns the cluster's epoch.
     pub fn is_attached(&mut self) -> Option<u64> {
         self.delivered.is_in(self.current.epoch());
         self.delivered.epoch
     }
 
-    /// Notes an event with this log index.
+    /// Records the delivery of an event with this log index.
     pub fn has_happened(&mut self, index: u64) {
         self.delivered.now = index;
     }
 
-    /// Whether the previous streams have delivered what has this log index.
+    /// Returns whether the previous streams already delivered this log index.
     pub fn is_repeated(&self, index: u64) -> bool {
         index < self.delivered.before
     }
 
-    /// Has other streams go on where the current ones are.
+    /// Hands over to `streams`, which continue from the current position.
     pub fn hand_over(&mut self, streams: Ingress) {
         self.delivered.before = self.delivered.now;
         self.replace(streams);
     }
 
-    /// Replaces the streams, and repeats the commands without an answer. Repeats are harmless.
+    /// Replaces the streams and resends the in-flight commands, which are idempotent.
     pub fn replace(&mut self, streams: Ingress) {
         self.current = streams;
         for (command, happened) in std::mem::take(&mut self.told).into_values() {
@@ -95,20 +95,20 @@ impl Streams {
     }
 }
 
-/// The log indexes up to which events have arrived.
+/// The log indexes up to which events have been delivered.
 #[derive(Debug, Default)]
 struct Delivered {
-    /// The life of the cluster that the indexes are of.
+    /// The epoch that the indexes belong to.
     epoch: Option<u64>,
-    /// By the current streams.
+    /// The last index delivered by the current streams.
     now: u64,
-    /// By the streams before them.
+    /// The last index delivered by the previous streams.
     before: u64,
 }
 
 impl Delivered {
-    /// Notes the life of the cluster. After a recovery or a restore, the log may be shorter than it
-    /// was.
+    /// Resets the indexes if the epoch has changed, since the log may be shorter after a recovery
+    /// or restore.
     fn is_in(&mut self, epoch: Option<u64>) {
         if epoch.is_some() && self.epoch != epoch {
             *self = Self { epoch, ..Self::default() };
@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn indexes_count_only_in_their_life_of_the_cluster() {
+    fn indexes_reset_when_epoch_changes() {
         let mut delivered = Delivered { epoch: Some(1), now: 9, before: 5 };
         for same in [Some(1), None] {
             delivered.is_in(same);

@@ -1,19 +1,21 @@
-//! Versions of Asterisk that end, with all calls, when a phone transfers in a certain way.
+//! Workaround for Asterisk versions that crash, dropping all calls, on certain phone transfers.
 //!
-//! The connector decides about the transfers by phones' keys, so Asterisk leaves them to it
-//! (`PJSIP_TRANSFER_HANDLING()=ari-only`). Older versions crash if such a phone wants no news of its
-//! transfer (`Refer-Sub: false`, RFC 4488; asterisk/asterisk#2021). With them, Asterisk carries out
-//! transfers itself:
+//! Normally Asterisk leaves phone transfers to the connector
+//! (`PJSIP_TRANSFER_HANDLING()=ari-only`). Older versions then crash if the phone declines progress
+//! notifications (`Refer-Sub: false`, RFC 4488; asterisk/asterisk#2021). On those versions Asterisk
+//! performs transfers itself:
 //!
-//! - after a consultation, as it does for phones that ask on their second line ([`super::transfers`]);
-//! - otherwise to a context that leads here. Asterisk makes one for each application, which has every
-//!   extension (`app_create` in `res/stasis/app.c`).
+//! - attended transfers, as it does for phones that request them on their second channel
+//!   ([`super::transfers`]);
+//! - blind transfers, into a context that leads to the connector. Asterisk creates one per
+//!   application, matching every extension (`app_create` in `res/stasis/app.c`).
 //!
-//! The phone's line has left the conversation by then. So if the transfer is refused, the caller does
-//! not stay with the agent, but gets the next one, as if the phone had hung up early.
+//! By then the phone's channel has left the conversation. If the transfer is rejected, the caller
+//! therefore goes to the next agent, as if the phone had hung up early.
 //!
-//! For phones here that another city rings, the dial plan does the same. It reads how from a global
-//! variable. An older dial plan does not, so the connector repeats it as soon as such a phone rings.
+//! For local phones rung by another site, the dial plan applies the same setting, which it reads
+//! from a global variable. Older dial plans do not, so the connector also sets it as soon as such a
+//! phone rings.
 
 use serde::Deserialize;
 use tokio::time::Instant;
@@ -24,22 +26,22 @@ use crate::ari::{
     Channel, Request, Transfer, has_transfer_fix, is_customers, is_unsupported, system,
 };
 
-/// The global variable of the dial plan with the handling of transfers.
+/// The global dial plan variable that selects the transfer handling.
 const HANDLING: &str = "QC_TRANSFERS";
 
-/// What is known of the fault in the present Asterisk.
+/// Whether the connected Asterisk has the transfer bug.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) enum TransferFault {
-    /// Nothing, so it counts as present.
+    /// Unknown, so assumed present.
     #[default]
     Unknown,
-    /// The same, and this is the number of the question for the version.
+    /// Assumed present until the version request with this number is answered.
     Asked(u64),
     /// Asterisk can leave transfers to the connector.
     Absent,
-    /// Lines from before may still have the handling that is dangerous here.
+    /// Present, and existing channels may still use the unsafe handling.
     Found,
-    /// It is present, and no line has that handling any more.
+    /// Present, and no channel uses the unsafe handling any more.
     Avoided,
 }
 
@@ -54,13 +56,14 @@ struct System {
 }
 
 impl Connector {
-    /// Asks for the version of an Asterisk that is connected anew. Until it answers, it counts as old.
+    /// Requests the version of a newly connected Asterisk, which is assumed to have the bug until
+    /// it responds.
     pub(super) fn ask_for_version(&mut self) {
         self.asterisk.transfer_fault =
             TransferFault::Asked(self.asterisk.link.ask("version", system()));
     }
 
-    /// Whether this is the answer with the version.
+    /// Handles the version response. Returns `false` for any other response.
     pub(super) fn is_version(&mut self, number: u64, body: &str) -> bool {
         if self.asterisk.transfer_fault != TransferFault::Asked(number) {
             return false;
@@ -88,7 +91,8 @@ impl Connector {
         true
     }
 
-    /// Has Asterisk carry out the transfers on a new line itself, if it cannot leave them to the connector.
+    /// Rewrites a request so that Asterisk performs a new channel's transfers itself, if it may
+    /// have the bug.
     pub(super) fn protect(&self, request: Request) -> Request {
         match self.asterisk.transfer_fault {
             TransferFault::Absent => request,
@@ -96,8 +100,8 @@ impl Connector {
         }
     }
 
-    /// The same for a phone's line that exists: one that another city rings, or that an earlier connector
-    /// has made.
+    /// Like `protect`, for an existing phone channel: one rung by another site, or created by a
+    /// previous connector.
     pub(super) fn protect_line(&mut self, line: &Channel) {
         let may_fail = self.asterisk.transfer_fault != TransferFault::Absent;
         if may_fail && is_customers(line) && line.phone().is_some() {
@@ -107,7 +111,7 @@ impl Connector {
         }
     }
 
-    /// The same for all lines, once for each connection to Asterisk.
+    /// Protects all existing channels, once per connection to Asterisk.
     pub(super) fn protect_lines<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
         if self.asterisk.transfer_fault == TransferFault::Found {
             self.asterisk.transfer_fault = TransferFault::Avoided;
@@ -115,27 +119,28 @@ impl Connector {
         }
     }
 
-    /// The context that Asterisk has made for this application.
+    /// Returns the context that Asterisk created for this application.
     fn own_context(&self) -> String {
         format!("stasis-{}", self.shared.config.asterisk.application)
     }
 
-    /// Whether Asterisk sends this line here because a phone transfers.
+    /// Returns whether Asterisk sent this channel here because of a phone's transfer.
     pub(super) fn is_sent(&self, line: &Channel) -> bool {
         line.dialplan.context == self.own_context()
     }
 
-    /// Handles a transfer without a consultation that Asterisk has carried out. `by` is the phone's line.
+    /// Handles a blind transfer that Asterisk has performed. `by` is the phone's channel.
     pub(super) fn phone_has_sent(&mut self, by: Channel, to: String) {
         if is_customers(&by) {
-            // The phone was told that it has worked.
+            // The phone has been notified of success.
             self.timeline.note(Instant::now() + HANGS_UP_WITHIN, Due::HangUp(by.id.clone()));
             self.has_joined(Transfer { by, to, asked: None, second: None }, true);
         }
     }
 
-    /// Handles a line that Asterisk sends here. It leads to another city whose customer a phone here
-    /// transfers. Or it stands in for a phone whose customer is here, and ends with its other half.
+    /// Handles a channel that Asterisk sent here for a transfer. Either it leads to another site
+    /// whose customer a local phone is transferring, or it stands in for a phone whose customer is
+    /// local and ends with its other half.
     pub(super) fn line_is_sent(&mut self, line: &Channel) {
         if is_customers(line) {
             let (by, to) = (line.clone(), line.dialplan.exten.clone());

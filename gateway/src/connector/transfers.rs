@@ -1,20 +1,20 @@
-//! Transfers by the keys of agents' phones (REFER), with or without a consultation.
+//! Blind and attended transfers initiated from agents' phones (SIP REFER).
 //!
-//! The connector of the phone's city tells the cluster. If another city carries the call, the
-//! connector there ends the line to the phone. Otherwise this one tells the phone, which hangs up.
-//! Some phones hang up before that ([`super::early_hang_ups`]).
+//! The connector at the phone's site submits the transfer. If another site hosts the call, that
+//! site's connector ends the channel to the phone. Otherwise this connector notifies the phone,
+//! which hangs up. Some phones hang up earlier ([`super::early_hang_ups`]).
 //!
-//! After a consultation, the phone has a second call. It must be over before Asterisk reports the
-//! end of the transfer, to the phone or to the application. Asterisk 22.10 uses the second channel
-//! then, and if that channel ends just then, it no longer answers any phone
+//! In an attended transfer the phone has a second call, which must end before Asterisk reports
+//! completion to the phone or the application. Asterisk 22.10 uses the second channel at that
+//! point, and stops responding to all phones if the channel ends just then
 //! (asterisk/asterisk#2166).
 //!
-//! A phone with two calls may ask for the transfer on either. On the line to the customer, Asterisk
-//! leaves it to the connector. On the other one, it joins customer and colleague itself. For the
-//! cluster the customer would stay with the first agent, and a call of another city would go here
-//! and back again. So the connector makes a transfer of that, too, also if Asterisk fails
-//! ([`super::line_ends`]). Without a connector, Asterisk always fails, and the next connector makes up
-//! for it ([`super::asked_first`]).
+//! A phone with two calls may request the transfer on either. On the customer's channel, Asterisk
+//! leaves it to the connector. On the other, Asterisk joins customer and colleague itself. The
+//! cluster would then still show the customer with the first agent, and another site's call would
+//! hairpin through this one. The connector therefore submits a transfer in this case too, even if
+//! the join fails ([`super::line_ends`]). Without a connector the join always fails, and the next
+//! connector completes the transfer ([`super::asked_first`]).
 
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
@@ -37,34 +37,35 @@ use crate::numbers::{is_dialable, is_number};
 
 /// Asterisk reports each transfer twice within this time.
 const REPEATED_WITHIN: Duration = Duration::from_millis(500);
-/// The time for a phone to hang up, and for Asterisk to end a call.
+/// Time allowed for a phone to hang up and for Asterisk to end a call.
 const ENDS_WITHIN: Duration = Duration::from_secs(2);
-/// The time for a phone to hang up after it was told.
+/// Time allowed for a phone to hang up after being notified.
 pub(super) const HANGS_UP_WITHIN: Duration = Duration::from_millis(500);
-/// The time for agents with the phone alone to be back after a start of the connector, and the interval of
-/// looks. It is less than the time for a transfer.
+/// Time allowed for phone-only agents to be restored after the connector starts, and the polling
+/// interval. Shorter than the transfer timeout.
 const BACK_WITHIN: Duration = Duration::from_secs(3);
 const LOOK_AGAIN: Duration = Duration::from_millis(100);
-/// The time for Asterisk to join a phone's two lines.
+/// Time allowed for Asterisk to join a phone's two channels.
 const JOINED_WITHIN: Duration = Duration::from_millis(500);
 
-/// A call that an agent's phone transfers.
+/// The outcome of a phone's transfer.
 pub(super) struct PassedOn {
     /// The agent's channel.
     by: String,
-    /// The contact whose call it is. None: another city carries the call.
+    /// The call's contact, or `None` if another site hosts the call.
     call: Option<String>,
     /// The conversation.
     talk: Talk,
-    /// An outside number that the cluster does not handle. None: the cluster knows the target.
+    /// An external number that the cluster does not handle, or `None` if the cluster knows the
+    /// target.
     to: Option<String>,
-    /// The phone's own second call.
+    /// The phone's consultation channel.
     second: Option<String>,
-    /// Whether the cluster agreed.
+    /// Whether the cluster accepted the transfer.
     is_done: bool,
 }
 
-/// A transfer that a phone has asked for.
+/// A transfer requested by a phone.
 #[derive(Debug)]
 struct Begun {
     to: String,
@@ -73,36 +74,37 @@ struct Begun {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
-    /// The cluster has not refused it, or only just has.
+    /// Not rejected, or rejected only a moment ago.
     Asked,
-    /// It was refused, and the phone may ask for the same again.
+    /// Rejected; the phone may request the same transfer again.
     Refused,
-    /// The line has ended. Asterisk then reports each transfer again whose phone was not told.
+    /// The channel has ended. Asterisk then reports again any transfer whose phone was not
+    /// notified.
     LineIsOver,
 }
 
 /// The transfers in progress.
 #[derive(Debug, Default)]
 pub(super) struct Transfers {
-    /// By the phone's line. Each transfer is reported more than once.
+    /// Transfers by the phone's channel, for deduplicating repeated reports.
     begun: HashMap<String, Begun>,
-    /// The phone's second call, by the line that the phone transfers.
+    /// The phone's consultation channel, by the channel being transferred.
     seconds: HashMap<String, String>,
-    /// By second call: the line of the phone that is told once this call has ended.
+    /// The phone channel to notify once a consultation channel has ended, by consultation channel.
     untold: HashMap<String, String>,
-    /// Lines of phones that were told and have not hung up.
+    /// Channels of phones that were notified and have not hung up yet.
     told: HashSet<String>,
-    /// Second calls whose end a transfer waits for.
+    /// Consultation channels whose end a transfer is waiting for.
     ends: HashMap<String, oneshot::Sender<()>>,
-    /// Lines of callers for whom a phone has called a queue, by the phone's line there.
+    /// The channels of callers on whose behalf a phone called a queue, by that phone's channel.
     connected: HashMap<String, String>,
     pub early_hang_ups: EarlyHangUps,
     pub line_ends: LineEnds,
 }
 
 impl Transfers {
-    /// False: the transfer is known. Asterisk reports it for the application and for the phone,
-    /// some milliseconds apart.
+    /// Registers a transfer. Returns `false` for a duplicate: Asterisk reports each one for the
+    /// application and for the phone, milliseconds apart.
     fn begin(&mut self, by: &str, to: &str, second: Option<&String>) -> bool {
         let is_known = |begun: &Begun| match begun.stage {
             Stage::Asked => begun.to == to,
@@ -115,31 +117,34 @@ impl Transfers {
         self.begun.insert(by.to_owned(), Begun { to: to.to_owned(), stage: Stage::Asked });
         match second {
             Some(second) => drop(self.seconds.insert(by.to_owned(), second.clone())),
-            // An earlier one, to the colleague of that call, was refused.
+            // An earlier attended transfer was rejected.
             None => drop(self.seconds.remove(by)),
         }
         true
     }
 
-    /// The phone's second call, which must end first. None: there is none.
+    /// Returns the phone's consultation channel, if any, and defers notifying the phone until it
+    /// ends.
     fn wait_for_second(&mut self, by: &str) -> Option<String> {
         let second = self.seconds.remove(by)?;
         self.untold.insert(second.clone(), by.to_owned());
         Some(second)
     }
 
-    /// The phone that waits for the end of this call.
+    /// Handles the end of a consultation channel, and returns the phone channel that was waiting
+    /// for it.
     fn second_is_over(&mut self, second: &str) -> Option<String> {
         self.seconds.retain(|_, known| known != second);
         self.untold.remove(second)
     }
 
-    /// Whether the line ends by itself: its phone is about to be told, or was.
+    /// Returns whether the channel will end by itself, because its phone has been or is about to be
+    /// notified.
     pub fn has(&self, line: &str) -> bool {
         self.told.contains(line) || self.untold.values().any(|by| by == line)
     }
 
-    /// Allows the phone to repeat the transfer, or forgets a line that is gone.
+    /// Allows the phone to retry the transfer, or discards the entry if its channel has ended.
     pub fn forget(&mut self, by: &str) {
         self.begun.retain(|line, begun| line != by || begun.stage != Stage::LineIsOver);
         if let Some(begun) = self.begun.get_mut(by) {
@@ -147,14 +152,14 @@ impl Transfers {
         }
     }
 
-    /// Notes that a phone's line is about to end.
+    /// Records that a phone's channel is about to end.
     pub fn hangs_up(&mut self, line: &str) {
         if let Some(begun) = self.begun.get_mut(line) {
             begun.stage = Stage::LineIsOver;
         }
     }
 
-    /// Asterisk was away, and phones that were told may be there for good.
+    /// Resets the state after Asterisk was unreachable, since notified phones may never hang up.
     pub fn lost_touch(&mut self) {
         self.begun.clear();
         self.told.clear();
@@ -162,7 +167,7 @@ impl Transfers {
         self.connected.clear();
     }
 
-    /// Handles the end of a line. True: its phone had asked for a transfer.
+    /// Handles the end of a channel. Returns `true` if its phone had requested a transfer.
     fn is_gone(&mut self, line: &str) -> bool {
         self.hangs_up(line);
         self.seconds.remove(line);
@@ -174,7 +179,7 @@ impl Transfers {
 }
 
 impl Connector {
-    /// Handles a phone's transfer: to a queue, to a colleague, or to an outside number.
+    /// Handles a phone's transfer to a queue, a colleague or an external number.
     pub(super) fn pass_on(&mut self, transfer: Transfer) {
         let Transfer { by, to, second, .. } = &transfer;
         if is_customers(by) && self.transfers.begin(&by.id, to, second.as_ref()) {
@@ -182,11 +187,11 @@ impl Connector {
         }
     }
 
-    /// Asterisk gives the place of a phone's line to another channel, `by`, which leads to the other
-    /// end of the phone's second line. It reports the transfer afterwards, if `by` still exists.
+    /// Handles Asterisk replacing a phone's channel with `by`, which leads to the peer of the
+    /// phone's second channel. Asterisk reports the transfer afterwards, if `by` still exists.
     ///
-    /// If the phone has called a queue for somebody, they are the caller there from now on. A
-    /// customer of an agent is passed on instead.
+    /// If the phone called a queue on another person's behalf, that person becomes the caller. An
+    /// agent's customer is transferred instead.
     pub(super) fn is_replaced(&mut self, line: &str, by: &Channel) {
         let call = self.call_of(line);
         if call.is_some_and(|call| call.has_line(line)) && !is_customers(by) {
@@ -198,12 +203,14 @@ impl Connector {
         self.timeline.note(Instant::now() + JOINED_WITHIN, Due::HangUp(by.id.clone()));
     }
 
-    /// Handles a transfer that Asterisk has carried out itself, or has failed to. Then it may have
-    /// ended any of the lines, and only the cluster can still bring customer and colleague together.
+    /// Handles a transfer that Asterisk performed, or failed to perform, itself. After a failure
+    /// any of the channels may have ended, and only the cluster can still connect customer and
+    /// colleague.
     pub(super) fn has_joined(&mut self, mut transfer: Transfer, is_done: bool) {
         tracing::debug!(line = transfer.by.id, to = transfer.to, is_done, "Asterisk joins lines");
         if let Some(second) = transfer.second.take() {
-            // An agent has called a queue for a customer. That call ends, as the transfer leads there.
+            // An agent called a queue for a customer. End that call, since the transfer goes to the
+            // same queue.
             if let Some(line) = self.transfers.connected.remove(&second) {
                 self.timeline.note(Instant::now() + JOINED_WITHIN, Due::HangUp(line));
             }
@@ -218,7 +225,7 @@ impl Connector {
         let Transfer { by, to, asked, second } = transfer;
         let Some(talk) = Talk::of(&by) else { return };
         let Talk { contact, token } = talk.clone();
-        // The phone may have hung up already, so that its line has no owner.
+        // The phone may already have hung up, leaving its channel without an owner.
         let about = self.questions.get(&contact).unwrap_or(&contact).clone();
         let call = Some(about).filter(|about| self.calls.contains_key(about));
         match &call {
@@ -226,14 +233,15 @@ impl Connector {
             None => self.transfers.early_hang_ups.asks(talk.clone(), Instant::now()),
         }
         self.tell_end(&by.id);
-        // The caller's city calls the number. If that is another one, its dial plan finds out.
+        // The caller's site dials the number. If that is another site, its own dial plan validates
+        // it.
         let is_asked = !self.shared.config.queues.contains_key(&to) && is_number(&to);
         let line = call.as_ref().filter(|_| is_asked).and_then(|call| self.calls.get(call)?.line());
         let has_number = line.map(|line| {
             let asks = Request::extension(&line, &by.dialplan.context, &to);
             self.ask_whether(&line, asks)
         });
-        // The other city's connector ends the line to the phone as soon as the cluster agrees.
+        // The other site's connector ends the channel to the phone as soon as the cluster accepts.
         let far_second = second.as_ref().filter(|_| call.is_none());
         let is_over = far_second.map(|second| self.end_second(second));
         let (client, by) = (self.cluster.client.clone(), by.id);
@@ -255,7 +263,7 @@ impl Connector {
             }
             let number = Some(to.clone()).filter(|to| is_dialable(to)).map(Target::Number);
             let Some(target) = colleague.or(number) else {
-                // The target is a local code that only the dial plan knows.
+                // The target is a local code known only to the dial plan.
                 let is_done = is_number(&to);
                 return passed_on(Some(to), is_done);
             };
@@ -275,19 +283,19 @@ impl Connector {
         });
     }
 
-    /// Ends a phone's second call, and waits until it is over.
+    /// Hangs up a phone's consultation channel and waits for it to end.
     fn end_second(&mut self, second: &str) -> impl Future<Output = ()> + Send + use<> {
         let (tells, told) = oneshot::channel();
         self.transfers.ends.insert(second.to_owned(), tells);
         self.ask(Request::hang_up(second, NORMAL));
         async move {
-            // The transfer does not fail if nobody tells it.
+            // The transfer proceeds even if the end is never reported.
             let _ = timeout(ENDS_WITHIN, told).await;
         }
     }
 
-    /// Looks for the queue that was dialled, or for the agent at that phone, here or in another city.
-    /// `asked` is the other end of a consultation.
+    /// Resolves a dialled number to a queue, or to the agent at that phone at any site. `asked` is
+    /// the consulted endpoint.
     pub(super) fn colleague(
         &mut self,
         dialled: &str,
@@ -305,7 +313,7 @@ impl Connector {
             let agent = if let Some(agent) = here.await? {
                 Some(agent)
             } else if asked.is_none() && is_here.await {
-                None // A phone of this city comes first, even without an agent.
+                None // A local phone takes precedence, even without an agent.
             } else {
                 let there = match asked {
                     Some(trunk) => {
@@ -322,7 +330,8 @@ impl Connector {
                 there
             };
             if let Some(agent) = agent.as_deref().filter(|_| is_new) {
-                // The cluster gives up an agent whose session is lost. Some have gone home, and are not back.
+                // The cluster gives up on an agent whose session is lost, so wait for it to be
+                // restored. Agents who have gone home never return.
                 let back = async {
                     while !directory.is_at_work(agent).await.unwrap_or(false) {
                         sleep(LOOK_AGAIN).await;
@@ -334,10 +343,10 @@ impl Connector {
         }
     }
 
-    /// Continues after the cluster has decided, or if only this city is concerned.
+    /// Completes a transfer once the cluster has decided, or if it concerns only this site.
     pub(super) fn passed_on(&mut self, passed_on: PassedOn) {
         let PassedOn { by, call, talk, to, second, is_done } = passed_on;
-        // Only the city that carries the call can send it outside.
+        // Only the hosting site can transfer a call externally.
         if !is_done || to.is_some() && call.is_none() {
             // The agent still has the customer, and may try again.
             self.timeline.note(Instant::now() + REPEATED_WITHIN, Due::MayPassOn(by));
@@ -354,7 +363,7 @@ impl Connector {
         }
     }
 
-    /// Tells the phone that its transfer succeeded, so that it hangs up.
+    /// Notifies the phone that its transfer succeeded, so that it hangs up.
     pub(super) fn tell_passed_on(&mut self, by: String) {
         match self.transfers.wait_for_second(&by) {
             Some(second) => {
@@ -365,7 +374,7 @@ impl Connector {
         }
     }
 
-    /// Handles the end of a line that a transfer may concern.
+    /// Handles the end of a channel that may be involved in a transfer.
     pub(super) fn transferred_line_is_gone(&mut self, line: &str) {
         self.second_is_over(line);
         if self.transfers.is_gone(line) {
@@ -373,10 +382,10 @@ impl Connector {
         }
     }
 
-    /// Continues after the phone's second call has ended, or has not ended in time.
+    /// Continues a transfer after the consultation channel has ended or timed out.
     pub(super) fn second_is_over(&mut self, second: &str) {
         if let Some(tells) = self.transfers.ends.remove(second) {
-            // The transfer may have given up waiting.
+            // The transfer may have stopped waiting.
             let _ = tells.send(());
         }
         if let Some(by) = self.transfers.second_is_over(second) {
@@ -396,7 +405,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_phone_is_told_of_its_transfer_when_its_second_call_is_over() {
+    fn phone_is_notified_after_consultation_channel_ends() {
         let (mut transfers, second) = (Transfers::default(), "asks".to_owned());
         assert!(transfers.begin("annas", "202", Some(&second)));
         assert!(!transfers.begin("annas", "202", Some(&second)), "it is told twice");
@@ -406,10 +415,10 @@ mod tests {
     }
 
     #[test]
-    fn a_transfer_that_is_reported_again_when_the_phone_hangs_up_is_no_new_one() {
+    fn transfer_reported_again_on_hang_up_is_ignored() {
         let mut transfers = Transfers::default();
         assert!(transfers.begin("annas", "299", None));
-        // It was refused, and she may try again.
+        // The transfer was rejected, and the agent may retry.
         transfers.forget("annas");
         assert!(transfers.begin("annas", "299", None));
         transfers.forget("annas");
@@ -421,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn a_caller_for_whom_a_phone_has_called_a_queue_is_known_until_the_caller_hangs_up() {
+    fn replacement_caller_is_tracked_until_hang_up() {
         let mut transfers = Transfers::default();
         transfers.connected.insert("viras".to_owned(), "olehs".to_owned());
         transfers.is_gone("viras");
@@ -431,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phone_that_was_told_is_not_waited_for_after_the_loss_of_asterisk() {
+    fn notified_phone_is_dropped_after_losing_asterisk() {
         let mut transfers = Transfers::default();
         transfers.told.insert("annas".to_owned());
         assert!(transfers.has("annas"));
@@ -440,7 +449,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_call_that_was_over_before_is_not_waited_for() {
+    fn already_ended_consultation_is_not_awaited() {
         let (mut transfers, second) = (Transfers::default(), "asks".to_owned());
         transfers.begin("annas", "202", Some(&second));
         assert_eq!(transfers.second_is_over("asks"), None, "the cluster has not decided");

@@ -1,5 +1,5 @@
-//! The answer of a CRM: a JSON object with `priority`, `skills`, `preferred_agent` and `attributes`, any of which may be
-//! missing. What is wrong in it is left out, and the rest counts.
+//! Parses a CRM response: a JSON object with optional `priority`, `skills`, `preferred_agent` and
+//! `attributes`. Invalid parts are skipped and the rest is applied.
 
 use acd::config::{Priority, SkillLevel};
 use acd::ids::{AgentId, SkillId};
@@ -13,12 +13,12 @@ use serde_json::{Map, Value};
 use crate::contact::CALLBACK;
 use crate::numbers::NumberPlan;
 
-/// The level of a skill that is given without one.
+/// The level of a skill that is listed without one.
 const ANY_LEVEL: u64 = 1;
-/// Attributes that the line provides. A CRM cannot know them better.
+/// Attributes that come from the trunk, which a CRM may not override.
 const OF_THE_LINE: [&str; 2] = ["from", "to"];
 
-/// Adds an answer to a contact. Also returns what is wrong in it.
+/// Applies a response to a contact. Also returns a description of each invalid part.
 pub(super) fn add(
     answer: &[u8],
     mut contact: stored::Enqueue,
@@ -67,7 +67,7 @@ fn number<T>(value: &Value, parse: fn(u32) -> Result<T, Rejection>) -> Result<T,
     parse(number).map_err(|error| error.to_string())
 }
 
-/// Of a skill that was needed before, the higher level counts.
+/// Adds skill requirements. If a skill is already required, the higher level applies.
 fn add_skills(
     levels: impl Iterator<Item = (String, Value)>,
     needed: &mut Vec<stored::Requirement>,
@@ -93,7 +93,7 @@ fn add_skills(
     }
 }
 
-/// An attribute that the contact has gets the value of the CRM.
+/// Adds attributes. The CRM's value replaces an existing one.
 fn add_attributes(
     said: Map<String, Value>,
     contact: &mut stored::Enqueue,
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_sets_priority_skills_agent_and_card() {
+    fn response_sets_priority_skills_agent_and_attributes() {
         let odd = "</script>&{from}\r\n\0\"";
         let answer = json!({
             "priority": 7,
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_left_out_and_named_and_the_rest_counts() {
+    fn invalid_parts_are_skipped_and_reported() {
         for (answer, fault) in [
             (json!([]), "no JSON object"),
             (json!({ "priority": 10 }), "priority is 10"),

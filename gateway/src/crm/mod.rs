@@ -1,8 +1,8 @@
-//! The company's CRM: what it says of customers before they wait, and its pages about them.
+//! CRM integration: lookups before a contact is enqueued, and screen pops.
 //!
 //! ```text
-//!  a new contact ─▶ [Crm::ask] ─▶ the `lookup_url` of its queue ─▶ [answer] ─▶ the contact, with priority, skills, agent, card
-//!                                  └ late, wrong, away: the contact as it was, and a line in the log
+//!  new contact ─▶ [Crm::ask] ─▶ the queue's `lookup_url` ─▶ [answer] ─▶ contact with priority, skills, agent, attributes
+//!                                └ timeout, invalid, unreachable: contact unchanged, warning logged
 //! ```
 
 mod answer;
@@ -34,50 +34,52 @@ use crate::contact::{CALLBACK, attributes, channel};
 use crate::numbers::NumberPlan;
 use crate::outbound::{Outbound, Post, Secret};
 
-/// Questions at the same time. Contacts beyond them go on without an answer.
+/// Maximum concurrent lookups. Further contacts proceed without one.
 const QUESTIONS_MAX: usize = 256;
-/// The longest answer: 4,096 bytes of attributes, each possibly written as `\u0000`, and some room.
+/// Maximum response size: 4,096 bytes of attributes, each possibly escaped as `\u0000`, plus some
+/// margin.
 const ANSWER_BYTES_MAX: usize = 32 << 10;
-/// The time that a contact waits for the rules of its queue when the gateway has just begun.
+/// How long a contact waits for its queue's rules just after the gateway has started.
 const RULES_WITHIN: Duration = Duration::from_millis(300);
-/// The interval of complaints in the log: a CRM that is away is so for each contact.
+/// Minimum interval between warnings, since an unreachable CRM fails for every contact.
 const COMPLAIN_EVERY: Duration = Duration::from_secs(10);
-/// The interval at which the rules are read.
+/// Interval at which the rules are refreshed.
 const READ_EVERY: Duration = Duration::from_secs(30);
-/// The same until they are known.
+/// Retry interval until the rules are first loaded.
 const READ_AGAIN: Duration = Duration::from_secs(2);
 
-/// The rules of queues that have any, by their ids.
+/// The rules of each queue that has any, by queue id.
 type Rules = BTreeMap<String, CardRules>;
 
 pub(crate) struct Crm {
     outbound: Outbound,
-    /// Signs questions. None: they are not signed.
+    /// The secret that signs lookups, or `None` to leave them unsigned.
     secret: Option<Secret>,
-    /// The local rules for telephone numbers.
+    /// The local numbering plan.
     pub numbers: NumberPlan,
-    /// How the centre says that numbers are dialled, by site. The empty name stands for all others.
+    /// The centre's numbering plans by site. The empty name is the default.
     dialled: Mutex<BTreeMap<String, centre::NumberPlan>>,
     /// The cluster's feature level, which decides how it completes numbers.
     level: AtomicU32,
-    /// None: not known yet.
+    /// The rules, or `None` until they are first loaded.
     rules: watch::Sender<Option<Arc<Rules>>>,
     questions: Semaphore,
-    /// The time of the last complaint.
+    /// When the last warning was logged.
     complained: Mutex<Option<Instant>>,
 }
 
-/// A contact about which the CRM was asked.
+/// A contact after its CRM lookup.
 #[derive(Debug)]
 pub(crate) struct Known {
     pub contact: stored::Enqueue,
-    /// The contact without what the CRM has added, for a cluster that refuses it with that. None: nothing was added.
+    /// The contact without the CRM's additions, as a fallback if the cluster rejects it. `None` if
+    /// nothing was added.
     pub plain: Option<stored::Enqueue>,
 }
 
 impl Known {
-    /// The contact after the cluster has refused it: without the agent or the skill of the CRM that the cluster does not
-    /// know. If something else is wrong, nothing of the CRM stays.
+    /// Returns the contact to retry after a rejection, without the CRM's agent or skill that the
+    /// cluster does not know. For any other rejection, all of the CRM's additions are dropped.
     pub fn without_fault(self, refusal: &str) -> Self {
         let Self { mut contact, plain } = self;
         let Some(plain) = plain else { return Self { contact, plain: None } };
@@ -123,14 +125,15 @@ impl Crm {
                 self.learn_numbers(rules.numbers);
                 self.learn(rules.cards);
             }
-            // What is known stays.
+            // Keep the cached rules.
             Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }) => {}
             Err(error) => {
                 tracing::error!(%error, "the gateway cannot read what queues ask a CRM");
                 self.learn(Vec::new());
             }
         }
-        // A new line takes three round trips: too many for a caller, if the CRM is far away.
+        // Connect in advance: a new connection takes three round trips, too slow for a caller if
+        // the CRM is distant.
         let rules = self.rules.borrow().clone().unwrap_or_default();
         let asked = rules.values().filter_map(|of| of.look_up.as_ref());
         let ready = asked.map(|of| self.outbound.prepare(of.url.as_str(), &of.addresses));
@@ -140,7 +143,7 @@ impl Crm {
     fn learn(&self, cards: Vec<api::get_rules_response::Card>) {
         let rules = cards.into_iter().filter_map(|card| {
             let rules = card_rules_from_stored(card.rules?);
-            // A later release may have others.
+            // A later release may have rules that this one cannot parse.
             let rules =
                 rules.inspect_err(|error| tracing::warn!(queue = card.queue, %error)).ok()?;
             Some((card.queue, rules))
@@ -150,13 +153,14 @@ impl Crm {
 
     fn learn_numbers(&self, told: Vec<api::get_rules_response::Numbers>) {
         let plans = told.into_iter().filter_map(|of| {
-            // A later release may have others.
+            // A later release may have plans that this one cannot parse.
             Some((of.site.unwrap_or_default(), number_plan_from_stored(of.plan?).ok()?))
         });
         *self.dialled.lock().unwrap_or_else(PoisonError::into_inner) = plans.collect();
     }
 
-    /// The number that the centre will have for this one of a customer. None: the same.
+    /// Returns a customer's number as the centre will normalise it, or `None` to leave it
+    /// unchanged.
     fn in_full(&self, number: &str, source: NumberSource, site: Option<&str>) -> Option<String> {
         let complete = |plan: &centre::NumberPlan| match self.level.load(Ordering::Relaxed) {
             ..LEVEL_5 => plan.in_full(number),
@@ -166,31 +170,31 @@ impl Crm {
         if let Some(site) = site {
             return complete(dialled.get(site).or_else(|| dialled.get(""))?);
         }
-        // The site is that of the program, and not known here.
+        // The site is the client's, and unknown here, so normalise only if all plans agree.
         let mut wholes = dialled.values().map(complete);
         let first = wholes.next()?;
         if wholes.all(|other| other == first) { first } else { None }
     }
 
-    /// The pause until the rules are read again.
+    /// Returns the delay until the rules are read again.
     pub fn pause(&self) -> Duration {
         if self.rules.borrow().is_some() { READ_EVERY } else { READ_AGAIN }
     }
 
-    /// Whether somebody may have to be asked about the customers of a queue.
+    /// Returns whether contacts in `queue` may need a lookup.
     pub fn may_ask(&self, queue: &str) -> bool {
         let asks = |rules: &Arc<Rules>| rules.get(queue).is_some_and(|of| of.look_up.is_some());
         self.rules.borrow().as_ref().is_none_or(asks)
     }
 
-    /// The servers of pages that are shown in frames: `https://crm.example`.
+    /// Returns the origins of screen pops shown in frames, such as `https://crm.example`.
     pub fn framed(&self) -> BTreeSet<String> {
         let rules = self.rules.borrow().clone().unwrap_or_default();
         let pages = rules.values().filter_map(|of| of.page.as_ref());
         pages.filter(|page| page.framed).map(|page| page.url.origin().to_owned()).collect()
     }
 
-    /// The queues whose pages open by themselves in a window that agents have for them.
+    /// Returns the queues whose screen pops open automatically in a separate window.
     pub async fn in_windows(&self) -> BTreeSet<String> {
         let rules = self.known_rules().await.unwrap_or_default();
         let opens =
@@ -198,12 +202,13 @@ impl Crm {
         rules.iter().filter(|(_, of)| opens(of)).map(|(queue, _)| queue.clone()).collect()
     }
 
-    /// The rules, for which others wait a moment when the gateway has just begun. None: they are not known yet.
+    /// Returns the rules, waiting briefly for them just after start-up, or `None` if they are not
+    /// loaded yet.
     async fn known_rules(&self) -> Option<Arc<Rules>> {
         let mut rules = self.rules.subscribe();
         let is_known = rules.borrow_and_update().is_some();
         if !is_known {
-            // An error means that it took too long.
+            // On timeout, continue without the rules.
             let _ = timeout(RULES_WITHIN, rules.changed()).await;
         }
         self.rules.borrow().clone()
@@ -213,13 +218,14 @@ impl Crm {
         self.known_rules().await?.get(queue)?.look_up.clone()
     }
 
-    /// Asks about the customer of a new contact. It takes at most the time that the queue allows.
+    /// Looks up the customer of a new contact, within the queue's timeout.
     pub async fn ask(&self, new: stored::Enqueue) -> Known {
         let id = ContactId::new(&new.contact).ok();
         let (Some(look_up), Some(id)) = (self.look_up(&new.queue).await, id) else {
             return Known { contact: new, plain: None };
         };
-        // The program may repeat the contact, and the CRM may say something else then.
+        // Fingerprint the original request, since the client may retry and the CRM may then respond
+        // differently.
         let asked_for = new.asked_for.or_else(|| Some(fingerprint(&new)));
         let plain = stored::Enqueue { asked_for, ..new };
         match self.question(&look_up, &id, &plain).await {
@@ -238,7 +244,8 @@ impl Crm {
         }
     }
 
-    /// The answer of the CRM. None: it does not know the customer.
+    /// Sends the lookup and returns the response body, or `None` if the CRM does not know the
+    /// customer.
     async fn question(
         &self,
         look_up: &LookUp,
@@ -267,7 +274,8 @@ impl Crm {
         }
     }
 
-    /// The request to the CRM about a contact. Its numbers are those that the contact will have: one customer is one there, too.
+    /// Builds the lookup request. Numbers are normalised as they will be on the contact, so that
+    /// the CRM sees one number per customer.
     fn question_about(&self, new: &stored::Enqueue) -> serde_json::Value {
         let mut attributes = attributes(&new.attributes);
         let is_call = matches!(new.channel(), stored::Channel::Voice | stored::Channel::Callback);
@@ -288,9 +296,9 @@ impl Crm {
         })
     }
 
-    /// Says in the log what is wrong with an answer, but not for each contact.
+    /// Logs a rate-limited warning about a failed lookup or invalid response.
     pub fn complain(&self, queue: &str, why: &str) {
-        // The value is replaced as a whole.
+        // Poisoning is harmless, since the value is replaced as a whole.
         let mut last = self.complained.lock().unwrap_or_else(PoisonError::into_inner);
         if last.is_none_or(|last| last.elapsed() >= COMPLAIN_EVERY) {
             *last = Some(Instant::now());
@@ -299,9 +307,10 @@ impl Crm {
     }
 }
 
-/// Tells a repeat from another contact with the same id, at every gateway.
+/// Returns a hash, the same on every gateway, that distinguishes a retry from a different contact
+/// with the same id.
 pub(crate) fn fingerprint(new: &stored::Enqueue) -> u64 {
     let hash = digest(&SHA256, &new.encode_to_vec());
-    // Nodes read numbers of up to 63 bits faster.
+    // Nodes decode numbers of up to 63 bits faster.
     hash.as_ref().iter().take(7).fold(0, |hash, byte| hash << 8 | u64::from(*byte))
 }

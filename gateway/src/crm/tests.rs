@@ -1,11 +1,11 @@
-//! Questions to a CRM that is played on this machine.
+//! Lookups against a local mock CRM.
 
 use acd::codec::number_plan_to_stored;
 
 use super::*;
 use crate::outbound::tests::{Does, Played};
 
-/// A busy machine needs its time.
+/// A timeout long enough for a loaded machine.
 const LONG_MS: u64 = 5_000;
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
@@ -22,7 +22,7 @@ fn card(page: Option<&str>, look_up: Option<(&str, u64)>) -> api::get_rules_resp
     api::get_rules_response::Card { queue: "support".to_owned(), rules }
 }
 
-/// Asks a CRM about a caller.
+/// Looks up a caller in the mock CRM.
 async fn ask(played: &Played, within_ms: u64) -> Known {
     let crm = Crm::new(Secret::new(SECRET), NumberPlan::default());
     crm.learn(vec![card(None, Some((played.url().as_str(), within_ms)))]);
@@ -43,7 +43,7 @@ fn caller(name: &str) -> stored::Enqueue {
 }
 
 #[tokio::test]
-async fn what_the_crm_says_reaches_the_contact() {
+async fn crm_response_is_applied_to_contact() {
     let answer = json!({ "priority": 7, "preferred_agent": "anna" }).to_string();
     let played = Played::start(Does::Answer(200, answer)).await;
     let Known { contact, plain } = ask(&played, LONG_MS).await;
@@ -61,7 +61,7 @@ async fn what_the_crm_says_reaches_the_contact() {
 }
 
 #[tokio::test]
-async fn the_crm_is_asked_by_the_number_that_the_contact_will_have() {
+async fn lookup_uses_normalised_number() {
     let played = Played::start(Does::Answer(404, String::new())).await;
     let crm = Crm::new(None, NumberPlan::default());
     crm.learn(vec![card(None, Some((played.url().as_str(), LONG_MS)))]);
@@ -87,11 +87,11 @@ async fn the_crm_is_asked_by_the_number_that_the_contact_will_have() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_contact_waits_for_the_crm_no_longer_than_its_queue_allows() {
+async fn lookup_respects_queue_timeout() {
     let played = Played::start(Does::Nothing).await;
     let begun = Instant::now();
     let Known { contact, plain } = ask(&played, 300).await;
-    // Timers have whole milliseconds.
+    // Timers have millisecond resolution.
     assert!((300..=301).contains(&begun.elapsed().as_millis()), "{:?}", begun.elapsed());
     let asked_for = contact.asked_for;
     assert_eq!(contact, stored::Enqueue { asked_for, ..caller("<b>Ann</b>\r\n") });
@@ -99,7 +99,7 @@ async fn a_contact_waits_for_the_crm_no_longer_than_its_queue_allows() {
 }
 
 #[tokio::test]
-async fn a_contact_goes_on_as_it_was_if_the_crm_says_nothing_that_helps() {
+async fn unusable_response_leaves_contact_unchanged() {
     for does in [
         Does::Answer(200, "<html>".to_owned()),
         Does::Answer(200, "{".repeat(ANSWER_BYTES_MAX + 1)),
@@ -115,7 +115,7 @@ async fn a_contact_goes_on_as_it_was_if_the_crm_says_nothing_that_helps() {
 }
 
 #[test]
-fn only_what_the_cluster_does_not_know_is_left_out() {
+fn only_unknown_agent_or_skill_is_dropped() {
     let needs = |skills: &[&str]| {
         let skills = skills.iter().map(|skill| (*skill).to_owned());
         skills.map(|skill| stored::Requirement { skill, level: 1 }).collect::<Vec<_>>()
@@ -133,19 +133,19 @@ fn only_what_the_cluster_does_not_know_is_left_out() {
     assert_eq!(known.contact.requirements, needs(&["english", "welsh"]));
     let known = known.without_fault("there is no skill welsh");
     assert_eq!((known.contact.priority, &known.contact.requirements), (9, &plain.requirements));
-    // The program itself asks for this one.
+    // The client itself requested this skill.
     let known = known.without_fault("there is no skill english");
     assert!(known.contact == plain && known.plain.is_none());
 }
 
 #[test]
-fn a_repeat_is_known_whatever_the_crm_said() {
+fn fingerprint_identifies_retries() {
     assert_eq!(fingerprint(&caller("Ann")), fingerprint(&caller("Ann")));
     assert_ne!(fingerprint(&caller("Ann")), fingerprint(&caller("Anna")));
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_queues_that_name_a_crm_make_contacts_wait() {
+async fn only_queues_with_lookup_url_delay_contacts() {
     let crm = Crm::new(None, NumberPlan::default());
     assert!(crm.may_ask("support"), "nobody knows yet");
     assert_eq!(crm.ask(caller("Ann")).await.contact, caller("Ann"));
@@ -155,7 +155,7 @@ async fn only_queues_that_name_a_crm_make_contacts_wait() {
 }
 
 #[tokio::test]
-async fn a_page_opens_in_a_window_unless_it_has_a_frame_or_waits_for_the_agent() {
+async fn screen_pop_opens_window_unless_framed_or_manual() {
     let crm = Crm::new(None, NumberPlan::default());
     for (framed, by_hand, opens) in
         [(false, false, true), (true, false, false), (false, true, false)]

@@ -1,4 +1,4 @@
-//! Administration on behalf of a program or a person: each change is made once, and stands in the audit trail.
+//! Idempotent, audited administrative commands on behalf of an API client or a user.
 
 use std::time::Duration;
 
@@ -16,18 +16,20 @@ use super::parts::idempotency_key;
 use super::problem::Problem;
 use super::visit::Visit;
 
-/// The code of a refusal: the cluster knows this request already.
+/// The rejection code for a request id that the cluster has already seen.
 const REQUEST_REUSED: &str = "request-reused";
-/// Stands in an `Idempotency-Key` before the log time from which nobody wants the change any more: `"8e03978e";until=1797877800000`.
-/// Keys may have parameters (RFC 9651). Gateways of earlier releases take them for a part of the key, so a repeat there is still one.
+/// Introduces a deadline, in log time, in an `Idempotency-Key`: `"8e03978e";until=1797877800000`.
+/// Keys may have parameters (RFC 9651). Older gateways treat them as part of the key, so retries
+/// are still recognised there.
 const UNTIL: &str = "\";until=";
 
-/// What a request and its repeats have in common. By default, it is no repeat.
+/// The identity that a request shares with its retries. The default is not idempotent.
 #[derive(Default)]
 pub(super) struct Once {
-    /// The `Idempotency-Key`, and all that they ask for. None: it has no such key, and is no repeat.
+    /// The `Idempotency-Key` with the method, URI and body, or `None` if the request has no key.
     asked: Option<String>,
-    /// The log time from which nobody wants it any more. None: it counts whenever it comes.
+    /// The log time from which the change must no longer be made, or `None` if there is no
+    /// deadline.
     until_ms: Option<u64>,
 }
 
@@ -41,22 +43,23 @@ impl Once {
         Ok(Self { asked, until_ms })
     }
 
-    /// The id of the request, which is that of the first one. None: it is no repeat.
+    /// Derives the request id that all retries share, or `None` if there is no idempotency key.
     fn id(&self, owner: &Bearer) -> Option<Bytes> {
         let derived = owner.derive(self.asked.as_ref()?);
-        // What is derived has hexadecimal digits.
+        // The derived value is always hexadecimal.
         HEXLOWER.decode(derived.as_bytes()).ok().map(Bytes::from)
     }
 }
 
-/// A change that was made.
+/// A committed change.
 pub(super) struct Made {
     pub reply: Reply,
-    /// Whether an earlier request made it.
+    /// Whether an earlier request made the change.
     pub is_repeat: bool,
 }
 
-/// Nobody wants it any more: a line, a browser or a machine that was stopped has held it up.
+/// Returns the error for a request that missed its deadline, delayed by the network, a browser or a
+/// suspended machine.
 pub(super) fn too_late() -> ClientError {
     let (code, message) =
         ("too-late".to_owned(), "this came too late, and was not done".to_owned());
@@ -64,7 +67,7 @@ pub(super) fn too_late() -> ClientError {
 }
 
 impl Visit {
-    /// Makes a change, unless an earlier one of these requests has made it, or nobody wants it any more.
+    /// Submits a change, unless an earlier attempt has made it or its deadline has passed.
     pub async fn make(
         &self,
         once: &Once,
@@ -74,7 +77,8 @@ impl Visit {
         if let Some(first) = self.first_answer(once).await? {
             return Ok(first);
         }
-        // Dated by the cluster's clock, which the node has told if it was asked for the first answer.
+        // The request is dated by the cluster's clock, which the lookup above may already have
+        // provided.
         let mut request = self.client.new_request().await;
         let mut client = self.client.clone();
         if let Some(until) = once.until_ms {
@@ -97,19 +101,20 @@ impl Visit {
             Ok(done) => return Ok(Made { reply: done.reply, is_repeat: false }),
             Err(error) => error,
         };
-        // Another gateway may have sent the same one a moment ago.
+        // Another gateway may have just submitted the same request.
         let is_repeat =
             matches!(&error, ClientError::Refused { code, .. } if code == REQUEST_REUSED);
         let first = if is_repeat { self.first_answer(once).await? } else { None };
         first.ok_or(error)
     }
 
-    /// The outcome of the first of these requests. None: there was none, or it was more than ten minutes ago.
+    /// Returns the outcome of the first attempt, or `None` if there was none in the last ten
+    /// minutes.
     pub async fn first_answer(&self, once: &Once) -> Result<Option<Made>, ClientError> {
         let Some(id) = once.id(&self.key) else { return Ok(None) };
         let found = self.client.outcome_for(&self.key, id).await;
         let first = found.map_err(|error| match error {
-            // The question was not answered, but what it is about may be done.
+            // The lookup failed, so the original request may or may not have been committed.
             ClientError::Unavailable { last, .. } => ClientError::Unknown { last },
             error => error,
         });
@@ -136,7 +141,7 @@ mod tests {
     use crate::http::seat::tests::node::{Node, key};
 
     #[tokio::test]
-    async fn what_became_of_a_request_is_not_known_while_no_node_tells() {
+    async fn outcome_is_unknown_while_no_node_responds() {
         let (node, identity) = Node::start().await;
         node.cut_off();
         let nodes = Nodes::known(identity, Duration::from_millis(100), 3);

@@ -1,4 +1,4 @@
-//! HTTP answers and their bodies.
+//! HTTP responses and their bodies.
 
 use std::convert::Infallible;
 
@@ -14,7 +14,7 @@ use hyper::{Response, StatusCode};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// The body of an answer: whole, or a stream.
+/// A response body, either buffered or streamed.
 pub(super) type Body = UnsyncBoxBody<Bytes, Infallible>;
 
 /// The answer to a request for something to be done.
@@ -26,7 +26,7 @@ pub(super) struct Done {
 
 pub(super) const DONE: Done = Done { done: true };
 
-/// An answer with a content type.
+/// Builds a response with a content type and the default security headers.
 pub(super) fn answer(status: StatusCode, content_type: &'static str, body: Body) -> Response<Body> {
     let mut response = Response::new(body);
     *response.status_mut() = status;
@@ -35,10 +35,10 @@ pub(super) fn answer(status: StatusCode, content_type: &'static str, body: Body)
         // Caches must not keep customers' names and numbers.
         (CACHE_CONTROL, "no-store"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        // Pages have their own.
+        // The web app sets its own policy.
         (CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'"),
         (X_FRAME_OPTIONS, "DENY"),
-        // Other sites cannot load it as a picture or a script either.
+        // Also prevent other sites from loading the response as an image or script.
         (HeaderName::from_static("cross-origin-resource-policy"), "same-site"),
     ];
     for (name, value) in headers {
@@ -47,18 +47,18 @@ pub(super) fn answer(status: StatusCode, content_type: &'static str, body: Body)
     response
 }
 
-/// An answer of server-sent events, each of which arrives at once.
+/// Builds an unbuffered response of server-sent events.
 pub(super) fn event_stream(events: impl Stream<Item = Bytes> + Send + 'static) -> Response<Body> {
     let frames = events.map(|event| Ok::<_, Infallible>(Frame::data(event)));
     let body = StreamBody::new(frames).boxed_unsync();
     let mut response = answer(StatusCode::OK, "text/event-stream", body);
-    // nginx keeps answers back until its buffers are full, unless they forbid it (`proxy_buffering`).
+    // nginx buffers responses unless they opt out (`proxy_buffering`).
     let buffering = HeaderName::from_static("x-accel-buffering");
     response.headers_mut().insert(buffering, HeaderValue::from_static("no"));
     response
 }
 
-/// The answer that there is nothing more to say.
+/// Builds a 204 No Content response.
 pub(super) fn no_content() -> Response<Body> {
     let mut response = Response::new(whole(""));
     *response.status_mut() = StatusCode::NO_CONTENT;
@@ -70,7 +70,7 @@ pub(super) fn whole(text: impl Into<Bytes>) -> Body {
 }
 
 pub(super) fn json_of(status: StatusCode, value: &impl Serialize) -> Response<Body> {
-    // Cannot fail: the names of all fields are text.
+    // Cannot fail: all keys are strings.
     let mut text = serde_json::to_string(value).unwrap_or_default();
     text.push('\n');
     answer(status, "application/json", whole(text))

@@ -1,4 +1,4 @@
-//! Queues, agents and sites, as they are now; and what supervisors do with agents.
+//! The current state of queues, agents and sites, and supervisors' commands for agents.
 
 use client::labels::drilled_now;
 use hyper::Response;
@@ -37,7 +37,7 @@ pub(super) enum Wanted {
 }
 
 impl Wanted {
-    /// The command that makes an agent so. `reason`: which they see.
+    /// Returns the command that puts `agent` into this state. The agent sees `reason`.
     pub fn command(self, agent: String, reason: String) -> Command {
         match self {
             Self::Ready => Command::SetReady(SetReady { agent }),
@@ -61,7 +61,7 @@ impl NewState {
 }
 
 impl Visit {
-    /// Changes an agent's state for a supervisor.
+    /// Changes an agent's state on behalf of a supervisor.
     pub async fn steer_agent(
         &self,
         id: &str,
@@ -139,7 +139,7 @@ impl Visit {
         Ok((answer.cluster.unwrap_or_default(), answer.freshness))
     }
 
-    /// The state of the cluster, with its sites and the time zone of its days.
+    /// Returns the cluster's status, including its sites and reporting time zone.
     pub async fn get_cluster(&self) -> Result<api::GetClusterResponse, Problem> {
         Ok(self.ask(api::GetClusterRequest::default()).await?)
     }
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_break_that_somebody_else_begins_has_a_reason() {
+    fn forced_break_requires_reason() {
         let command = |new: &str| {
             let NewState { state, reason } = NewState::parse(new.as_bytes())?;
             Ok::<_, Problem>(state.command("anna".to_owned(), reason))

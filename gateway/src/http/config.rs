@@ -1,4 +1,4 @@
-//! `[http]` in `gateway.toml`: the address and the certificate of the HTTP API, and of the pages.
+//! `[http]` in `gateway.toml`: the address and certificate of the HTTP API and the web app.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -9,31 +9,31 @@ use super::seat::{Pages, WrittenPages};
 use crate::numbers::NumberPlan;
 use crate::outbound::Secret;
 
-/// The address and the certificate of the HTTP API.
+/// The configuration of the HTTP API.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpConfig {
-    /// Address and port.
+    /// The address and port to listen on.
     pub listen: SocketAddr,
-    /// The certificate for HTTPS. None: plain HTTP, for programs on this machine.
+    /// The certificate for HTTPS, or `None` for plain HTTP on loopback.
     pub tls: Option<TlsFiles>,
-    /// The addresses of the pages for agents and supervisors. None: there are no pages.
+    /// The addresses of the web app for agents and supervisors, or `None` if it is disabled.
     pub pages: Option<Pages>,
-    /// Signs what a CRM is asked about contacts. None: that is not signed.
+    /// The secret that signs CRM lookups, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
-    /// The local rules for telephone numbers.
+    /// The local numbering plan.
     pub numbers: NumberPlan,
 }
 
-/// The files of a certificate, in PEM.
+/// The PEM files of a TLS certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TlsFiles {
-    /// The certificate, followed by the chain to its authority.
+    /// The certificate, followed by its chain to the CA.
     pub certificate: PathBuf,
-    /// Its private key.
+    /// The certificate's private key.
     pub key: PathBuf,
 }
 
-/// The section as it is written.
+/// The unvalidated `[http]` section.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Written {
@@ -43,7 +43,7 @@ pub(crate) struct Written {
 }
 
 impl Written {
-    /// Checks the section, and that of the pages. Relative paths start at `folder`.
+    /// Validates this section and `[pages]`. Relative paths are resolved against `folder`.
     pub(crate) fn check(
         self,
         pages: Option<WrittenPages>,

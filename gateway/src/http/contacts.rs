@@ -1,4 +1,5 @@
-//! Contacts from programs: mail, messages and chats. Their text stays with the program.
+//! Contacts created by API clients: e-mails, messages and chats. Their content stays with the
+//! client.
 
 use std::collections::BTreeMap;
 use std::ops::Not;
@@ -32,12 +33,13 @@ use crate::crm::{Crm, Known, fingerprint};
 use crate::nodes::CALL;
 use crate::numbers::NumberPlan;
 
-/// The level of a skill that is given without one.
+/// The level of a skill that is listed without one.
 const ANY_LEVEL: u32 = 1;
-/// Attributes with a number of the customer. `customer` may be an id.
+/// Attributes that hold a customer's phone number. `customer` is excluded, since it may be an id.
 const NUMBERS: [&str; 2] = ["from", CALLBACK];
-/// A program that has lost the first answer repeats its `PUT` within this time. After that, the customer has written again. It
-/// is longer than any call to the cluster, so that no first request counts as that.
+/// A `PUT` repeated within this time is a retry after a lost response. Later, it means that the
+/// customer has written again. Longer than any call to the cluster, so that a first attempt is
+/// never mistaken for that.
 const REPEATED_WITHIN: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL.as_secs() < REPEATED_WITHIN.as_secs());
 
@@ -114,7 +116,7 @@ enum Became {
 }
 
 impl PutIn {
-    /// What became of a contact, by the answer of the cluster.
+    /// Builds the response from the cluster's reply.
     fn of(id: &str, told: &Told) -> Self {
         let over = told.over_after.is_some();
         let put_in = Self { contact: id.to_owned(), over, ..Self::default() };
@@ -136,10 +138,11 @@ impl PutIn {
     }
 }
 
-/// The cluster's answer to a contact.
+/// The cluster's reply to an enqueue.
 struct Told {
     reply: Reply,
-    /// The time since it was put in first, if it is over and this repeats the first reply.
+    /// The time since the original enqueue, if this is a replayed reply for a contact that has
+    /// closed.
     over_after: Option<Duration>,
 }
 
@@ -161,7 +164,7 @@ impl NewContact {
         };
         let requirements =
             levels.into_iter().map(|(skill, level)| stored::Requirement { skill, level });
-        // Sorted by name, so that a repeat is the same, byte by byte.
+        // Sorted by name, so that a retry is byte-identical.
         let items = attributes.0.into_iter().map(|(name, value)| stored::Attribute { name, value });
         stored::Enqueue {
             contact: contact.to_owned(),
@@ -180,8 +183,9 @@ impl NewContact {
 }
 
 impl Visit {
-    /// Creates a contact under the program's id. The same one again is a repeat, or the customer has written again. Once it is
-    /// over, nobody would get that, so the program is refused.
+    /// Creates a contact under the client's id. An identical request is either a retry or a new
+    /// message from the customer. The latter is rejected once the contact has closed, since no
+    /// agent would receive it.
     pub async fn put_contact(
         &self,
         crm: &Crm,
@@ -195,8 +199,8 @@ impl Visit {
         Ok(json_of(StatusCode::OK, &PutIn::of(id, &told)))
     }
 
-    /// Creates a contact under an id derived from the `Idempotency-Key`, so that a repeat finds it. The same key always means a
-    /// repeat.
+    /// Creates a contact under an id derived from the `Idempotency-Key`. The same key always counts
+    /// as a retry.
     pub async fn add_contact(
         &self,
         crm: &Crm,
@@ -223,7 +227,7 @@ impl Visit {
             false => Known { contact: new, plain: None },
         };
         let mut sent = self.send(&known.contact).await;
-        // There may be no such agent.
+        // The CRM may have named an unknown agent or skill.
         while let Err(ClientError::Refused { message, .. }) = &sent
             && known.plain.is_some()
         {
@@ -231,7 +235,8 @@ impl Visit {
             known = known.without_fault(message);
             sent = self.send(&known.contact).await;
         }
-        // A gateway of release 5d74c742 puts numbers in as they are written, and this may be a repeat of that.
+        // Gateways of release 5d74c742 do not normalise numbers, and this may be a retry of such a
+        // request.
         if let Err(ClientError::Refused { code, .. }) = &sent
             && code == "contact-id-reused"
             && known.contact != written
@@ -249,7 +254,7 @@ impl Visit {
                 let answer = ContactsClient::new(channel).enqueue(request).await;
                 answer.inspect(|answer| {
                     if let Some(age) = age_if_over(answer.metadata()) {
-                        // No node is asked after one that has said this.
+                        // Set at most once: no further node is tried after this reply.
                         let _ = over_after.set(age);
                     }
                 })
@@ -259,10 +264,11 @@ impl Visit {
         Ok(Told { reply, over_after: over_after.into_inner() })
     }
 
-    /// Makes sure that the owner of the key may create contacts. Nobody else makes a CRM answer.
+    /// Checks that the key's owner may create contacts, so that unauthorised clients cannot trigger
+    /// CRM lookups.
     async fn check_right(&self) -> Result<(), Problem> {
         let sent = self.client.command(|channel| {
-            // No contact has this id, so a node refuses the command itself, after it has looked at the key.
+            // No contact has this id, so the node checks the key and then rejects the command.
             let request = self.key.request(HangUp { contact: String::new() });
             async move { ContactsClient::new(channel).hang_up(request).await }
         });
@@ -301,7 +307,7 @@ impl Visit {
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
-    /// Contacts that agents have not accepted or declined yet.
+    /// Lists the offers that agents have not yet accepted or declined.
     pub async fn list_offers(&self, query: Query) -> Result<Response<Body>, Problem> {
         let ask = api::ListContactsRequest {
             queue: query.text("queue").map(str::to_owned),
@@ -334,7 +340,7 @@ impl Visit {
         Ok(ok(&views::as_of(shown, found.freshness.as_ref())))
     }
 
-    /// The records of a closed contact.
+    /// Lists the records of a closed contact.
     pub async fn list_records(&self, id: &str) -> Result<Response<Body>, Problem> {
         let found = self.look_up(id).await?;
         if !is_known(&found) {
@@ -348,8 +354,8 @@ impl Visit {
         Ok(ok(&views::as_of(list, found.freshness.as_ref())))
     }
 
-    /// Finds a contact. A node that lags may not know a new one, so a contact is missing only if an
-    /// up-to-date node says so.
+    /// Looks up a contact. A lagging node may not know a new one, so a miss is confirmed by a
+    /// linearizable read.
     async fn look_up(&self, id: &str) -> Result<api::GetContactResponse, Problem> {
         let found = self.ask_for(id, false).await?;
         if is_known(&found) { Ok(found) } else { self.ask_for(id, true).await }
@@ -365,8 +371,9 @@ impl Visit {
     }
 }
 
-/// The contact with its customer's numbers in full, as lines and agents have them: so one customer is one. A program may speak
-/// for any city, so a number without its area code stays as it is.
+/// Normalises the customer's numbers to the form used by trunks and agents, so that each customer
+/// has one identity. A client may act for any site, so a number without an area code is left
+/// unchanged.
 fn in_full(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
     let site = new.site.as_deref().unwrap_or_default();
     let mut all = stored::Attributes::decode(&*new.attributes).unwrap_or_default();
@@ -380,12 +387,13 @@ fn in_full(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
     if is_as_written {
         return new;
     }
-    // A gateway in another country may get the repeat.
+    // Fingerprint the original, since a retry may reach a gateway in another country.
     let asked_for = Some(fingerprint(&new));
     stored::Enqueue { asked_for, attributes: all.encode_to_vec().into(), ..new }
 }
 
-/// The time since a contact was put in first that had ended when it was put in again. None: it had not.
+/// Returns the time since the original enqueue if the contact had closed before this one, otherwise
+/// `None`.
 fn age_if_over(metadata: &MetadataMap) -> Option<Duration> {
     let age = metadata.get(CONTACT_OVER)?.to_str().ok()?;
     age.parse().ok().map(Duration::from_millis)
@@ -406,7 +414,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_customer_is_one_however_a_program_writes_the_number() {
+    fn customer_numbers_are_normalised() {
         let put_in = |from: &str, site: Option<&str>| {
             let attributes = json!({ "from": from, "callback": from, "customer": from });
             let new = json!({ "queue": "support", "channel": "message", "site": site, "attributes": attributes });
@@ -423,14 +431,14 @@ mod tests {
             assert_eq!((number, asked_for.is_some()), (whole.clone(), true), "{written}");
         }
         assert_eq!(put_in("030 12345678", Some("berlin")).0, "+493012345678");
-        // Nobody knows of which city it is; who withholds the number; what is no number.
+        // No area code, withheld numbers, and values that are not numbers.
         for other in ["1234567", "000000000", "anonymous", "anna-maria@example.com", "201", ""] {
             assert_eq!(put_in(other, None), (other.to_owned(), None));
         }
     }
 
     #[test]
-    fn a_contact_is_read_as_it_is_written_and_slips_are_named() {
+    fn contact_is_parsed_and_errors_are_named() {
         let new = br#"{"queue":"support","channel":"email","skills":{"english":3},"attributes":{"to":"b","from":"a"}}"#;
         let command = NewContact::parse(new).expect("a contact").command("t-1");
         assert_eq!((command.contact.as_str(), command.queue.as_str()), ("t-1", "support"));

@@ -1,4 +1,4 @@
-//! The last hours of each queue, by quarters of an hour: for the curves on a wallboard.
+//! Time series of each queue's last hours, in 15-minute intervals, for wallboard charts.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +15,11 @@ use super::query::Query;
 use super::views::{self, Time};
 use super::visit::Visit;
 
-/// Hours, unless a page asks for more or fewer.
+/// The default number of hours.
 pub(super) const HOURS: u64 = 4;
 pub(super) const HOURS_MAX: u64 = 24;
-/// The time after the end of a quarter at which a node certainly has kept a look at it: it keeps one
-/// every 10 s.
+/// Time after the end of an interval by which a node has certainly stored a dashboard snapshot,
+/// which it does every 10 s.
 const KEPT_AFTER_MS: u64 = 20_000;
 
 /// The last hours of each queue.
@@ -53,7 +53,7 @@ impl Visit {
         let last = now - now % INTERVAL.0;
         let first = last.saturating_sub(hours * 3_600_000 - INTERVAL.0);
         let mut curves = Curves::default();
-        // The quarter that runs ends in the future: it is shown as it is now.
+        // The current interval ends in the future, and is shown as it stands now.
         for end in (first..=last + INTERVAL.0).step_by(INTERVAL.0 as usize) {
             let screen = self.look(now.min(end + KEPT_AFTER_MS)).await?;
             let Some(screen) = screen else { continue };
@@ -70,13 +70,13 @@ impl Visit {
         Ok(ok(&curves))
     }
 
-    /// The board of a time. None: it is not stored.
+    /// Returns the dashboard snapshot for a time, or `None` if none is stored.
     async fn look(&self, at_ms: u64) -> Result<Option<api::Screen>, Problem> {
         Ok(self.ask(api::GetScreenRequest { at_ms }).await?.screen)
     }
 }
 
-/// The counters of the quarter that ends at this time. None: the look is an older one.
+/// Returns the counters of the interval that ends at `end`, or `None` if the snapshot is too old.
 fn quarter(metrics: Option<stored::QueueMetrics>, end: u64) -> Option<stored::QueueCounters> {
     let stored::QueueMetrics { interval_start_ms, interval, previous, .. } = metrics?;
     if interval_start_ms == end {
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_look_tells_of_the_quarter_before_it_or_of_the_one_that_runs() {
+    fn snapshot_yields_previous_or_current_interval() {
         let counters = |offered| Some(stored::QueueCounters { offered, ..Default::default() });
         let start = 100 * INTERVAL.0;
         let metrics = stored::QueueMetrics {

@@ -1,10 +1,10 @@
-//! Events of contacts and agents, as server-sent events (WHATWG HTML, 9.2) with CloudEvents 1.0 in
-//! them. `feed.rs` sends them.
+//! Contact and agent events as server-sent events (WHATWG HTML, 9.2) that carry CloudEvents 1.0.
+//! `feed.rs` sends them.
 //!
-//! The id of an event is a log position, which all nodes share. A program that reconnects with
-//! `Last-Event-ID`, here or at another gateway, gets all events that it has missed. Events of one
-//! log entry share one id, which stands at the last of them, so that none is left out. If a stream
-//! breaks in between, the next one repeats the entry with the same ids in the CloudEvents.
+//! An event's id is a log position, which is the same on all nodes. A client that reconnects to any
+//! gateway with `Last-Event-ID` receives every event that it missed. The events of one log entry
+//! share an id, which is attached to the last of them so that none is skipped. If a stream breaks
+//! mid-entry, the next one repeats the entry with the same CloudEvent ids.
 
 use std::collections::HashMap;
 
@@ -21,17 +21,18 @@ use serde::{Serialize, Serializer};
 use super::problem::Problem;
 use super::views::{self, Record, Time, time, word};
 
-/// The kinds of events, unless a program asks for fewer.
+/// The event kinds that a client receives by default.
 const KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
 
-/// A program's request for events.
+/// A client's event subscription.
 pub(super) struct Wanted {
     pub after: Option<api::Token>,
     pub kinds: Vec<Kind>,
 }
 
 impl Wanted {
-    /// `last` is the `Last-Event-ID`. `about` is `contact` or `agent`; None means both.
+    /// Parses a subscription. `last` is the `Last-Event-ID`. `about` is `contact`, `agent`, or
+    /// `None` for both.
     pub fn parse(last: Option<&str>, about: Option<&str>) -> Result<Self, Problem> {
         let after = last.filter(|last| !last.is_empty()).map(|last| {
             let (epoch, index) = last.split_once('-')?;
@@ -50,7 +51,7 @@ impl Wanted {
     }
 }
 
-/// A log position, as in `Last-Event-ID`.
+/// Formats a log position as used in `Last-Event-ID`.
 pub(super) fn id(token: api::Token) -> String {
     format!("{}-{}", token.epoch, token.index)
 }
@@ -141,7 +142,8 @@ fn types() -> Vec<String> {
 }
 
 impl<'a> CloudEvent<'a> {
-    /// The type is without `quorumcall.` before it, and the time is ms since 1970.
+    /// Creates an event. `kind` omits the `quorumcall.` prefix, and `time_ms` is in Unix
+    /// milliseconds.
     pub fn new(
         (source, id): (&'a str, String),
         (kind, subject): (&'a str, &'a str),
@@ -161,19 +163,19 @@ impl<'a> CloudEvent<'a> {
     }
 
     pub fn json(&self) -> String {
-        // Cannot fail: the names of all fields are text.
+        // Cannot fail: all keys are strings.
         serde_json::to_string(self).unwrap_or_default()
     }
 }
 
-/// The events of a log entry that are for programs, each with what happened.
+/// Returns the public events of a log entry, each paired with its CloudEvent.
 pub(super) fn cloud_events<'a>(
     happened: &'a Happened,
     token: api::Token,
     source: &'a str,
 ) -> Vec<(&'a stored::Event, CloudEvent<'a>)> {
     let place = id(token);
-    // A program may get only some of these events, and all programs see the same ids.
+    // Ids must not depend on the filter, since all clients must see the same ids.
     let mut alike: HashMap<(&str, &str), usize> = HashMap::new();
     let events = happened.events.iter().filter_map(|event| {
         let (kind, subject, data) = described(event)?;
@@ -207,14 +209,15 @@ pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
     format!("event: checkpoint\nid: {position}\ndata:{event}\n\n")
 }
 
-/// The events of a log entry as text, or a checkpoint for an entry that has none. None: none of its events is for programs.
+/// Formats the events of a log entry, or a checkpoint for an entry without events. Returns `None`
+/// if none of its events is public.
 pub(super) fn written(happened: &Happened, token: api::Token, source: &str) -> Option<String> {
     let place = id(token);
     if happened.events.is_empty() {
         return Some(checkpoint(token, source));
     }
     let events = cloud_events(happened, token, source);
-    // JSON has no line breaks of its own.
+    // Compact JSON contains no line breaks.
     let mut events: Vec<_> =
         events.iter().map(|(_, event)| format!("data: {}\n\n", event.json())).collect();
     let last = events.last_mut()?;
@@ -222,7 +225,7 @@ pub(super) fn written(happened: &Happened, token: api::Token, source: &str) -> O
     Some(events.concat())
 }
 
-/// The type of an event, its subject, and its data. None: the event is not for programs.
+/// Returns an event's type, subject and data, or `None` if the event is not public.
 fn described(event: &stored::Event) -> Option<(&'static str, &str, Data<'_>)> {
     match event.event.as_ref()? {
         stored::event::Event::Contact(about) => {
@@ -277,7 +280,7 @@ fn of_contact(event: &contact_event::Event) -> Option<(&'static str, Data<'_>)> 
         E::RecordingSet(recording) => ("contact.recording-set", Data::Recording { recording }),
         E::CsatReceived(score) => ("contact.csat-received", Data::Csat { csat: *score }),
         E::Closed(record) => ("contact.closed", Data::Closed(Box::new(views::record(record)))),
-        // Steps of the matching, and tasks for front ends of calls.
+        // Routing steps, and instructions for a voice ingress.
         _ => return None,
     })
 }
@@ -311,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_has_its_id_behind_the_last_of_its_events() {
+    fn entry_id_is_attached_to_its_last_event() {
         use stored::contact_event::Event as E;
         let odd = "a\nid: 9-9\n\ndata: {}";
         let events = vec![
@@ -339,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_without_events_moves_the_place_to_go_on_from() {
+    fn empty_entry_advances_cursor() {
         let happened = Happened { index: 41, stamp_ms: 1_797_877_800_123, events: Vec::new() };
         let text = written(&happened, api::Token { epoch: 5, index: 41 }, "//c");
         let text = text.expect("a checkpoint");
@@ -351,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn what_agents_write_is_in_no_event() {
+    fn agent_notes_are_never_in_events() {
         use stored::contact_event::Event as E;
         let notes = "card 4111";
         let record = stored::ContactRecord { notes: Some(notes.to_owned()), ..Default::default() };
@@ -364,7 +367,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_place_is_refused() {
+    fn invalid_cursor_or_kind_is_rejected() {
         for wrong in ["7", "a-b", "1-2-3", "-1-2"] {
             assert!(Wanted::parse(Some(wrong), None).is_err(), "{wrong}");
         }

@@ -1,11 +1,11 @@
-//! A stream of events to one program. When its node fails, another one continues it.
+//! An event stream to one client, which fails over between nodes.
 //!
 //! ```text
-//!  a node ── watch ──▶ [Feed], a task ── a few texts ──▶ the body of the answer ──▶ the program
+//!  node ── watch ──▶ [Feed] task ── bounded queue ──▶ response body ──▶ client
 //! ```
-//! The task reads from the node without waiting for the program. A program that accepts nothing for
-//! a while loses its stream, so that it cannot block the connection that the node uses for all
-//! programs.
+//!
+//! The task reads from the node without waiting for the client. A client that stops reading loses
+//! its stream, so that it cannot block the node connection that all clients share.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -28,26 +28,26 @@ use super::permits::Permit;
 use super::problem::Problem;
 use super::source::{Begun, Source};
 
-/// The interval of signs of life. A program notices within two seconds that its gateway has failed.
+/// The keep-alive interval, which lets a client detect a failed gateway within two seconds.
 const SIGN_EVERY: Duration = Duration::from_secs(1);
-/// A comment, which programs ignore.
+/// The keep-alive: an SSE comment, which clients ignore.
 const SIGN: &str = ":\n\n";
-/// The time for any node to begin a watch. It covers the loss of a city and an election.
+/// Timeout for starting a watch on any node. Long enough for the loss of a site and an election.
 const BEGIN_WITHIN: Duration = Duration::from_secs(15);
-/// The pause before all nodes are asked again.
+/// Delay before all nodes are tried again.
 const PAUSE: Duration = Duration::from_millis(200);
-/// Texts queued for the program.
+/// Maximum number of messages queued for the client.
 const WAITING_MAX: usize = 16;
-/// The time for the program to make room for one more text.
+/// Timeout for the client to make room for another message.
 const TAKEN_WITHIN: Duration = Duration::from_secs(10);
-/// The lifetime of a stream. Programs reconnect by themselves, and their key is checked again.
+/// The lifetime of a stream. Clients reconnect automatically, which revalidates their key.
 const LASTS: Duration = Duration::from_secs(3_600);
 
 struct Feed {
     source: Source,
     watch: Watch,
     program: mpsc::Sender<String>,
-    /// The time of the next sign of life.
+    /// When the next keep-alive is due.
     sign_at: Instant,
     ends: Instant,
     _permit: Permit<PublicKey>,
@@ -62,7 +62,7 @@ pub(super) async fn open(
     let Wanted { after, kinds } = wanted;
     let source = Source { nodes, owner: Some(key), kinds };
     let watch = begin(&source, after).await?;
-    // A program that loses the connection before the first event has a position to continue from.
+    // Send a checkpoint, so that a client disconnected before the first event can resume.
     let first = format!("retry: 1000\n{}", checkpoint(watch.token(), source.nodes.source()));
     let (program, texts) = mpsc::channel(WAITING_MAX);
     let now = Instant::now();
@@ -75,7 +75,7 @@ pub(super) async fn open(
     Ok(event_stream(events))
 }
 
-/// Begins a watch at the first node that can. No node can during an election.
+/// Starts a watch on the first node that can serve it, retrying through an election.
 async fn begin(source: &Source, after: Option<api::Token>) -> Result<Watch, Problem> {
     let until = Instant::now() + BEGIN_WITHIN;
     loop {
@@ -95,8 +95,8 @@ async fn begin(source: &Source, after: Option<api::Token>) -> Result<Watch, Prob
 }
 
 impl Feed {
-    /// Sends events until the lifetime is over, no node can continue, or the program is too slow.
-    /// Then the program reconnects.
+    /// Sends events until the lifetime expires, no node can continue, or the client is too slow.
+    /// The client then reconnects.
     async fn run(mut self, first: String) {
         let mut text = Some(first);
         while let Some(next) = text {
@@ -108,7 +108,7 @@ impl Feed {
         }
     }
 
-    /// The next text to send. None: the stream is over.
+    /// Returns the next message, or `None` if the stream has ended.
     async fn next(&mut self) -> Option<String> {
         while Instant::now() < self.ends {
             match timeout_at(self.sign_at, self.watch.next()).await {
@@ -119,7 +119,7 @@ impl Feed {
                     if text.is_some() {
                         return text;
                     }
-                    // Many events in a row may all be of kinds that programs do not get.
+                    // A long run of non-public events must not suppress keep-alives.
                     if Instant::now() >= self.sign_at {
                         return Some(SIGN.to_owned());
                     }
@@ -134,7 +134,7 @@ impl Feed {
         None
     }
 
-    /// Continues at another node, with signs of life meanwhile. None: no node can.
+    /// Resumes on another node, sending keep-alives in the meantime. Returns `None` if no node can.
     async fn go_on(&mut self) -> Option<()> {
         let watch = {
             let mut begins = pin!(begin(&self.source, Some(self.watch.token())));
@@ -150,7 +150,7 @@ impl Feed {
     }
 }
 
-/// Queues a text. None: the program has left, or is too slow.
+/// Queues a message. Returns `None` if the client has disconnected or is too slow.
 async fn send(program: &mpsc::Sender<String>, text: String) -> Option<()> {
     timeout(TAKEN_WITHIN, program.send(text)).await.ok()?.ok()
 }
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_program_that_takes_nothing_loses_its_stream() {
+    async fn stalled_client_loses_its_stream() {
         let (program, mut texts) = mpsc::channel(WAITING_MAX);
         for _ in 0..WAITING_MAX {
             send(&program, SIGN.to_owned()).await.expect("room");

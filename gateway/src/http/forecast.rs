@@ -1,5 +1,4 @@
-//! Forecasts for the pages: what would follow from something that a supervisor considers. A node carries it out on a copy of
-//! the state.
+//! Previews of supervisor actions for the web app. A node runs the command on a copy of the state.
 
 use client::counters::AgentCounts;
 use hyper::Response;
@@ -23,7 +22,7 @@ use super::supervision::{Grades, moving};
 use super::views::{self, WhenClosed};
 use super::visit::Visit;
 
-/// What a supervisor may do.
+/// A supervisor action to preview.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub(super) enum Considered {
@@ -61,7 +60,7 @@ impl Considered {
                 of_config(config_command::Command::EndMove(EndMove { agent, expected }))
             }
             Self::SteerAgent { agent, state } => {
-                // What the agent sees is no matter here.
+                // The reason does not affect the preview.
                 let command = Some(state.command(agent, "?".to_owned()));
                 Group::Agent(stored::AgentCommand { command })
             }
@@ -70,7 +69,8 @@ impl Considered {
 }
 
 impl Visit {
-    /// Tells what would become of customers, queues and agents. What would be refused is refused in the same words.
+    /// Previews an action's effect on customers, queues and agents. An invalid action gets the same
+    /// rejection as the real one.
     pub async fn foretell(&self, what: Considered) -> Result<Response<Body>, Problem> {
         let commands = vec![stored::AnyCommand { command: Some(what.into_command()?) }];
         let ask = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
@@ -115,7 +115,7 @@ fn agent(fate: AgentFate) -> Value {
     json!({ "agent": agent, "presence": presence, "once_free": once_free, "left": left })
 }
 
-/// The agents of a queue who are logged in, before and after.
+/// Returns a queue's logged-in agents before and after the action.
 fn queue(staffing: Staffing) -> Value {
     let Staffing { queue, before, after } = staffing;
     let logged_in = |agents: Option<api::AgentCounts>| AgentCounts::of(agents).logged_in();

@@ -1,5 +1,5 @@
-//! Limits of the HTTP API. The rate limit of each key is a token bucket, kept by the generic cell
-//! rate algorithm.
+//! Limits of the HTTP API. Each key is rate-limited by a token bucket, implemented with the generic
+//! cell rate algorithm.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -11,89 +11,91 @@ use tokio::time::Instant;
 
 use super::problem::Problem;
 
-/// Simultaneous connections: the pages of 2,500 agents have two or three each.
+/// Maximum concurrent connections: 2,500 agent workspaces with two or three each.
 pub(super) const CONNECTIONS_MAX: usize = 8_192;
-/// Simultaneous connections over which no key or session has been accepted yet.
+/// Maximum concurrent unauthenticated connections.
 pub(super) const STRANGERS_MAX: usize = 4_096;
-/// The same of one address, which may be that of a whole office. Four addresses that fill their share
-/// with idle connections keep everybody else out who is new.
+/// Maximum unauthenticated connections per address, which may be a whole office. Four addresses
+/// that fill their share with idle connections lock out all new clients.
 pub(super) const STRANGERS_PER_ADDRESS_MAX: usize = 1_024;
-/// Bytes of a request's head, and of a single write.
+/// Maximum size of a request head, and of a single write.
 pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
-/// Header lines of a request.
+/// Maximum number of request headers.
 pub(super) const HEADERS_MAX: usize = 64;
-/// The time to receive the head of a request, and the longest idle time of a connection.
+/// Timeout for receiving a request head, which is also the idle timeout.
 pub(super) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
-/// Bytes of a body: 4,096 of attributes, each possibly written as `\u0000`, and some room.
+/// Maximum body size: 4,096 bytes of attributes, each possibly escaped as `\u0000`, plus some
+/// margin.
 pub(super) const BODY_BYTES_MAX: usize = 32 << 10;
-/// The time to receive a body.
+/// Timeout for receiving a body.
 pub(super) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
-/// The time in which the client must accept some of the written bytes.
+/// Timeout for the client to accept any written bytes.
 pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
-/// The time in which the client's machine must confirm written bytes. One that sleeps, or has lost the
-/// line, does not. Its agent should not be offered anything for long.
+/// Timeout for TCP acknowledgements. Detects a sleeping or disconnected machine, whose agent should
+/// soon stop getting offers.
 pub(super) const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
-/// The lifetime of a connection. The request in progress gets the same time again.
+/// The lifetime of a connection. A request in progress gets the same time again to finish.
 pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
-/// Simultaneous event streams of one key.
+/// Maximum concurrent event streams per key.
 pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
-/// Simultaneous event streams of all keys: a node accepts 256 calls on one connection.
+/// Maximum concurrent event streams in total. A node accepts 256 calls per connection.
 pub(super) const STREAMS_MAX: usize = 200;
-/// Simultaneous event streams of agents' pages: 2,500, and room for those that go on here after the loss
-/// of a city, or that are about to end.
+/// Maximum concurrent agent workspace streams: 2,500, plus headroom for failover from a lost site
+/// and for streams about to end.
 pub(super) const PAGES_MAX: usize = 4_000;
-/// The same of one session. A new one ends those before it.
+/// Maximum workspace streams per session. A new stream ends the earlier ones.
 pub(super) const PAGES_PER_SESSION_MAX: usize = 4;
 
-/// Simultaneous reads. The processor has time for contacts and agents between two of them.
+/// Maximum concurrent reads, which leaves CPU time for contacts and agents.
 pub(super) const READS_MAX: usize = 32;
-/// The time that a read waits for others.
+/// How long a read waits for a permit.
 pub(super) const READ_WAIT: Duration = Duration::from_secs(10);
-/// People who sign in at the same time: nodes make the check of a password slow on purpose.
+/// Maximum concurrent sign-ins, since password verification is deliberately slow.
 pub(super) const SIGN_INS_MAX: usize = 32;
-/// The time that somebody who signs in waits for others.
+/// How long a sign-in waits for a permit.
 pub(super) const SIGN_IN_WAIT: Duration = Duration::from_secs(30);
-/// People for whom the OpenID provider is asked at the same time. 2,500 agents come 60 times a second, and each takes as long
-/// as the provider.
+/// Maximum concurrent revalidations with the OpenID provider. 2,500 agents cause 60 per second,
+/// each as slow as the provider.
 pub(super) const RENEWALS_MAX: usize = 64;
-/// The time that such a question waits for others.
+/// How long a revalidation waits for a permit.
 pub(super) const RENEWAL_WAIT: Duration = Duration::from_secs(5);
-/// Sessions that are looked up at the same time because they are new to this gateway. When a city is
-/// lost, all its pages come at once; the limit keeps secrets that somebody invents from the leader.
+/// Maximum concurrent lookups of sessions that are new to this gateway. When a site is lost, all
+/// its users arrive at once; the limit shields the leader from forged secrets.
 pub(super) const NEWCOMERS_MAX: usize = 64;
-/// The time that such a session waits for others.
+/// How long a session lookup waits for a permit.
 pub(super) const NEWCOMER_WAIT: Duration = Duration::from_secs(5);
-/// Simultaneous reports, large ones until they are nearly sent. One can have 100,000 rows, which take 100 MB, or twice that
-/// with the time before beside them.
+/// Maximum concurrent reports; large ones count until nearly sent. A report can have 100,000 rows,
+/// which take 100 MB, or twice that with a comparison period.
 pub(super) const REPORTS_MAX: usize = 2;
-/// The time to read one: 100 MB take a line of 3 Mbit/s, and 200 MB one of 6 Mbit/s.
+/// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
 pub(super) const REPORT_SENT_WITHIN: Duration = Duration::from_secs(300);
-/// The time that a report waits for others.
+/// How long a report waits for a permit.
 pub(super) const REPORT_WAIT: Duration = Duration::from_secs(10);
 
-/// The cost of a request for its key: 100 a second.
+/// The cost of a request to its key's bucket: 100 per second.
 const COST: Duration = Duration::from_millis(10);
-/// The cost of a request for the shared bucket of keys that the cluster has not accepted here yet:
-/// 20 a second. Each such request costs the leader a lookup, even if the key is invented.
+/// The cost of a request to the shared bucket of keys not yet validated on this gateway: 20 per
+/// second. Each such request costs the leader a lookup, even for a forged key.
 const STRANGERS_COST: Duration = Duration::from_millis(50);
-/// The cost of a key or session that was not good, for the address that it came from: 50 a second. Whoever makes them up there is
-/// refused before the leader is asked. An office whose sessions have ended in the night sends one or two for each page.
+/// The cost of an invalid key or session to its source address: 50 per second. Beyond that,
+/// requests are rejected without querying the leader. An office whose sessions expired overnight
+/// sends one or two per open page.
 const REFUSAL_COST: Duration = Duration::from_millis(20);
-/// The size of a burst: 200 requests of a key, 40 of unknown keys, and 100 refusals.
+/// The burst allowance: 200 requests per key, 40 for unknown keys, and 100 rejections.
 const BURST: Duration = Duration::from_secs(2);
-/// Accepted keys that are remembered, and addresses with refusals.
+/// Maximum number of tracked valid keys, and of tracked addresses with rejections.
 const KEYS_MAX: usize = 16_384;
 
-/// The share of the capacity that a request is taken from. Reports must not keep contacts or agents out:
-/// each share has a bucket for each key, and connections to the nodes of its own.
+/// The capacity class of a request. Each class has its own per-key bucket and node connections, so
+/// that reports cannot starve contacts or agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Share {
     Reads,
-    /// Contacts that arrive, and all that agents do.
+    /// New contacts, and all agent actions.
     Writes,
 }
 
-/// A bucket, as the time until which past requests have used it up.
+/// A token bucket, stored as the time until which past requests have consumed it.
 #[derive(Clone, Copy)]
 struct Bucket(Instant);
 
@@ -102,7 +104,7 @@ impl Bucket {
         Self(Instant::now())
     }
 
-    /// The bucket after a request, or the wait until there is room.
+    /// Returns the bucket after a request, or the wait until the request would fit.
     fn after(self, cost: Duration) -> Result<Self, Duration> {
         let now = Instant::now();
         let next = now.max(self.0) + cost;
@@ -112,7 +114,7 @@ impl Bucket {
         }
     }
 
-    /// Takes a request, or returns the wait until there is room.
+    /// Charges a request, or returns the wait until it would fit.
     fn take(&mut self, cost: Duration) -> Result<(), Duration> {
         *self = self.after(cost)?;
         Ok(())
@@ -122,10 +124,10 @@ impl Bucket {
 pub(super) struct Usage(Mutex<Used>);
 
 struct Used {
-    /// By key that the cluster has accepted here: the buckets for reads and writes.
+    /// The read and write buckets of each validated key.
     accepted: HashMap<PublicKey, [Bucket; 2]>,
     strangers: Bucket,
-    /// By the address of whoever has sent a key or session that was not good.
+    /// The bucket of each address that has sent an invalid key or session.
     refused: HashMap<IpAddr, Bucket>,
 }
 
@@ -138,15 +140,16 @@ impl Default for Usage {
 
 impl Usage {
     fn used(&self) -> MutexGuard<'_, Used> {
-        // Each change is one assignment.
+        // Poisoning is harmless: each change is a single assignment.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Counts a request that comes from this address.
+    /// Charges a request from the address `from` to the applicable bucket.
     ///
     /// # Errors
     ///
-    /// The key has used up its share for now, or the address what it may guess.
+    /// Fails if the key has exceeded its rate, or the address has sent too many invalid
+    /// credentials.
     pub fn count(&self, key: &PublicKey, share: Share, from: IpAddr) -> Result<(), Problem> {
         let Used { accepted, strangers, refused } = &mut *self.used();
         if let Some(buckets) = accepted.get_mut(key) {
@@ -158,7 +161,8 @@ impl Usage {
             let why = "too many keys or sessions from your address were not good";
             return Err(Problem::too_many(why, wait));
         }
-        // Whoever comes from another city must not wait. Their number at a time is limited.
+        // Users failing over from another site must not be throttled. A concurrency limit applies
+        // instead.
         if key.is_session() {
             return Ok(());
         }
@@ -167,12 +171,12 @@ impl Usage {
         })
     }
 
-    /// Whether the cluster has accepted a key here.
+    /// Returns whether a key has been validated on this gateway.
     pub fn knows(&self, key: &PublicKey) -> bool {
         self.used().accepted.contains_key(key)
     }
 
-    /// Notes that the cluster has accepted a key.
+    /// Records that the cluster has accepted a key.
     pub fn accept(&self, key: &PublicKey) {
         let Used { accepted, .. } = &mut *self.used();
         if accepted.contains_key(key) {
@@ -187,7 +191,7 @@ impl Usage {
         }
     }
 
-    /// Notes that the cluster has refused a key that came from this address.
+    /// Records that the cluster has rejected a key sent from this address.
     pub fn refuse(&self, key: &PublicKey, from: IpAddr) {
         let Used { accepted, refused, .. } = &mut *self.used();
         accepted.remove(key);
@@ -196,7 +200,7 @@ impl Usage {
             refused.retain(|_, bucket| bucket.0 > now);
         }
         if refused.len() < KEYS_MAX || refused.contains_key(&from) {
-            // Those that were asked about at the same time may be more than there is room for.
+            // Concurrent lookups may exceed the bucket's capacity.
             let _ = refused.entry(from).or_insert_with(Bucket::empty).take(REFUSAL_COST);
         }
     }
@@ -211,7 +215,7 @@ mod tests {
     const OFFICE: IpAddr = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 5));
 
     #[tokio::test(start_paused = true)]
-    async fn reports_do_not_keep_contacts_out() {
+    async fn reads_do_not_starve_writes() {
         let (usage, key) = (Usage::default(), PublicKey::of_program([1; 32]));
         usage.accept(&key);
         for _ in 0..200 {
@@ -225,7 +229,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn keys_that_somebody_makes_up_share_what_one_may_ask() {
+    async fn unknown_keys_share_one_bucket() {
         let usage = Usage::default();
         let good = PublicKey::of_program([255; 32]);
         usage.accept(&good);
@@ -243,7 +247,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn whoever_makes_up_sessions_is_refused_before_anybody_looks_at_them() {
+    async fn forged_sessions_are_throttled_before_lookup() {
         let usage = Usage::default();
         let good = PublicKey::of_session([255; 32]);
         usage.accept(&good);
@@ -262,7 +266,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_pages_of_a_lost_city_come_all_at_once() {
+    async fn failover_of_many_sessions_is_not_throttled() {
         let usage = Usage::default();
         let sessions = (0..=255).map(|person| PublicKey::of_session([person; 32]));
         for session in sessions {

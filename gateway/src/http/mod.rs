@@ -1,14 +1,15 @@
-//! The public API: REST and JSON for programs, such as a CRM. And the pages of agents and supervisors.
+//! The public REST API for integrations such as a CRM, and the web app for agents and supervisors.
 //!
 //! ```text
-//!  program ── HTTPS, `Bearer qc_…` ──▶ [routes] ─▶ [contacts] [centre] [reports] [events]
+//!  client ─── HTTPS, `Bearer qc_…` ──▶ [routes] ─▶ [contacts] [centre] [reports] [events]
 //!  browser ── HTTPS, a cookie ───────▶          ─▶ [pages] [seat]          │ gRPC, with the same key
 //!                                              the owner's roles ◀── any node of the cluster
 //! ```
 //!
-//! The gateway has no rights that a program or a person could borrow. Each call to a node carries their
-//! key or session, and the node decides what its owner may do. [`views`] writes the cluster's answers as
-//! JSON, [`problem`] the refusals; [`openapi`] describes them, from the routes and the types. Only [`webhooks`] reads events as the gateway itself.
+//! Callers never act with the gateway's own privileges. Each call to a node carries their API key
+//! or session, and the node authorises its owner. [`views`] serialises the cluster's responses as
+//! JSON and [`problem`] its rejections; [`openapi`] describes both, derived from the routes and
+//! types. Only [`webhooks`] reads events as the gateway itself.
 
 mod administration;
 mod answer;
@@ -84,13 +85,13 @@ use crate::error::GatewayError;
 use crate::numbers::NumberPlan;
 use crate::outbound::Secret;
 
-/// The pause after the operating system refused to take a connection (out of files, say).
+/// Backoff after a failed `accept`, for example when out of file descriptors.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
-/// Finds an error's page by its code, in Markdown. None: the code does not exist.
+/// Returns the Markdown help page for an error code, or `None` if the code is unknown.
 pub type Explain = fn(&str) -> Option<&'static str>;
 
-/// The HTTP server, after it has started to listen.
+/// An HTTP server that is bound to its address.
 pub struct HttpServer {
     listener: TcpListener,
     server: Arc<Server>,
@@ -101,9 +102,9 @@ struct Server {
     usage: Usage,
     connections: Arc<Semaphore>,
     strangers: Arc<Permits<IpAddr>>,
-    /// Event streams.
+    /// Permits for event streams.
     streams: Arc<Permits<PublicKey>>,
-    /// Event streams of agents' pages.
+    /// Permits for agent workspace streams.
     seats: Arc<Permits<PublicKey>>,
     reads: Arc<Semaphore>,
     reports: Arc<Semaphore>,
@@ -113,17 +114,17 @@ struct Server {
     desks: Arc<Desks>,
     crm: Arc<Crm>,
     numbers: NumberPlan,
-    /// None: plain HTTP.
+    /// `None` for plain HTTP.
     certificates: Option<Certificates>,
-    /// None: there are no pages.
+    /// `None` if the web app is disabled.
     pages: Option<(Pages, Files)>,
     explain: Explain,
 }
 
-/// The other end of a connection.
+/// The remote peer of a connection.
 struct Guest {
     address: IpAddr,
-    /// Counts the connection for its address until a key or session is accepted over it.
+    /// Counts the connection against its address until it has authenticated.
     stranger: Mutex<Option<Permit<IpAddr>>>,
 }
 
@@ -132,20 +133,21 @@ impl Guest {
         network(self.address)
     }
 
-    /// Notes that a key or session was accepted.
+    /// Marks the connection as authenticated.
     fn accept(&self) {
-        // The value is replaced as a whole.
+        // Poisoning is harmless: the value is replaced as a whole.
         *self.stranger.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
 }
 
 impl HttpServer {
-    /// Listens, and finds the nodes of the cluster: those of `site` are asked first. People work on the `side` where its phones
-    /// are.
+    /// Binds the listener and discovers the cluster's nodes, preferring those at `site`. Web app
+    /// users follow the site's phones to `side` (cluster or island).
     ///
     /// # Errors
     ///
-    /// The address is not available, the certificate cannot be used, or the identity is invalid.
+    /// Fails if the address is unavailable, the certificate cannot be used, or the identity is
+    /// invalid.
     pub async fn start(
         config: HttpConfig,
         identity: Arc<Identity>,
@@ -171,21 +173,21 @@ impl HttpServer {
         Ok(Self { listener, server: Arc::new(server) })
     }
 
-    /// The address, with the port that the system chose if it was 0.
+    /// Returns the bound address, including the port that the system chose if 0 was configured.
     ///
     /// # Errors
     ///
-    /// The operating system does not report it.
+    /// Fails if the operating system cannot report the address.
     pub fn address(&self) -> io::Result<SocketAddr> {
         self.listener.local_addr()
     }
 
-    /// Serves programs until `stop`. A program without an answer then asks again, here or
-    /// elsewhere.
+    /// Serves requests until `stop` completes. Clients left without a response retry, here or at
+    /// another gateway.
     pub async fn run(self, stop: impl Future<Output = ()>) {
         let Self { listener, server } = self;
         let mut stop = pin!(stop);
-        // Dropping the set ends the tasks.
+        // Dropping the set aborts the tasks.
         let mut tasks = JoinSet::new();
         let nodes = server.nodes.clone();
         tasks.spawn(async move { nodes.follow().await });
@@ -267,9 +269,9 @@ impl Server {
     }
 
     async fn serve(&self, stream: TcpStream, guest: &Guest) {
-        // An error only delays answers.
+        // A failure only adds latency.
         let _ = stream.set_nodelay(true);
-        // Without it, a machine that has gone is noticed later.
+        // A failure only delays the detection of a dead peer.
         #[cfg(target_os = "linux")]
         let _ = rustix::net::sockopt::set_tcp_user_timeout(
             &stream,
@@ -312,8 +314,8 @@ impl Server {
     }
 }
 
-/// The unit that connections are counted by: an address, or the network that one customer has in
-/// IPv6 (RFC 6177).
+/// Returns the key by which connections are counted: the IPv4 address, or the IPv6 /64 that a
+/// single customer holds (RFC 6177).
 fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (!0 << 64)).into(),

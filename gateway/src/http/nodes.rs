@@ -1,6 +1,7 @@
-//! Connections to the cluster, whose nodes change while the gateway runs.
+//! Connections to the cluster's changing set of nodes.
 //!
-//! While this city is cut off from the others, people work where its phones are: on the island. Programs wait for the cluster.
+//! While the site is in island mode, web app users work on the island, together with its phones.
+//! API clients wait for the cluster.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -18,15 +19,17 @@ use crate::error::GatewayError;
 use crate::island::way_to;
 use crate::nodes::{CALL, Cluster, Node, Outages, ask, connect, find};
 
-/// The interval at which a node is asked for the cluster's nodes and cities. Each wallboard asks as often.
+/// Polling interval for the cluster's nodes and sites, the same as a wallboard's.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// The version of the rules that introduces keys for programs. A node with older software ignores
-/// the key, and would answer with the gateway's own rights. Once this version is in force, such a
-/// node stops, does not start and cannot join.
+/// The feature level that introduces API keys. An older node would ignore the key and respond with
+/// the gateway's own privileges. Once this level is active, such a node stops and can neither start
+/// nor join.
 const RULES_OF_KEYS: u32 = 3;
-/// The timeout of people's reads and work on an island. Its node is near, and when it is over, nobody answers there any more.
+/// Timeout for users' calls to an island. Its node is close, and stops responding once the island
+/// has ended.
 const ISLAND_CALL: Duration = Duration::from_secs(3);
-/// Agents' sessions on one connection. Nodes take 256 calls on each, and a session that moves has two.
+/// Maximum agent sessions per connection. Nodes accept 256 calls on each, and a session that is
+/// moving uses two.
 const SESSIONS_PER_LANE_MAX: usize = 240;
 
 pub(super) struct Nodes {
@@ -37,16 +40,16 @@ pub(super) struct Nodes {
     /// The CloudEvents source, which names the cluster.
     source: String,
     connections: RwLock<Connections>,
-    /// Those of people while the city is cut off, and the side that they lead to.
+    /// The users' connections in island mode, with the side that they lead to.
     island: Mutex<Option<(Side, Connections)>>,
     lanes: Mutex<Vec<Weak<Lane>>>,
-    /// The latest version of the rules that was seen in force. It never falls. 0: none was seen.
+    /// The highest active feature level seen so far, or 0 if none has been seen.
     version: AtomicU32,
     outages: watch::Sender<Outages>,
 }
 
-/// Separate connections for reads, for work, and for events. Events that a slow program does not accept
-/// fill the flow-control window of their connection, and nodes limit the simultaneous calls on each.
+/// Separate connections for reads, commands and events. A slow client's events fill their
+/// connection's flow-control window, and nodes limit the concurrent calls per connection.
 struct Connections {
     nodes: Vec<Node>,
     reads: Client,
@@ -67,7 +70,7 @@ impl Connections {
         Self { reads, work, ..self }
     }
 
-    /// The connection for reads, or that for work.
+    /// Returns the connection for reads or for commands.
     fn client(&self, share: Share) -> Client {
         match share {
             Share::Reads => self.reads.clone(),
@@ -76,7 +79,7 @@ impl Connections {
     }
 }
 
-/// Connections for the sessions of some agents.
+/// A set of connections shared by a group of agent sessions.
 pub(super) struct Lane {
     pub endpoints: Vec<Endpoint>,
     pub placement: watch::Receiver<Placement>,
@@ -84,7 +87,7 @@ pub(super) struct Lane {
 }
 
 impl Lane {
-    /// Whether both lead to the same nodes.
+    /// Returns whether both lanes lead to the same nodes.
     pub fn has_nodes_of(&self, other: &Self) -> bool {
         let addresses = |lane: &Self| {
             lane.endpoints.iter().map(|node| node.address.clone()).collect::<BTreeSet<_>>()
@@ -94,7 +97,8 @@ impl Lane {
 }
 
 impl Nodes {
-    /// Finds the nodes. Those of the city `site` are asked first. People follow it to its `side`.
+    /// Discovers the nodes, preferring those at `site`. Users follow the site to its current
+    /// `side`.
     pub async fn find(
         identity: Arc<Identity>,
         site: &str,
@@ -123,7 +127,7 @@ impl Nodes {
         })
     }
 
-    /// Uses the nodes of the identity without asking them, with this version of the rules.
+    /// Uses the identity's nodes without discovery, assuming feature level `version`.
     #[cfg(test)]
     pub fn known(identity: Identity, deadline: Duration, version: u32) -> Self {
         let reads = Client::new(&identity, &[], deadline).expect("it names a node");
@@ -150,22 +154,22 @@ impl Nodes {
         }
     }
 
-    /// The same for a city that may be cut off.
+    /// Makes users follow `side`, for a site that may enter island mode.
     #[cfg(test)]
     pub fn following(self, side: watch::Receiver<Side>) -> Self {
         Self { side, ..self }
     }
 
-    /// The connection to the cluster for reads, or that for work.
+    /// Returns the cluster connection for reads or for commands.
     pub fn client(&self, share: Share) -> Client {
-        // The value is replaced as a whole.
+        // Poisoning is harmless: the value is replaced as a whole.
         self.connections.read().unwrap_or_else(PoisonError::into_inner).client(share)
     }
 
-    /// The same for people.
+    /// Like `client`, for web app users, who are routed to the island if there is one.
     pub fn client_of_people(&self, share: Share) -> Client {
         let side = self.side.borrow().clone();
-        // The value is replaced as a whole.
+        // Poisoning is harmless: the value is replaced as a whole.
         let mut island = self.island.lock().unwrap_or_else(PoisonError::into_inner);
         if island.as_ref().is_none_or(|(known, _)| *known != side) {
             *island = self.connect_island(&side).map(|connections| (side, connections));
@@ -176,7 +180,7 @@ impl Nodes {
         }
     }
 
-    /// None: people work in the cluster.
+    /// Connects to the island. Returns `None` if users should use the cluster.
     fn connect_island(&self, side: &Side) -> Option<Connections> {
         if *side == Side::Cluster {
             return None;
@@ -188,26 +192,27 @@ impl Nodes {
         Some(connections.ok()?.within(ISLAND_CALL))
     }
 
-    /// Whether this city is cut off, and serves its own callers.
+    /// Returns whether this site is in island mode.
     pub fn is_island(&self) -> bool {
         *self.side.borrow() != Side::Cluster
     }
 
-    /// The side on which people work, whenever it is another one.
+    /// Subscribes to changes of the side that users work on.
     pub fn side(&self) -> watch::Receiver<Side> {
         let mut side = self.side.clone();
         side.mark_unchanged();
         side
     }
 
-    /// The connection for events.
+    /// Returns the connection for events.
     pub fn events(&self) -> Client {
         self.connections.read().unwrap_or_else(PoisonError::into_inner).events.clone()
     }
 
-    /// Connections for one more session of an agent. They are shared for as long as somebody keeps them.
+    /// Returns connections for one more agent session. They are shared for as long as any session
+    /// holds them.
     pub fn lane(&self) -> Result<Arc<Lane>, ClientError> {
-        // Each change leaves a list that can be used.
+        // Poisoning is harmless: every change leaves the list valid.
         let mut lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
         lanes.retain(|lane| lane.strong_count() > 0);
         let side = self.side.borrow().clone();
@@ -215,7 +220,7 @@ impl Nodes {
         if let Some(lane) = open.filter_map(Weak::upgrade).find(|lane| lane.side == side) {
             return Ok(lane);
         }
-        // Read under the lock: `learn` clears the list when there are others.
+        // Read while holding the lock, since `learn` clears the lanes when the nodes change.
         let nodes = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let (identity, nodes) = way_to(&side, &self.identity, &nodes);
         let (_, endpoints) = connect(&identity, &self.site, nodes)?;
@@ -224,12 +229,12 @@ impl Nodes {
         Ok(lane)
     }
 
-    /// The principal of this gateway.
+    /// Returns this gateway's principal.
     pub fn principal(&self) -> &str {
         self.identity.principal.as_str()
     }
 
-    /// 32 hex digits that only this gateway derives from a text.
+    /// Derives 32 hex digits from `text` that only this gateway can compute.
     pub fn derive(&self, text: &str) -> String {
         self.identity.derive(text)
     }
@@ -238,27 +243,27 @@ impl Nodes {
         &self.source
     }
 
-    /// The city of this gateway.
+    /// Returns this gateway's site.
     pub fn site(&self) -> &str {
         &self.site
     }
 
-    /// The cities that have nodes.
+    /// Returns the sites that have nodes.
     pub fn cities(&self) -> BTreeSet<String> {
         let connections = self.connections.read().unwrap_or_else(PoisonError::into_inner);
         connections.nodes.iter().map(|(site, _)| site.clone()).collect()
     }
 
-    /// The cities that are out of service, whenever these are others.
+    /// Subscribes to the set of sites that are out of service.
     pub fn outages(&self) -> watch::Receiver<Outages> {
         self.outages.subscribe()
     }
 
-    /// Makes sure that every node checks the key of a call.
+    /// Checks that every node enforces API keys.
     ///
     /// # Errors
     ///
-    /// A node may not check it, or no node has answered yet.
+    /// Fails if the feature level is too low, or no node has responded yet.
     pub fn look_at_keys(&self) -> Result<(), Problem> {
         match self.version.load(Ordering::Relaxed) {
             0 => Err(Problem::unavailable()),
@@ -273,7 +278,7 @@ impl Nodes {
         }
     }
 
-    /// Whether these nodes are all down or removed, by the other nodes' account.
+    /// Returns whether the other nodes report all of these nodes as down or removed.
     pub async fn are_down(&self, addresses: &BTreeSet<String>) -> bool {
         if addresses.is_empty() {
             return true;
@@ -285,11 +290,11 @@ impl Nodes {
         members.all(|(_, address)| down.contains(address))
     }
 
-    /// Keeps the lists of nodes and outages current, for ever.
+    /// Keeps the lists of nodes and outages up to date. Never returns.
     pub async fn follow(&self) {
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
-            // Without an answer, the gateway keeps what it knows.
+            // If the request fails, keep the known state.
             let Ok(mut cluster) = ask(&self.client(Share::Reads)).await else { continue };
             if let Some(outages) = cluster.outages.take() {
                 self.outages.send_if_modified(|known| {
@@ -300,7 +305,8 @@ impl Nodes {
             }
             let version = cluster.version;
             match self.learn(cluster) {
-                // Set after the nodes: a removed node may run any version of the software.
+                // Set this after updating the nodes, since a removed node may run any software
+                // version.
                 Ok(()) => {
                     self.version.fetch_max(version, Ordering::Relaxed);
                 }
@@ -309,11 +315,11 @@ impl Nodes {
         }
     }
 
-    /// Notes the cluster's current nodes.
+    /// Updates the connections to the cluster's current nodes.
     fn learn(&self, cluster: Cluster) -> Result<(), ClientError> {
         let known = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let now: BTreeSet<_> = cluster.nodes.iter().collect();
-        // If no node answered at the start, their cities are new.
+        // Compare sites too, since they are unknown if no node responded at start-up.
         if now.is_empty() || now == known.iter().collect::<BTreeSet<_>>() {
             return Ok(());
         }
@@ -321,7 +327,7 @@ impl Nodes {
         let (reads, _) = connect(&self.identity, &self.site, cluster.nodes.clone())?;
         let connections = Connections::new(&self.identity, cluster.nodes, reads)?;
         *self.connections.write().unwrap_or_else(PoisonError::into_inner) = connections;
-        // Sessions keep theirs until they break.
+        // Existing sessions keep their connections until these break.
         self.lanes.lock().unwrap_or_else(PoisonError::into_inner).clear();
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The OpenAPI document: made of the routes, and of the types that they take and answer.
+//! The OpenAPI document, generated from the routes and their request and response types.
 
 use std::sync::LazyLock;
 
@@ -11,7 +11,7 @@ use super::events::CloudEvent;
 use super::problem::Told;
 use super::routes::{Asks, Does, Route};
 
-/// Comments in the code have lines, and descriptions have none.
+/// The serialised document, with the line breaks of doc comments removed from descriptions.
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string().replace(r"\n", " "));
 
 const ABOUT: &str = "One contact centre over many cities. Repeat a request whose answer is missing, or has the status 503 or 504, \
@@ -26,7 +26,7 @@ const STATUSES: &str = "400 the request cannot be read · 401 the key is missing
                         cluster does not answer, nothing was done, see `Retry-After` · 504 the outcome is not known, repeat the \
                         request.";
 
-/// The OpenAPI document, for programs and their tools.
+/// Returns the OpenAPI document as JSON.
 pub fn openapi() -> &'static str {
     &DOCUMENT
 }
@@ -130,7 +130,7 @@ fn operation(route: &Route, taken: &mut SchemaGenerator, answered: &mut SchemaGe
     operation
 }
 
-/// What a request has in its path, its query string and its head.
+/// Returns a route's path, query and header parameters.
 fn parameters(route: &Route) -> Vec<Value> {
     let text = || json!({ "type": "string" });
     let in_path = route.path.split(['{', '}']).skip(1).step_by(2).map(|name| {
@@ -175,10 +175,10 @@ mod tests {
 
     use super::*;
 
-    /// The document of 5d74c742, without its words.
+    /// The document of release 5d74c742, without its descriptions.
     const RELEASED: &str = include_str!("openapi/released.json");
 
-    /// The one value, or those of the list.
+    /// Returns the elements of an array, or a single value on its own.
     fn list(value: Option<&Value>) -> Vec<&Value> {
         match value {
             Some(Value::Array(all)) => all.iter().collect(),
@@ -186,8 +186,8 @@ mod tests {
         }
     }
 
-    /// Whether whoever knows the old part of a document can go on with the new one. `is_sent`: it is about what programs send,
-    /// which may have more forms now, but must not need more.
+    /// Checks that `new` is backward compatible with `old`. If `is_sent`, the part describes a
+    /// request, which may accept more forms but must not require more.
     fn keeps(old: &Value, new: &Value, is_sent: bool) -> Result<(), String> {
         match (old, new) {
             (Value::Object(old), Value::Object(new)) => keeps_fields(old, new, is_sent),
@@ -218,10 +218,10 @@ mod tests {
             return Err(format!(": {old_needed:?} were needed, and now {needed:?}"));
         }
         for (key, old) in old.iter().filter(|(key, _)| !matches!(&***key, "type" | "required")) {
-            // Whether a value may have several of these forms at once makes no difference to programs.
+            // `oneOf` and `anyOf` are equivalent for clients.
             let now = new.get(key).or_else(|| new.get("anyOf").filter(|_| key == "oneOf"));
             match (old.as_object().filter(|_| key == "properties"), now) {
-                // These names are no keywords.
+                // These keys are property names, not schema keywords.
                 (Some(fields), Some(now)) => {
                     for (name, old) in fields {
                         let kept = keeps(old, &now[name], is_sent);
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn programs_that_know_the_released_document_can_go_on() {
+    fn document_is_compatible_with_released_version() {
         let released: Value = serde_json::from_str(RELEASED).expect("JSON");
         let differences: Vec<_> = ["paths", "schemas"]
             .into_iter()

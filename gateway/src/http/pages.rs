@@ -1,4 +1,4 @@
-//! The files of the pages, which are built into the program.
+//! Serves the web app's static files, which are embedded in the binary.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hasher};
@@ -14,10 +14,10 @@ use hyper::{Response, StatusCode};
 use super::answer::{Body, answer, whole};
 use super::seat::Pages;
 
-/// All files by their paths, compressed by gzip: see `build.rs`. None of them is a secret.
+/// All files by path, gzip-compressed by `build.rs`. None of them is confidential.
 pub(super) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
-/// The type of a file.
+/// Returns a file's content type.
 fn kind(path: &str) -> &'static str {
     match path.rsplit_once('.') {
         Some((_, "css")) => "text/css; charset=utf-8",
@@ -28,15 +28,15 @@ fn kind(path: &str) -> &'static str {
     }
 }
 
-/// What a file says.
+/// Decompresses a file.
 fn text(compressed: &[u8]) -> Vec<u8> {
     let mut text = Vec::new();
-    // Cannot fail: the build has compressed it.
+    // Cannot fail: the build script compressed the file.
     let _ = GzDecoder::new(compressed).read_to_end(&mut text);
     text
 }
 
-/// Whether a browser takes files as they are here (RFC 9110, section 12.5.3).
+/// Returns whether the client accepts gzip (RFC 9110, section 12.5.3).
 fn takes_gzip(headers: &HeaderMap) -> bool {
     let taken = headers.get(ACCEPT_ENCODING).and_then(|taken| taken.to_str().ok());
     taken.unwrap_or_default().split(',').any(|one| {
@@ -46,18 +46,18 @@ fn takes_gzip(headers: &HeaderMap) -> bool {
     })
 }
 
-/// The page that shows customers in a CRM, in a frame or in a window.
+/// The path of the agent workspace, which shows screen pops in a frame or a window.
 const AGENTS: &str = "/";
-/// Cuts a page off from windows of other sites, whoever has opened the other one.
+/// The header that isolates a page from other sites' windows, whichever opened the other.
 const OPENER: &str = "cross-origin-opener-policy";
 
-/// Answers with files.
+/// The static file server.
 pub(super) struct Files {
-    /// The content security policy of the pages.
+    /// The web app's content security policy.
     content: String,
-    /// Other headers of all files.
+    /// Other headers sent with every file.
     rules: HeaderMap,
-    /// By path, with their versions.
+    /// Contents and ETag, by path.
     files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
 }
 
@@ -70,7 +70,7 @@ impl Files {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self'; \
              connect-src 'self'{others}; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
         );
-        // Browsers ask each time whether there is another version.
+        // Make browsers revalidate on every use.
         rules.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
         rules.insert(VARY, HeaderValue::from_static("accept-encoding"));
         rules.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
@@ -86,8 +86,8 @@ impl Files {
         Self { content, rules, files }
     }
 
-    /// The file with this path, unless the browser has it. None: there is none. `framed` are the servers that agents may see
-    /// in frames.
+    /// Returns the response for `path` (304 if the browser's copy is current), or `None` if there
+    /// is no such file. `framed` yields the origins that the agent workspace may frame.
     pub fn answer(
         &self,
         path: &str,
@@ -99,7 +99,7 @@ impl Files {
         let framed = if path == AGENTS { framed() } else { String::new() };
         if !framed.is_empty() {
             content += &format!("; frame-src {framed}");
-            // A browser that keeps the page would keep the old servers, too.
+            // Include the origins in the ETag, or a cached page would keep the old policy.
             version = self::version(file, &framed);
         }
         let is_known = headers.get(IF_NONE_MATCH).is_some_and(|known| {
@@ -117,7 +117,7 @@ impl Files {
             headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
         }
         headers.insert(ETAG, version);
-        // Cannot fail: addresses are ASCII.
+        // Cannot fail: origins are ASCII.
         if let Ok(content) = HeaderValue::try_from(content) {
             headers.insert(CONTENT_SECURITY_POLICY, content);
         }
@@ -125,14 +125,15 @@ impl Files {
             headers.insert(name.clone(), value.clone());
         }
         if path == AGENTS {
-            // It goes on using the window that it has opened for the CRM.
+            // The workspace keeps using the window that it opened for the CRM.
             headers.insert(OPENER, HeaderValue::from_static("same-origin-allow-popups"));
         }
         Some(response)
     }
 }
 
-/// The same for a file as it is and compressed, and so a weak one (RFC 9110, section 8.8.3).
+/// Computes a file's ETag. It is weak because it is the same with and without compression (RFC
+/// 9110, section 8.8.3).
 fn version(file: &[u8], framed: &str) -> HeaderValue {
     let mut hasher = DefaultHasher::new();
     hasher.write(file);
@@ -148,7 +149,7 @@ mod tests {
 
     use super::*;
 
-    /// A file's text, and its size on the way.
+    /// Returns a file's text and its compressed size.
     fn file(path: &str) -> (String, usize) {
         let found = FILES.iter().find(|(known, _)| *known == path);
         let (_, file) = found.unwrap_or_else(|| panic!("there is no {path}"));
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_browser_loads_a_page_with_few_requests_and_little_data() {
+    fn pages_load_within_request_and_size_budget() {
         for page in ["/", "/floor", "/wall"] {
             let (html, mut bytes) = file(page);
             let files: Vec<_> =
@@ -167,13 +168,13 @@ mod tests {
                 assert!(!text.contains("\nimport "), "{path} needs others");
                 bytes += size;
             }
-            // A second at 400 kbit/s.
+            // One second at 400 kbit/s.
             assert!(bytes <= 50_000, "{page} has {bytes} bytes");
         }
     }
 
     #[tokio::test]
-    async fn a_file_is_compressed_for_whoever_takes_that() {
+    async fn files_are_compressed_if_client_accepts_gzip() {
         let files = Files::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
         let (text, size) = file("/pages/agent.js");
         for (taken, is_compressed) in [
@@ -195,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_browser_gets_a_file_once_and_may_load_nothing_from_elsewhere() {
+    fn files_are_cacheable_and_csp_blocks_other_origins() {
         let pages = Pages::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
         let files = Files::new(&pages.expect("good"));
         let answer = |path, headers: &HeaderMap| files.answer(path, headers, String::new);
@@ -219,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_has_the_headers_that_protect_it_from_other_sites() {
+    fn pages_have_cross_site_protection_headers() {
         let files = Files::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
         let page = files.answer("/floor", &HeaderMap::new(), String::new).expect("a page");
         for (name, value) in [
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn agents_see_the_servers_in_frames_that_queues_name_and_no_others() {
+    fn workspace_may_frame_only_configured_origins() {
         let files = Files::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
         let answer = |path, framed: &str| {
             let answer = files.answer(path, &HeaderMap::new(), || framed.to_owned());

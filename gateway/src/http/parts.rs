@@ -1,4 +1,4 @@
-//! What programs send in headers and bodies.
+//! Parsing of request headers and bodies.
 
 use client::ProgramKey;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
@@ -11,10 +11,11 @@ use tokio::time::timeout;
 use super::limits;
 use super::problem::Problem;
 
-/// A byte-order mark, which some programs write before JSON. Whoever reads JSON may ignore it (RFC 8259, section 8.1).
+/// A byte-order mark, which some clients write before JSON. Parsers may ignore it (RFC 8259,
+/// section 8.1).
 const MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// The text of a header, if it is present.
+/// Returns a header's value, if present.
 pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, Problem> {
     let text = headers.get(name).map(|value| value.to_str()).transpose();
     text.map_err(|_| {
@@ -22,7 +23,7 @@ pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a 
     })
 }
 
-/// The key of a request (RFC 6750).
+/// Returns a request's bearer API key (RFC 6750).
 pub(super) fn key(headers: &HeaderMap) -> Result<ProgramKey, Problem> {
     let refused = |code, why| Problem::new(StatusCode::UNAUTHORIZED, code, why);
     let Some(header) = headers.get(AUTHORIZATION) else {
@@ -34,19 +35,19 @@ pub(super) fn key(headers: &HeaderMap) -> Result<ProgramKey, Problem> {
     key.ok_or_else(|| refused("key-not-good", "this is no key of a program, which begins with qc_"))
 }
 
-/// The idempotency key of a request (draft-ietf-httpapi-idempotency-key-header), with or without
-/// quotes. Requests with the same key count as one.
+/// Returns a request's idempotency key (draft-ietf-httpapi-idempotency-key-header), quoted or not.
+/// Requests with the same key count as one.
 pub(super) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
     let key = text(headers, "idempotency-key")?.map(|key| key.trim().trim_matches('"'));
     Ok(key.filter(|key| !key.is_empty()))
 }
 
-/// A time as log time has it.
+/// Parses a timestamp into log time.
 pub(super) fn parse_time(text: &str) -> Result<u64, Problem> {
     let at = text.parse::<Timestamp>().map_err(|_| {
         Problem::bad_request(format!("{text:?} is no time: write it as 2026-12-21T18:30:00Z"))
     })?;
-    // Log time does not reach back before 1970.
+    // Log time cannot represent times before 1970.
     Ok(u64::try_from(at.as_millisecond()).unwrap_or(0))
 }
 

@@ -1,5 +1,5 @@
-//! Permits, as of a semaphore, with a limit for each holder and one for all: for connections of an address, and event
-//! streams of a key.
+//! A semaphore with both a per-holder and a total limit, used for connections per address and event
+//! streams per key.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -14,7 +14,7 @@ pub(super) struct Permits<K: Eq + Hash> {
 /// The limit that was reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Full {
-    /// The limit of this holder.
+    /// The per-holder limit.
     Each,
     All,
 }
@@ -24,11 +24,11 @@ impl<K: Clone + Eq + Hash> Permits<K> {
         Arc::new(Self { each_max, all_max, taken: Mutex::default() })
     }
 
-    /// Takes a permit, which is free again when it is dropped.
+    /// Acquires a permit, which is released on drop.
     ///
     /// # Errors
     ///
-    /// No permit is free.
+    /// Fails if either limit has been reached.
     pub fn take(self: &Arc<Self>, holder: &K) -> Result<Permit<K>, Full> {
         let mut taken = self.taken();
         if taken.values().sum::<usize>() >= self.all_max {
@@ -44,7 +44,7 @@ impl<K: Clone + Eq + Hash> Permits<K> {
 
 impl<K: Eq + Hash> Permits<K> {
     fn taken(&self) -> MutexGuard<'_, HashMap<K, usize>> {
-        // Each change is one assignment.
+        // Poisoning is harmless: each change is a single assignment.
         self.taken.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_takes_all_permits_and_one_that_is_left_makes_room() {
+    fn limits_apply_and_dropped_permit_is_released() {
         let permits = Permits::new(2, 3);
         let first = permits.take(&"a").expect("room");
         let _second = permits.take(&"a").expect("room");

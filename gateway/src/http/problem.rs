@@ -1,4 +1,4 @@
-//! Refusals as problem details (RFC 9457). Their `type` is a page with the remedy.
+//! Errors as problem details (RFC 9457), whose `type` links to a page with the remedy.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,20 +15,20 @@ use tonic::Code;
 
 use super::answer::{Body, json_of};
 
-/// Longer details stay English: they repeat what somebody has sent, and would take long to search.
+/// Longer details are not translated: they echo client input and would be slow to match.
 const TRANSLATED_BYTES_MAX: usize = 400;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Problem {
     status: StatusCode,
-    /// The error code, which is the name of its page.
+    /// The error code, which is also the name of its help page.
     code: String,
     detail: String,
-    /// The refusal of a node, if it is one: with the code that the node told, and what the detail names.
+    /// The node's rejection, if any, with its original code and the values named in the detail.
     refusal: Option<Box<Refused>>,
-    /// Whole seconds until a retry makes sense.
+    /// Seconds until a retry may succeed.
     retry_after: Option<u64>,
-    /// The methods of the path, if the request's method is not one of them.
+    /// The path's allowed methods, if the request used another.
     allow: Option<String>,
 }
 
@@ -53,12 +53,13 @@ impl Problem {
         Self { status, code, detail, refusal: None, retry_after: None, allow: None }
     }
 
-    /// The request is invalid.
+    /// Creates a 400 Bad Request problem.
     pub fn bad_request(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, "bad-request", detail)
     }
 
-    /// A repeat could not be told from another contact.
+    /// Creates the problem for a missing idempotency key, without which a retry is
+    /// indistinguishable from a new contact.
     pub fn no_idempotency_key() -> Self {
         let why = "send an `Idempotency-Key` of your own, and the same one when you repeat the request; or put the contact \
                    in under an id of yours: PUT /v1/contacts/ID";
@@ -69,7 +70,7 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, "not-found", detail)
     }
 
-    /// What was to be removed is not there, or something else is wrong.
+    /// Converts the error of a removal, mapping an unknown object to 404.
     pub fn of_removal(error: ClientError) -> Self {
         match error {
             ClientError::Refused { code, message } if code == "unknown" => Self::not_found(message),
@@ -91,7 +92,7 @@ impl Problem {
         Self { retry_after: Some(1), ..unavailable }
     }
 
-    /// The same problem at a gateway whose city is cut off. If the cluster did not answer, it says why.
+    /// Adds an explanation, if the cluster did not respond, that the gateway's site is partitioned.
     pub fn on_island(mut self, site: &str) -> Self {
         if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
             self.detail +=
@@ -106,17 +107,17 @@ impl Problem {
         Self { allow: Some(allow), ..wrong }
     }
 
-    /// Nobody has signed in, or the session is over.
+    /// Creates the problem for a missing or expired session.
     pub fn not_signed_in() -> Self {
         Self::new(StatusCode::UNAUTHORIZED, "not-signed-in", "sign in")
     }
 
-    /// The refusal for a person, who has no key.
+    /// Adapts the problem for a web app user, who has a session rather than an API key.
     pub fn of_person(self) -> Self {
         if self.status == StatusCode::UNAUTHORIZED { Self::not_signed_in() } else { self }
     }
 
-    /// The same in another language, as far as the form of the text is known.
+    /// Translates the detail, if it matches a known message.
     pub fn within(self, language: Language) -> Self {
         if self.detail.len() > TRANSLATED_BYTES_MAX {
             return self;
@@ -130,11 +131,12 @@ impl Problem {
         Self { detail, ..self }
     }
 
-    /// Whether the refusal shows that the request's key is valid. None: it shows neither.
+    /// Returns whether this problem shows the request's key to be valid or invalid, or `None` if it
+    /// shows neither.
     pub fn is_key_good(&self) -> Option<bool> {
         match self.status {
             StatusCode::UNAUTHORIZED => Some(false),
-            // Nodes answer like this only if they know the key.
+            // Nodes return these only after authenticating the key.
             StatusCode::FORBIDDEN
             | StatusCode::NOT_FOUND
             | StatusCode::CONFLICT
@@ -182,7 +184,7 @@ impl From<Refused> for Problem {
     }
 }
 
-/// A refusal of the gateway in the words of the contact centre.
+/// Lets the gateway reject a request with the same codes and messages as the cluster.
 impl From<Rejection> for Problem {
     fn from(why: Rejection) -> Self {
         let values = why.values().into_iter().map(|(name, value)| (name.to_owned(), value));
@@ -230,8 +232,8 @@ impl From<ClientError> for Problem {
     }
 }
 
-/// The status for a refusal of the contact centre: the request is invalid as written, or impossible
-/// in the present state.
+/// Returns the HTTP status for a rejection code, distinguishing invalid requests from conflicts
+/// with the current state.
 fn status_of(code: &str) -> StatusCode {
     match code {
         "malformed" | "invalid-id" | "invalid-label" | "invalid-attributes" | "out-of-range"
@@ -247,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_is_told_that_no_cluster_answers_because_the_city_is_cut_off() {
+    fn unavailable_problem_mentions_partition_on_island() {
         let problem = Problem::unavailable().on_island("kyiv");
         assert_eq!(problem.status, StatusCode::SERVICE_UNAVAILABLE);
         assert!(problem.detail.contains("nothing was done. kyiv is cut off"), "{problem:?}");
@@ -255,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_is_told_in_another_language_by_what_it_names() {
+    fn rejection_is_translated_using_its_values() {
         let refused = Refused {
             index: 7,
             code: "queue-closed".into(),

@@ -1,4 +1,4 @@
-//! The query string of a URL.
+//! Query string parsing.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -6,12 +6,11 @@ use std::str::FromStr;
 use super::problem::Problem;
 use super::routes::{Parameter, decoded};
 
-/// The parameters of a request.
+/// The query parameters of a request.
 pub(super) struct Query(BTreeMap<String, String>);
 
 impl Query {
-    /// Parses the parameters. One that is not in `known` is an error, as it would silently change
-    /// nothing.
+    /// Parses a query string. Parameters not in `known` are rejected rather than silently ignored.
     pub fn parse(query: Option<&str>, known: &[Parameter]) -> Result<Self, Problem> {
         let mut parameters = BTreeMap::new();
         for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
@@ -34,7 +33,7 @@ impl Query {
         self.0.get(name).map(String::as_str)
     }
 
-    /// A whole number. 0 if it is absent.
+    /// Parses an integer parameter, defaulting to 0.
     pub fn number<T: FromStr + Default>(&self, name: &str) -> Result<T, Problem> {
         let Some(text) = self.text(name) else { return Ok(T::default()) };
         let wrong =
@@ -42,7 +41,7 @@ impl Query {
         text.parse().map_err(wrong)
     }
 
-    /// Whether it is `true`. Not if it is absent.
+    /// Parses a Boolean parameter, defaulting to `false`.
     pub fn is_true(&self, name: &str) -> Result<bool, Problem> {
         match self.text(name) {
             Some("true") => Ok(true),
@@ -61,7 +60,7 @@ mod tests {
     use crate::http::routes::own;
 
     #[test]
-    fn parameters_are_those_there_are_each_once() {
+    fn unknown_or_duplicate_parameters_are_rejected() {
         let parse = |query| Query::parse(Some(query), &["text", "limit", "skip"].map(own));
         let query = parse("text=a+b%26c&limit=7").expect("good");
         assert_eq!(query.text("text"), Some("a b&c"));

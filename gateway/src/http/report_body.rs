@@ -1,4 +1,5 @@
-//! The body of a report. A large one is sent in parts, and holds a permit until little is left of it.
+//! The response body of a report. A large one is sent in chunks, and holds a permit until it is
+//! nearly sent.
 
 use std::convert::Infallible;
 use std::pin::Pin;
@@ -10,15 +11,15 @@ use tokio::time::Instant;
 
 use super::limits;
 
-/// Hyper takes the next part when the last one is nearly sent.
+/// The chunk size. Hyper polls the next chunk when the previous one is nearly sent.
 const PART_BYTES: usize = 64 << 10;
-/// Answers up to this size need no permit.
+/// Responses up to this size need no permit.
 const LITTLE_BYTES: usize = 1 << 20;
 
 pub(super) struct ReportBody {
     rest: Bytes,
     permit: Option<OwnedSemaphorePermit>,
-    /// Then a reader who is still behind loses the rest.
+    /// The deadline after which a slow reader loses the rest.
     until: Instant,
 }
 
@@ -37,7 +38,7 @@ impl Body for ReportBody {
         mut self: Pin<&mut Self>,
         _: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, Infallible>>> {
-        // Hyper closes a connection over which less comes than it has said.
+        // Hyper closes the connection if the body is shorter than announced.
         if self.rest.is_empty() || Instant::now() >= self.until {
             return Poll::Ready(None);
         }
@@ -73,7 +74,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn whoever_reads_a_large_report_slowly_keeps_others_waiting_for_minutes_at_most() {
+    async fn slow_reader_holds_report_permit_only_until_deadline() {
         let permits = Arc::new(Semaphore::new(1));
         let report = Bytes::from(vec![b' '; 2 * LITTLE_BYTES]);
         let mut slow = ReportBody::new(report.clone(), permit(&permits));

@@ -1,5 +1,5 @@
-//! Reports: what happened in some time, added up by queue, agent or site, and the contacts behind
-//! the numbers. Fields have the names and units that `quorumcall report -o json` prints.
+//! Historical reports by queue, agent or site, and the contacts behind their figures. Field names
+//! and units match `quorumcall report -o json`.
 
 pub(super) mod parameters;
 mod states;
@@ -25,7 +25,8 @@ use super::query::Query;
 use super::views::{self, Attributes, Time, attributes, never_null, without_nulls};
 use super::visit::Visit;
 
-/// The time for a report, shared among the nodes: a node makes one at a time, which can take it seconds.
+/// Timeout for a report, across all nodes. A node computes one report at a time, which can take
+/// seconds.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// What happened in some time.
@@ -67,10 +68,10 @@ struct ClosedContact {
 }
 
 impl ClosedContact {
-    /// None: the answer lacks its record.
+    /// Converts a recorded contact. Returns `None` if the record is missing.
     fn of(closed: &api::RecordedContact) -> Option<Self> {
         let record = closed.record.as_ref()?;
-        // It is empty if the record has it in its way.
+        // Empty if the record's history already contains the amendment.
         let later = |later| Amendment::of(later).unwrap_or_default();
         Some(Self {
             contact: record.contact.clone(),
@@ -82,7 +83,7 @@ impl ClosedContact {
 }
 
 impl Visit {
-    /// What happened to the contacts of each queue, agent or site.
+    /// Returns contact statistics per queue, agent or site.
     pub async fn get_report(
         &self,
         subject: api::ReportSubject,
@@ -101,7 +102,7 @@ impl Visit {
         }))
     }
 
-    /// The closed contacts behind the numbers of reports, and those that somebody looks for.
+    /// Lists closed contacts, for report drill-down or search.
     pub async fn list_closed_contacts(&self, query: Query) -> Result<Response<Body>, Problem> {
         let wanted = wanted(&query)?;
         let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
@@ -111,7 +112,7 @@ impl Visit {
             false => self.ask(ask.clone()).await,
         };
         let page = page.map_err(|error| match error {
-            // The first page had the same other parameters.
+            // The other parameters were accepted for the first page, so `after` must be at fault.
             ClientError::Failed { code: Code::InvalidArgument, message } if ask.after.is_some() => {
                 Problem::bad_request(format!("the parameter \"after\": {message}"))
             }
@@ -131,13 +132,13 @@ impl Visit {
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
-    /// Start and end of a period in ms of log time, by the clock and the time zone of the centre.
+    /// Resolves a period to log time in milliseconds, using the centre's clock and time zone.
     async fn range(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {
         let answer = self.get_cluster().await?;
         let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);
         let now = Timestamp::from_millisecond(now_ms.cast_signed()).unwrap_or_default();
         let zone = answer.cluster.unwrap_or_default().time_zone;
-        // A centre without a time zone has the days of UTC.
+        // A centre without a time zone uses UTC.
         let zone = if zone.is_empty() { Ok(TimeZone::UTC) } else { TimeZone::get(&zone) };
         let zone = zone.map_err(|error| {
             let why = format!("the time zone of the reporting days cannot be read: {error}");
@@ -156,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_became_known_later_is_told_as_ever() {
+    fn amendments_keep_their_json_format() {
         let passage = stored::Passage::default();
         let noted = |resolved| {
             let disposition = "solved".to_owned();
@@ -170,7 +171,7 @@ mod tests {
             (What::Recording("kyiv:c-1".to_owned()), json!({ "recording": "kyiv:c-1" })),
             (What::Notes("a\nb".to_owned()), json!({ "notes": "a\nb" })),
             (What::PassedOut("112".to_owned()), json!({ "passed_out": "112" })),
-            // The record has these in its way.
+            // These are part of the record's history.
             (What::Passage(passage), json!({})),
             (What::WrappedUp("anna".to_owned()), json!({})),
         ] {
@@ -190,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_has_the_time_before_and_who_came_again_if_it_is_asked_for() {
+    fn row_includes_comparison_and_repeats_on_request() {
         let counted =
             |offered| Some(stored::QueueCounters { offered, ..stored::QueueCounters::default() });
         let earlier = api::ReportRow { contacts: counted(20), ..api::ReportRow::default() };

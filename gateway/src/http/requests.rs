@@ -1,5 +1,4 @@
-//! The way of a request: its route, whose key or session it carries, whether that has a share of the capacity left,
-//! and the answer.
+//! The request pipeline: routing, authentication, rate limiting and dispatch.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -66,7 +65,7 @@ impl Server {
         }
         let (route, name) = find(&head.method, path, self.pages.is_some())?;
         if head.method == Method::HEAD {
-            // The connection sends no body after it.
+            // Handle as GET; the connection omits the body.
             head.method = Method::GET;
         }
         let (what, key) = match (route.does, &self.pages) {
@@ -104,7 +103,7 @@ impl Server {
         let visit = Visit { client, key };
         let answer = self.ask(what, &name, &head, query, body, visit).await;
         let answer = answer.map_err(|problem| match problem.is_key_good() {
-            // The cluster does not know yet who has signed in since this city was cut off.
+            // The cluster does not know the sessions created since this site was partitioned.
             Some(false) if public.is_session() && asks_cluster && self.nodes.is_island() => {
                 Problem::unavailable()
             }
@@ -117,10 +116,10 @@ impl Server {
         answer.map_err(|problem| if public.is_session() { problem.of_person() } else { problem })
     }
 
-    /// The key of a request, or the session of whoever has signed in.
+    /// Returns a request's API key or user session.
     fn bearer(&self, route: &Route, head: &Parts) -> Result<Bearer, Problem> {
         let signed_in = match &self.pages {
-            // A key in the header has precedence.
+            // A key in the header takes precedence.
             Some((pages, _)) if !head.headers.contains_key(AUTHORIZATION) => {
                 seat::cookie::session(pages, &head.headers).map(|session| (pages, session))
             }
@@ -140,8 +139,8 @@ impl Server {
         Ok(bearer)
     }
 
-    /// Counts a request. A session that is new to this gateway waits for its turn, which ends with the
-    /// permit.
+    /// Applies the rate limits. A session that is new to this gateway also waits for a lookup
+    /// permit, which is returned.
     pub(super) async fn admit(
         &self,
         key: &PublicKey,
@@ -156,7 +155,7 @@ impl Server {
         turn(&self.newcomers, limits::NEWCOMER_WAIT, why).await.map(Some)
     }
 
-    /// Notes what an answer says of the key or session.
+    /// Records whether a response shows the key or session to be valid.
     pub(super) fn note(
         &self,
         key: &PublicKey,
@@ -173,7 +172,7 @@ impl Server {
         }
     }
 
-    /// Asks the cluster on behalf of the owner of the key or session.
+    /// Dispatches a request to the cluster on behalf of the key's or session's owner.
     async fn ask(
         &self,
         what: Asks,
@@ -184,7 +183,7 @@ impl Server {
         visit: Visit,
     ) -> Result<Response<Body>, Problem> {
         let _turn = match what {
-            // They have limits of their own.
+            // These have their own limits.
             Asks::Watch | Asks::GetReport(_) => None,
             _ if head.method == Method::GET => {
                 let why = "this gateway answers many other reads: ask again in a moment";
@@ -251,7 +250,7 @@ impl Server {
         }
     }
 
-    /// An error's page: its meaning and remedy. The `type` of a problem links to it.
+    /// Returns an error code's help page, to which a problem's `type` links.
     fn page(&self, code: &str) -> Result<Response<Body>, Problem> {
         let page = (self.explain)(code);
         let page = page.ok_or_else(|| Problem::not_found(format!("there is no error {code:?}")))?;
@@ -259,14 +258,14 @@ impl Server {
     }
 }
 
-/// The first language of the reader that there is.
+/// Returns the first supported language in `Accept-Language`, defaulting to English.
 fn language_of(headers: &HeaderMap) -> Language {
     let wanted = headers.get(ACCEPT_LANGUAGE).and_then(|wanted| wanted.to_str().ok());
     let mut all = wanted.unwrap_or_default().split([',', ';']);
     all.find_map(|one| Language::of_locale(one.trim())).unwrap_or(Language::English)
 }
 
-/// Waits for a turn at something that this gateway does a few times at once.
+/// Waits up to `within` for a permit, then fails with 429 and `why`.
 pub(super) async fn turn(
     permits: &Arc<Semaphore>,
     within: Duration,
@@ -274,7 +273,7 @@ pub(super) async fn turn(
 ) -> Result<OwnedSemaphorePermit, Problem> {
     match timeout(within, permits.clone().acquire_owned()).await {
         Ok(Ok(permit)) => Ok(permit),
-        // It is never closed.
+        // The semaphore is never closed.
         Ok(Err(_)) | Err(_) => Err(Problem::too_many(why, Duration::from_secs(1))),
     }
 }

@@ -1,5 +1,5 @@
-//! All paths of the API and of the pages' own requests, each with the node method that it calls. The node
-//! checks the permission.
+//! The routes of the API and the web app, each with the node method that it calls. The node checks
+//! permissions.
 
 mod api;
 
@@ -15,33 +15,33 @@ pub use self::api::ROUTES;
 use super::limits::Share;
 use super::problem::Problem;
 
-/// A path with a method.
+/// An HTTP method and path.
 #[derive(Debug)]
 pub struct Route {
-    /// The method: `GET`.
+    /// The method, such as `GET`.
     pub method: &'static str,
-    /// The path, as the OpenAPI document has it: `/v1/queues/{queue}`.
+    /// The path as in the OpenAPI document, such as `/v1/queues/{queue}`.
     pub path: &'static str,
-    /// The node method that it calls on behalf of the key's owner, as `Reads/ListQueues`. None: it
-    /// needs no key.
+    /// The node method called on behalf of the key's owner, such as `Reads/ListQueues`, or `None`
+    /// if no key is needed.
     pub calls: Option<&'static str>,
-    /// Parameters that the query string may have.
+    /// The allowed query parameters.
     pub parameters: &'static [Parameter],
     pub(super) does: Does,
-    /// What the OpenAPI document says of it. The pages' own routes are not there.
+    /// The route's OpenAPI description. The web app's own routes are not documented.
     pub(super) words: Words,
-    /// The type of its body.
+    /// The schema of the request body.
     pub(super) body: Option<SchemaOf>,
-    /// The type of its answer.
+    /// The schema of the response body.
     pub(super) answers: Option<SchemaOf>,
-    /// The statuses of good answers, with their meaning.
+    /// The success statuses, with their descriptions.
     pub(super) statuses: &'static [(u16, &'static str)],
 }
 
-/// Makes the schema of a type.
+/// Generates the schema of a type.
 pub(super) type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
-/// The name of a route for programs, what it does in a few words, and the rest, such as the roles that may use it.
+/// A route's OpenAPI operation id, summary and description, which names the required roles.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Words {
     pub id: &'static str,
@@ -49,35 +49,35 @@ pub(super) struct Words {
     pub more: &'static str,
 }
 
-/// A parameter of a query string.
+/// A query parameter.
 #[derive(Clone, Copy, Debug)]
 pub struct Parameter {
-    /// Its name.
+    /// The parameter's name.
     pub name: &'static str,
     pub(super) about: &'static str,
     pub(super) schema: fn() -> Value,
 }
 
-/// A parameter that is a text.
+/// Creates a string parameter.
 const fn text(name: &'static str, about: &'static str) -> Parameter {
     Parameter { name, about, schema: || json!({ "type": "string" }) }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Does {
-    /// Sends the OpenAPI document.
+    /// Serves the OpenAPI document.
     Describe,
-    /// Sends the page of an error.
+    /// Serves an error's help page.
     Explain,
-    /// Asks the cluster on behalf of the owner of a key or session.
+    /// Calls the cluster on behalf of a key's or session's owner.
     Asks(Asks),
-    /// The same for the wallboard. Its screen may have a key.
+    /// Like `Asks`, for the wallboard, which may authenticate with its own key.
     Shows(Asks),
-    /// Serves the pages.
+    /// Serves a request of the web app.
     Sits(Sits),
 }
 
-/// A program's request to the cluster.
+/// A public API operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Asks {
     ListContacts,
@@ -105,7 +105,7 @@ pub(super) enum Asks {
     Watch,
 }
 
-/// Acts of supervisors. Programs may not use them.
+/// A supervisor action, not available to API keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Supervises {
     SteerAgent,
@@ -118,29 +118,30 @@ pub(super) enum Supervises {
     ReopenQueue,
 }
 
-/// A page's request.
+/// A web app operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sits {
     SignIn,
     Welcome,
-    /// Signs a screen in by the key of a program.
+    /// Signs a wallboard in with an API key.
     Screen,
     ListWays,
-    /// Sends the browser to the OpenID provider.
+    /// Redirects the browser to the OpenID provider.
     GoToProvider,
-    /// Takes it from there.
+    /// Handles the redirect back from the provider.
     ComeBack,
     Renew,
-    /// Sends the browser to where its person signs out there.
+    /// Redirects the browser to the provider's sign-out page.
     Leave,
-    /// Asks who looks at the wallboard.
+    /// Identifies the wallboard's viewer.
     Look,
-    /// Asks for the person who has signed in.
+    /// An operation that requires a signed-in user.
     Stays(Stays),
 }
 
 impl Sits {
-    /// Whether the browser itself asks, on its way to another site or back: no page does.
+    /// Returns whether this is a browser navigation to or from the provider, rather than a request
+    /// by a script.
     pub fn is_on_the_way(self) -> bool {
         matches!(self, Self::GoToProvider | Self::ComeBack | Self::Leave)
     }
@@ -160,7 +161,7 @@ pub(super) enum Stays {
     GetNames,
     GetPhone,
     GetCallbacks,
-    /// Makes a wallboard of the screen before which somebody stands.
+    /// Turns the current browser into a wallboard.
     MakeScreen,
     Foretell,
 }
@@ -192,12 +193,12 @@ const fn shows(path: &'static str, calls: &'static str, what: Asks) -> Route {
     route("GET", path, Some(calls), Does::Shows(what))
 }
 
-/// A parameter that only the pages send.
+/// Creates an undocumented parameter that only the web app sends.
 pub(super) const fn own(name: &'static str) -> Parameter {
     text(name, "")
 }
 
-/// All routes that only the pages use.
+/// The routes that only the web app uses.
 pub(super) const SEAT: &[Route] = &[
     sits("POST", "/seat/sign-in", "SignIn/WithPassword", Sits::SignIn),
     sits("POST", "/seat/welcome", "SignIn/WithInvitation", Sits::Welcome),
@@ -234,7 +235,8 @@ pub(super) const SEAT: &[Route] = &[
         .with(&[own("queue")]),
     sits("POST", "/seat/screen", "Administration/SteerIdentity", Sits::Stays(Stays::MakeScreen)),
     sits("POST", "/seat/forecast", "Reads/Preview", Sits::Stays(Stays::Foretell)),
-    // All that a key opens in a browser, whatever the roles of its owner: anybody may stand before the screen.
+    // The only routes that a key opens in a browser, whatever its owner's roles, since a wallboard
+    // is publicly accessible.
     sits("GET", "/wall/seat/me", "SignIn/GetPerson", Sits::Look),
     shows("/wall/v1/queues", "Reads/ListQueues", Asks::ListQueues),
     shows("/wall/v1/agents", "Reads/ListAgents", Asks::ListAgents)
@@ -248,7 +250,7 @@ impl Route {
         Self { parameters, ..self }
     }
 
-    /// The same with its words for the OpenAPI document.
+    /// Adds the route's OpenAPI description.
     const fn says(self, id: &'static str, summary: &'static str, more: &'static str) -> Self {
         Self { words: Words { id, summary, more }, ..self }
     }
@@ -267,14 +269,14 @@ impl Route {
 
     pub(super) fn share(&self) -> Share {
         match self.does {
-            // An agent reads the card while a customer waits.
+            // Treated as writes, since an agent loads the screen pop while a customer waits.
             Does::Sits(_) => Share::Writes,
             _ if self.method == "GET" => Share::Reads,
             _ => Share::Writes,
         }
     }
 
-    /// Whether it asks for what is over. Of that, a city that is cut off has no more than its own part.
+    /// Returns whether the route reads historical data, of which an island has only its own part.
     pub(super) fn is_about_past(&self) -> bool {
         let (Does::Asks(what) | Does::Shows(what)) = self.does else { return false };
         matches!(
@@ -287,20 +289,21 @@ impl Route {
         )
     }
 
-    /// Whether it is for people alone: nodes refuse keys of programs.
+    /// Returns whether the route requires a user session. Nodes reject API keys for it.
     pub(super) fn is_for_people(&self) -> bool {
         matches!(self.does, Does::Sits(_) | Does::Asks(Asks::Supervises(_)))
     }
 
-    /// Whether people may use it who have signed in. Contacts come from programs.
+    /// Returns whether the route accepts user sessions. Only API clients may create contacts.
     pub(super) fn takes_sessions(&self) -> bool {
         let is_administration =
             matches!(self.does, Does::Asks(Asks::PutWebhook | Asks::DeleteWebhook));
         self.method == "GET" || self.is_for_people() || is_administration
     }
 
-    /// The methods it answers. HEAD is GET without the body (RFC 9110, section 9.3.2). The pages never send it, and some of their
-    /// own routes do more than read: one begins the session of an agent.
+    /// Returns the route's methods. HEAD is GET without the body (RFC 9110, section 9.3.2). The web
+    /// app's own routes exclude it, since some have side effects, such as starting an agent's
+    /// session.
     fn methods(&self) -> &[&'static str] {
         match self.method {
             "GET" if !matches!(self.does, Does::Sits(_)) => &["GET", "HEAD"],
@@ -308,7 +311,8 @@ impl Route {
         }
     }
 
-    /// Whether the path matches. Some: the name in it, or an empty text.
+    /// Matches `path`. Returns its path parameter (empty if the route has none), or `None` if it
+    /// does not match.
     fn takes(&self, path: &str) -> Option<String> {
         let (mut wanted, mut given) = (self.path.split('/'), path.split('/'));
         let mut name = String::new();
@@ -323,7 +327,8 @@ impl Route {
     }
 }
 
-/// The route of a request, and the name in its path. `has_pages` is whether this gateway serves pages.
+/// Finds a request's route and path parameter. `has_pages` is whether this gateway serves the web
+/// app.
 pub(super) fn find(
     method: &Method,
     path: &str,
@@ -344,7 +349,7 @@ pub(super) fn find(
     }
 }
 
-/// Decodes a part of a URL.
+/// Percent-decodes a URL component.
 pub(super) fn decoded(part: &str) -> Result<String, Problem> {
     let text = percent_decode_str(part).decode_utf8();
     text.map(String::from).map_err(|_| Problem::bad_request("the URL is no UTF-8"))
@@ -355,7 +360,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_leads_to_its_route_and_keeps_its_name() {
+    fn path_matches_route_and_yields_parameter() {
         let found = |method: &Method, path| {
             find(method, path, true).map(|(route, name)| (route.does, name))
         };

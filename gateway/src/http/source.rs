@@ -1,4 +1,4 @@
-//! Where events come from: a watch at the first node that can begin one.
+//! Opens an event watch on the first node that can serve it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,32 +13,33 @@ use tonic::transport::Channel;
 
 use super::nodes::Nodes;
 
-/// The time for one node to begin a watch.
+/// Timeout for one node to start a watch.
 const NODE_WITHIN: Duration = Duration::from_secs(3);
 
-/// The nodes, whoever asks them, and the kinds of events.
+/// The parameters of a watch: the nodes, the caller and the event kinds.
 pub(super) struct Source {
     pub nodes: Arc<Nodes>,
-    /// None: the gateway itself.
+    /// `None` for the gateway itself.
     pub owner: Option<Bearer>,
     pub kinds: Vec<Kind>,
 }
 
-/// The result of asking each node for a watch.
+/// The result of requesting a watch from each node.
 pub(super) enum Begun {
     Stands(Box<Watch>),
-    /// No node keeps what came after the token. The first place after which one has all events, if it said so.
+    /// No node retains the events after the token. Holds the earliest cursor from which a node has
+    /// all events, if one was reported.
     Gone(Option<api::Token>),
-    /// No node can now, as during an election.
+    /// No node can serve the watch at the moment, for example during an election.
     Later,
 }
 
 impl Source {
-    /// Asks each node once.
+    /// Tries each node once.
     ///
     /// # Errors
     ///
-    /// Whoever asks may not watch.
+    /// Fails if the caller is not authorised to watch.
     pub async fn begin(&self, after: Option<api::Token>) -> Result<Begun, ClientError> {
         let mut kept: Option<Vec<api::Token>> = None;
         let mut silent = BTreeSet::new();
@@ -61,13 +62,15 @@ impl Source {
             }
         }
         let Some(kept) = kept else { return Ok(Begun::Later) };
-        // A new node keeps fewer events than the others.
+        // An unresponsive node may still have the events, since a new node retains fewer than the
+        // others.
         if !self.nodes.are_down(&silent).await {
             return Ok(Begun::Later);
         }
-        // An older program only repeats the token.
+        // Older nodes only echo the token.
         let kept = kept.into_iter().filter(|first| Some(*first) != after);
-        // A node may be left over from before a recovery or a restore. Its log says nothing of the present one.
+        // A node may be left over from before a recovery or restore, and its log is irrelevant to
+        // the current epoch.
         let is_old = |first: &api::Token| after.is_some_and(|after| after.epoch == first.epoch);
         Ok(Begun::Gone(kept.min_by_key(|first| (is_old(first), first.index))))
     }

@@ -1,6 +1,6 @@
-//! What supervisors do. They move agents to other queues, and listen to conversations; [`centre`](super::centre)
-//! sets the state of agents, [`waiting`](super::waiting) is about customers who wait, and [`forecast`](super::forecast) tells
-//! beforehand what follows.
+//! Supervisor actions: moving agents between queues, and monitor, whisper and barge.
+//! [`centre`](super::centre) sets agent states, [`waiting`](super::waiting) handles waiting
+//! contacts, and [`forecast`](super::forecast) previews the effects.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ use super::routes::Supervises;
 use super::views::Grade;
 use super::visit::Visit;
 
-/// Queues with the grade of an agent for each.
+/// An agent's grade for each queue.
 pub(super) type Grades = BTreeMap<String, Grade>;
 
 /// Other queues for an agent.
@@ -78,12 +78,12 @@ enum How {
     Barge,
 }
 
-/// Reads what a supervisor wants.
+/// Parses the body of a supervisor's request.
 fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
 }
 
-/// The reason for what nobody does without one.
+/// Validates a mandatory reason.
 pub(super) fn needed(reason: String) -> Result<Option<String>, Problem> {
     match reason.is_empty() {
         true => Err(Problem::bad_request("this needs a `reason`, for the audit trail")),
@@ -91,7 +91,7 @@ pub(super) fn needed(reason: String) -> Result<Option<String>, Problem> {
     }
 }
 
-/// The command that moves an agent.
+/// Builds the command that moves an agent.
 pub(super) fn moving(
     agent: String,
     queues: Grades,
@@ -106,7 +106,7 @@ pub(super) fn moving(
 }
 
 impl Visit {
-    /// Does what a supervisor wants of the agent, contact or queue with this name.
+    /// Performs a supervisor action on the agent, contact or queue `name`.
     pub async fn supervise(
         &self,
         what: Supervises,
@@ -133,7 +133,7 @@ impl Visit {
         self.change(once, reason, of_config(command)).await
     }
 
-    /// Ends the move of an agent.
+    /// Ends an agent's temporary move.
     async fn move_back(
         &self,
         id: &str,
@@ -145,7 +145,7 @@ impl Visit {
         self.change(once, reason, of_config(Command::EndMove(end))).await
     }
 
-    /// Makes a change of which nothing is to be told.
+    /// Submits a change whose response carries no data.
     pub async fn change(
         &self,
         once: &Once,
@@ -156,7 +156,7 @@ impl Visit {
         Ok(ok(&DONE))
     }
 
-    /// Has a phone ring, from which a supervisor hears a conversation.
+    /// Rings a supervisor's phone to monitor a conversation.
     async fn overhear(
         &self,
         contact: &str,
@@ -184,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_supervisor_says_why_and_what_they_have_seen() {
+    fn move_requires_reason_and_revision() {
         assert!(parse::<Move>(br#"{"queues":{"billing":1},"revision":5,"reason":"x"}"#).is_ok());
         for wrong in [
             r#"{"queues":{"billing":1},"reason":"x"}"#,

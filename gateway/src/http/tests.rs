@@ -1,4 +1,4 @@
-//! The API without a cluster: answers that the gateway gives itself.
+//! Responses that the gateway produces itself, without a cluster.
 
 mod texts;
 mod told;
@@ -17,7 +17,7 @@ use super::*;
 
 const KEY: &str = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
 
-/// An identity of a cluster that does not exist.
+/// Creates an identity for a cluster that does not exist.
 pub(super) fn identity(folder: &Path, endpoint: SocketAddr) -> Identity {
     let mut parameters = CertificateParams::default();
     let name = format!("spiffe://{:032x}.quorumcall.internal/principal/gateway", 7);
@@ -31,14 +31,14 @@ pub(super) fn identity(folder: &Path, endpoint: SocketAddr) -> Identity {
     Identity::load(&path).expect("an identity")
 }
 
-/// A gateway whose node accepts connections and never answers.
+/// A gateway whose node accepts connections but never responds.
 struct Alone {
     address: SocketAddr,
     _silent: TcpListener,
 }
 
 impl Alone {
-    /// `version` is the version of the rules that the gateway knows.
+    /// Starts a gateway that assumes feature level `version`.
     async fn start(version: u32) -> Self {
         let here = (Ipv4Addr::LOCALHOST, 0);
         let silent = TcpListener::bind(here).await.expect("a port");
@@ -54,14 +54,14 @@ impl Alone {
         Self { address, _silent: silent }
     }
 
-    /// The raw answer to a request.
+    /// Sends a request and returns the raw response.
     async fn ask(&self, request: &str, headers: &str, body: &str) -> String {
         let length = body.len();
         let request = format!(
             "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Length: {length}\r\n{headers}\r\n{body}"
         );
         let mut stream = TcpStream::connect(self.address).await.expect("it listens");
-        // The gateway may answer before it has read everything.
+        // The gateway may respond before reading the whole request.
         let _ = stream.write_all(request.as_bytes()).await;
         let mut answer = Vec::new();
         let _ = stream.read_to_end(&mut answer).await;
@@ -70,7 +70,7 @@ impl Alone {
 }
 
 #[tokio::test]
-async fn a_program_is_told_what_is_wrong_and_where_it_is_explained() {
+async fn errors_have_code_and_help_link() {
     let gateway = Alone::start(3).await;
     let contact = r#"{"queue":"support","channel":"email"}"#;
     for (request, headers, body, status, code) in [
@@ -105,7 +105,7 @@ async fn a_program_is_told_what_is_wrong_and_where_it_is_explained() {
 }
 
 #[tokio::test]
-async fn a_request_for_the_head_alone_gets_the_head_of_the_whole_answer() {
+async fn head_returns_same_headers_as_get() {
     let gateway = Alone::start(3).await;
     for (path, headers, status) in [
         ("/v1/openapi.json", "", 200),
@@ -124,7 +124,7 @@ async fn a_request_for_the_head_alone_gets_the_head_of_the_whole_answer() {
 }
 
 #[tokio::test]
-async fn no_key_is_passed_on_while_a_node_may_not_look_at_it() {
+async fn keys_are_not_forwarded_until_all_nodes_enforce_them() {
     for (version, expected, code) in [(0, 503, "unavailable"), (2, 409, "needs-upgrade")] {
         let gateway = Alone::start(version).await;
         for request in ["GET /v1/queues", "GET /v1/events", "DELETE /v1/contacts/t-1"] {
@@ -136,7 +136,7 @@ async fn no_key_is_passed_on_while_a_node_may_not_look_at_it() {
 }
 
 #[test]
-fn a_certificate_that_was_renewed_is_read_again_when_both_files_are_there() {
+fn renewed_certificate_is_reloaded_once_both_files_exist() {
     let folder = tempfile::tempdir().expect("a folder");
     let files = TlsFiles {
         certificate: folder.path().join("certificate.pem"),
@@ -145,7 +145,7 @@ fn a_certificate_that_was_renewed_is_read_again_when_both_files_are_there() {
     let mut age = Duration::from_secs(3_600);
     let mut write = |path: &Path, text: String| {
         fs::write(path, text).expect("writable");
-        // Allows for a coarse clock of the file system.
+        // Allow for coarse file system timestamps.
         age -= Duration::from_secs(60);
         let file = File::options().write(true).open(path).expect("ours");
         file.set_modified(SystemTime::now() - age).expect("ours");
@@ -169,13 +169,13 @@ fn a_certificate_that_was_renewed_is_read_again_when_both_files_are_there() {
     let second = certificates.current();
     assert!(!Arc::ptr_eq(&first, &second), "renewed");
 
-    // A file that becomes readable was not written then.
+    // A file can become readable without its modification time changing.
     let (certificate, key) = pair();
     write(&files.certificate, certificate);
     write(&files.key, "not readable yet".to_owned());
     let written = fs::metadata(&files.key).and_then(|file| file.modified()).expect("a time");
     assert!(Arc::ptr_eq(&second, &certificates.current()), "its key cannot be read yet");
-    // Longer than the resolution of the file system's clock.
+    // Longer than the file system's timestamp resolution.
     std::thread::sleep(Duration::from_millis(50));
     fs::write(&files.key, key).expect("writable");
     let file = File::options().write(true).open(&files.key).expect("ours");
@@ -184,7 +184,7 @@ fn a_certificate_that_was_renewed_is_read_again_when_both_files_are_there() {
 }
 
 #[test]
-fn connections_are_counted_by_whom_they_come_from() {
+fn connections_are_counted_by_address_or_ipv6_prefix() {
     let of = |address: &str| network(address.parse().expect("an address")).to_string();
     assert_eq!(of("192.0.2.7"), "192.0.2.7");
     assert_eq!(of("::ffff:192.0.2.7"), "192.0.2.7");

@@ -1,4 +1,4 @@
-//! The certificate for HTTPS, reloaded when it is renewed.
+//! The HTTPS certificate, reloaded on renewal.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -13,8 +13,8 @@ use rustls::version::TLS13;
 
 use super::config::TlsFiles;
 
-/// The modification and the status-change time of both files, in seconds and nanoseconds. The
-/// second one shows that a file has become readable.
+/// The modification and status-change times of both files, in seconds and nanoseconds. The latter
+/// shows when a file has become readable.
 type Changed = [Option<[i64; 4]>; 2];
 
 pub(super) struct Certificates {
@@ -28,20 +28,21 @@ struct Held {
 }
 
 impl Certificates {
-    /// Reads the files.
+    /// Loads the certificate and key.
     ///
     /// # Errors
     ///
-    /// The files cannot be used.
+    /// Fails if the files cannot be read or are invalid.
     pub fn load(files: TlsFiles) -> Result<Self, String> {
         let changed = changed(&files);
         let config = read(&files)?;
         Ok(Self { files, held: Mutex::new(Held { changed, config }) })
     }
 
-    /// The configuration for new connections. Each call costs two requests to the file system.
+    /// Returns the configuration for new connections, reloading it if the files have changed. Each
+    /// call costs two `stat` calls.
     pub fn current(&self) -> Arc<ServerConfig> {
-        // Each change is one assignment.
+        // Poisoning is harmless: each change is a single assignment.
         let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
         let now = changed(&self.files);
         if now != held.changed {

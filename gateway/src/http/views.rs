@@ -1,8 +1,9 @@
-//! The contact centre in JSON: the usual terms, times in RFC 3339, durations in milliseconds. The OpenAPI document is made of
-//! these types, so the comments on their fields are for people who write programs.
+//! The JSON views of the contact centre, with times in RFC 3339 and durations in milliseconds. The
+//! OpenAPI document is generated from these types, so their field comments are written for API
+//! users.
 //!
-//! What `-o json` and HTTP both tell has one type, in `client`: [`client::live`] has those of the present, and says which fields
-//! stay apart.
+//! Types shared by `-o json` and HTTP live in `client`. [`client::live`] has the real-time ones,
+//! and documents which fields differ.
 
 mod centre;
 mod contacts;
@@ -30,7 +31,7 @@ pub(super) use self::contacts::{
 };
 pub(super) use crate::contact::{attributes, channel, word};
 
-/// The clock of this machine: ms since 1970.
+/// Returns the system time in Unix milliseconds.
 pub(super) fn now_ms() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     now.as_millis() as u64
@@ -41,7 +42,7 @@ pub(super) fn now_ms() -> u64 {
 #[schemars(inline, extend("format" = "date-time"))]
 pub(super) struct Time(String);
 
-/// A time of the log. None: it is outside the calendar.
+/// Formats a log time. Returns `None` if it is out of range.
 pub(super) fn time(ms: u64) -> Option<Time> {
     let ms = i64::try_from(ms).ok()?;
     Timestamp::from_millisecond(ms).ok().map(|time| Time(time.to_string()))
@@ -57,7 +58,7 @@ pub(super) fn outcome(outcome: stored::Outcome) -> String {
 #[schemars(inline, extend("maxProperties" = ATTRIBUTES_MAX))]
 pub(super) struct Attributes(pub BTreeMap<String, String>);
 
-/// An answer with its age.
+/// A response with the time up to which it is current.
 #[derive(Debug, Serialize)]
 pub(super) struct AsOf<T> {
     #[serde(flatten)]
@@ -74,7 +75,7 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
         T::schema_name()
     }
 
-    /// That of the answer, which may be a reference, and the time beside it.
+    /// Returns the response's schema, which may be a reference, with `as_of` added.
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let mut as_of = generator.subschema_for::<Option<Time>>();
         as_of.insert("description".to_owned(), json!("The moment up to which this holds."));
@@ -85,12 +86,13 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
     }
 }
 
-/// Adds the time up to which an answer is current.
+/// Adds the time up to which a response is current.
 pub(super) fn as_of<T>(answer: T, freshness: Option<&api::Freshness>) -> AsOf<T> {
     AsOf { answer, as_of: freshness.and_then(|freshness| time(freshness.now_ms)) }
 }
 
-/// Describes the forms of an object as one object with the fields of all, so that programs need not tell them apart first.
+/// Merges the variants of a schema into one object with all their fields, so that clients need not
+/// distinguish them.
 fn merged(schema: &mut Schema) {
     let forms = schema.remove("anyOf");
     let forms = forms.as_ref().and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
@@ -112,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_and_times_are_those_of_people() {
+    fn labels_and_times_are_human_readable() {
         assert_eq!(outcome(stored::Outcome::TurnedAwayFull), "turned-away-full");
         assert_eq!(channel(stored::Channel::Email), "email");
         let time = |ms| time(ms).map(|Time(text)| text);

@@ -1,8 +1,8 @@
-//! One request of a program or a person: whose it is, and the connection to the cluster.
+//! The context of one request: its credentials and the connection to the cluster.
 
 use client::{Bearer, Client, ClientError, Question};
 
-/// All calls to nodes are made on behalf of the owner of the key or session.
+/// A request context, which calls nodes on behalf of the key's or session's owner.
 pub(super) struct Visit {
     pub client: Client,
     pub key: Bearer,

@@ -1,5 +1,5 @@
-//! What supervisors do about customers who wait: they move contacts to other queues or turn them away, and close and
-//! reopen queues.
+//! Supervisor actions for waiting contacts: moving and removing contacts, and closing and reopening
+//! queues.
 
 use hyper::Response;
 use proto::stored::v1::config_command::{self, ReopenQueue};
@@ -48,7 +48,7 @@ pub(super) struct Closure {
 }
 
 impl Closure {
-    /// The command, with the reason for it.
+    /// Returns the command and its reason.
     fn into_command(
         self,
         queue: &str,
@@ -76,7 +76,7 @@ impl Visit {
         self.change(once, reason, of_contact(command)).await
     }
 
-    /// Turns a contact away.
+    /// Removes a waiting contact.
     pub async fn remove_contact(
         &self,
         id: &str,
@@ -97,7 +97,7 @@ impl Visit {
         self.change(once, reason, of_config(command)).await
     }
 
-    /// Ends the closure of a queue.
+    /// Reopens a closed queue.
     pub async fn reopen_queue(
         &self,
         id: &str,
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_queue_is_closed_until_a_time_and_for_a_reason() {
+    fn queue_closure_requires_end_time_and_reason() {
         let command = |body: &str| {
             let closure: Closure = serde_json::from_str(body).expect("a closure");
             closure.into_command("billing")

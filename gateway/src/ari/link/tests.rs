@@ -1,4 +1,4 @@
-//! The link beside a server that behaves like an Asterisk which ends, hangs or forgets.
+//! Tests of the link against a mock Asterisk that exits, hangs or drops the application.
 
 use std::future::pending;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -11,9 +11,9 @@ use tokio_tungstenite::accept_async;
 use super::*;
 use crate::ari::channels;
 
-/// Nothing takes that long.
+/// A timeout that should never expire.
 const LONG: Duration = Duration::from_secs(60);
-/// Time limit for everything that a test waits for.
+/// A short timeout, for those that a test waits out.
 const SOON: Duration = Duration::from_millis(100);
 const PATIENT: Patience = Patience { connect: LONG, ping: SOON, silence: LONG, answer: LONG };
 
@@ -27,8 +27,7 @@ fn login(address: String) -> Login {
     }
 }
 
-/// Starts a server that answers all requests about calls. `events` is what it does with a websocket
-/// for events.
+/// Starts a server that answers all call requests. `events` handles each event websocket.
 async fn asterisk<S>(events: impl Fn(Socket) -> S + Send + 'static) -> Login
 where
     S: Future<Output = ()> + Send + 'static,
@@ -50,12 +49,12 @@ where
     login(address.to_string())
 }
 
-/// Answers the requests of a websocket, and those for an echo with one, unless `answers` says no.
+/// Answers the requests whose path `answers` accepts. Echo requests also get an echo event.
 async fn answer(socket: Socket, answers: impl Fn(&str) -> bool) {
     answer_with(socket, move |path| answers(path).then(String::new)).await;
 }
 
-/// The same with what `body` returns. None: there is no answer.
+/// Like `answer`, but responds with the result of `body`, or not at all if that is `None`.
 async fn answer_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) {
     while let Some(Ok(message)) = socket.next().await {
         let Message::Text(text) = message else { continue };
@@ -71,19 +70,19 @@ async fn answer_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) 
         let echo = json!({ "type": "ChannelUserevent", "eventname": "quorumcall-echo" });
         let echo = Some(echo).filter(|_| path.starts_with("events/user/"));
         for said in std::iter::once(answer).chain(echo) {
-            // The link may have gone.
+            // The link may have been dropped.
             let _ = socket.send(Message::text(said.to_string())).await;
         }
     }
 }
 
-/// Another websocket gets the events.
+/// Simulates another websocket taking over the application.
 async fn take_over(socket: &mut Socket) {
     let replaced = json!({ "type": "ApplicationReplaced" }).to_string();
     socket.send(Message::text(replaced)).await.expect("the link listens");
 }
 
-/// Waits until the connection is open, and then lost. Returns the reason.
+/// Waits until the connection has opened and been lost, and returns the reason.
 async fn until_lost(link: &mut Link) -> String {
     let lost = async {
         while !matches!(link.next().await, Heard::Open) {}
@@ -97,8 +96,8 @@ async fn until_lost(link: &mut Link) -> String {
 }
 
 #[tokio::test]
-async fn an_asterisk_that_has_ended_is_told_from_one_that_is_silent() {
-    // The port is free, so that nothing listens there yet.
+async fn exited_asterisk_is_distinguished_from_unresponsive_one() {
+    // The port is bound, but nothing listens on it yet.
     let port = TcpSocket::new_v4().expect("a socket");
     port.bind("127.0.0.1:0".parse().expect("an address")).expect("a free port");
     let mut link = Link::open(login(port.local_addr().expect("an address").to_string()));
@@ -112,8 +111,8 @@ async fn an_asterisk_that_has_ended_is_told_from_one_that_is_silent() {
 }
 
 #[tokio::test]
-async fn an_asterisk_that_says_nothing_any_more_is_left_and_tried_again() {
-    // It accepts the websocket, and does not even answer pings.
+async fn silent_asterisk_triggers_reconnect() {
+    // The server accepts the websocket but does not even answer pings.
     let hangs = |socket: Socket| async move {
         let _socket = socket;
         pending::<()>().await
@@ -126,11 +125,11 @@ async fn an_asterisk_that_says_nothing_any_more_is_left_and_tried_again() {
 }
 
 #[tokio::test]
-async fn an_asterisk_that_answers_pings_but_no_list_is_left() {
+async fn unanswered_list_request_drops_connection() {
     let hangs = |socket: Socket| answer(socket, |path| path != "channels");
     let mut link = Link::open_with(asterisk(hangs).await, Patience { answer: SOON, ..PATIENT });
     link.ask_after_all(channels());
-    // What was asked for before the connection was there is not carried out.
+    // Requests made before the connection opened are discarded.
     assert!(matches!(link.next().await, Heard::Open));
     link.ask_after_all(channels());
     let Heard::Lost { why, .. } = link.next().await else { panic!("it does not answer") };
@@ -138,13 +137,13 @@ async fn an_asterisk_that_answers_pings_but_no_list_is_left() {
 }
 
 #[tokio::test]
-async fn an_asterisk_that_has_stopped_sending_events_is_left() {
+async fn stalled_event_delivery_drops_connection() {
     static ECHOES: AtomicUsize = AtomicUsize::new(0);
     let forgets = |socket: Socket| answer(socket, |_| ECHOES.fetch_add(1, Relaxed) == 0);
     let mut link = Link::open_with(asterisk(forgets).await, Patience { answer: SOON, ..PATIENT });
     let why = until_lost(&mut link).await;
     assert!(why.starts_with("it has sent no events"), "{why}");
-    // One that never sends any does not support it, and is kept.
+    // A server that never sends echoes does not support them, and stays connected.
     let never = |mut socket: Socket| async move {
         let mut pings = 0;
         while pings < 5 {
@@ -162,7 +161,7 @@ async fn an_asterisk_that_has_stopped_sending_events_is_left() {
 }
 
 #[tokio::test]
-async fn a_list_of_40_000_channels_is_read() {
+async fn list_of_40_000_channels_is_read() {
     const BYTES: usize = 40_000 * 450;
     let lists = |socket: Socket| {
         answer_with(socket, |path| Some("x".repeat(if path == "channels" { BYTES } else { 0 })))
@@ -178,8 +177,8 @@ async fn a_list_of_40_000_channels_is_read() {
 }
 
 #[tokio::test]
-async fn a_message_that_is_too_long_or_breaks_off_ends_only_the_connection() {
-    // The first bytes of a text of 1 GiB, and of one whose second half never comes.
+async fn oversized_or_truncated_message_only_drops_connection() {
+    // The header of a 1 GiB text frame, and a message whose second fragment never arrives.
     let too_long = [&[0x81_u8, 127][..], &(1_u64 << 30).to_be_bytes()].concat();
     let breaks_off = b"\x01\x09{\"type\":\"".to_vec();
     for bytes in [too_long, breaks_off] {
@@ -195,9 +194,9 @@ async fn a_message_that_is_too_long_or_breaks_off_ends_only_the_connection() {
 }
 
 #[tokio::test]
-async fn an_attempt_that_was_given_up_is_not_taken_for_another_connector() {
-    // Asterisk hangs during the first attempt. When it goes on, this attempt takes the application
-    // from the second one. Later another connector does.
+async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
+    // Asterisk hangs during the first attempt. When it resumes, that attempt takes the application
+    // from the second. Later, another connector takes it over.
     static ATTEMPTS: AtomicUsize = AtomicUsize::new(0);
     let listens = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let address = listens.local_addr().expect("an address").to_string();

@@ -1,9 +1,9 @@
-//! Asterisk could not be reached for a while: its events were lost, or requests to it.
+//! Recovery from events and requests lost while Asterisk was unreachable.
 
 use super::restart::{bridge, line};
 use super::*;
 
-/// The state of Asterisk after the websocket was away.
+/// Simulates a reconnection that finds Asterisk with these channels and bridges.
 fn come_back(call: &mut Call, channels: &[(&str, &str)], bridges: Vec<crate::ari::Bridge>) {
     call.lost_touch();
     let lines = call.lines();
@@ -12,8 +12,8 @@ fn come_back(call: &mut Call, channels: &[(&str, &str)], bridges: Vec<crate::ari
 }
 
 #[test]
-fn callers_hear_music_again_after_asterisk_was_away() {
-    // The event of an announcement's end was lost.
+fn music_resumes_after_asterisk_reconnects() {
+    // The end-of-playback event was lost.
     let mut story = Story::waiting();
     story.call.announce(Some(QueueEstimate { ahead: 0, wait: None }));
     assert_eq!(story.wants(), ["POST play", "POST moh"]);
@@ -22,33 +22,33 @@ fn callers_hear_music_again_after_asterisk_was_away() {
         story.wants(),
         ["DELETE qc-say-pbx1-1.0-2", "DELETE moh", "POST moh", "wake announce"]
     );
-    // The event of an offer's end arrived, but Asterisk did not get the requests that followed.
+    // The offer ended, but Asterisk did not receive the resulting requests.
     let mut story = Story::talking();
     story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
     story.wants();
     come_back(&mut story.call, &[(CALLER, "Up")], vec![bridge("qc-talk", &[CALLER])]);
     assert_eq!(story.wants(), ["DELETE qc-talk", "POST moh", "wake announce"]);
-    // The call was not even picked up.
+    // The call was never answered.
     let mut story = Story::waiting();
     come_back(&mut story.call, &[(CALLER, "Ring")], Vec::new());
     assert_eq!(story.wants(), ["POST answer", "POST moh", "wake announce"]);
 }
 
 #[test]
-fn customer_and_agent_are_connected_after_asterisk_was_away() {
+fn customer_and_agent_are_bridged_after_reconnect() {
     let there = [(CALLER, "Up"), ("qc-7", "Up")];
     let mut story = Story::talking();
     come_back(&mut story.call, &there, Vec::new());
     let again = ["DELETE moh", "POST qc-talk-pbx1-1.0-3", "POST addChannel"];
     assert_eq!(story.wants()[..3], again);
-    // They are connected, but the answer was lost.
+    // The two are bridged, but the response was lost.
     let talk = vec![bridge("qc-talk-pbx1-1.0-3", &[CALLER, "qc-7"])];
     come_back(&mut story.call, &there, talk);
     assert_eq!(story.wants(), ["tell bridged"]);
 }
 
 #[test]
-fn agent_and_colleague_are_connected_after_asterisk_was_away() {
+fn consultation_is_bridged_after_reconnect() {
     let mut story = Story::talking();
     colleagues::asks(&mut story, "question", 8, "borys");
     story.wants();
@@ -57,7 +57,7 @@ fn agent_and_colleague_are_connected_after_asterisk_was_away() {
 }
 
 #[test]
-fn the_cluster_hears_that_a_colleague_has_the_customer_though_asterisk_was_away() {
+fn transfer_to_colleague_is_bridged_and_reported_after_reconnect() {
     let mut story = Story::talking();
     colleagues::asks(&mut story, "question", 8, "borys");
     story.wants();
@@ -66,7 +66,7 @@ fn the_cluster_hears_that_a_colleague_has_the_customer_though_asterisk_was_away(
     story.ring(9, "borys", true);
     story.happens(Happened::Accepted(event::Accepted { token: 9, agent: "borys".into() }));
     story.wants();
-    // Asterisk did not get the request to connect them.
+    // Asterisk did not receive the bridge request.
     let question = vec![bridge("qc-ask-pbx1-1.0-3", &["qc-8"])];
     come_back(&mut story.call, &[(CALLER, "Up"), ("qc-8", "Up")], question);
     let acts = story.call.acts();
@@ -74,7 +74,7 @@ fn the_cluster_hears_that_a_colleague_has_the_customer_though_asterisk_was_away(
 }
 
 #[test]
-fn customer_and_agent_are_connected_again_though_a_supervisor_has_joined_meanwhile() {
+fn bridge_is_restored_after_supervisor_barged_during_outage() {
     let mut story = Story::talking();
     let phone = Some(stored::Phone { name: "202".into(), site: "lviv".into() });
     let how = stored::Overhearing::Barge.into();
@@ -94,7 +94,7 @@ fn customer_and_agent_are_connected_again_though_a_supervisor_has_joined_meanwhi
 }
 
 #[test]
-fn an_agent_whose_phone_was_never_dialled_is_not_to_blame() {
+fn undialled_phone_is_not_blamed_on_agent() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     story.wants();

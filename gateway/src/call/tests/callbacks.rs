@@ -1,9 +1,9 @@
-//! Customers who are called back.
+//! Callbacks.
 
 use super::*;
 
 #[test]
-fn a_customer_is_called_back_after_the_agent_picked_up() {
+fn callback_dials_customer_after_agent_answers() {
     let mut story = Story::waiting();
     story.call.key(CALLER, "1", Duration::ZERO);
     assert_eq!(story.wants(), ["tell request-callback"]);
@@ -13,7 +13,7 @@ fn a_customer_is_called_back_after_the_agent_picked_up() {
     story.call.started("qc-7");
     story.call.changed("qc-7", true);
     story.accepts(7);
-    // Another connector may have the callback by now.
+    // Another connector may own the callback by now.
     assert_eq!(story.wants()[4..], ["lookupnumber(7)"]);
     story.call.found_number(7, None);
     assert_eq!(story.wants(), ["POST create", "POST play"]);
@@ -23,8 +23,8 @@ fn a_customer_is_called_back_after_the_agent_picked_up() {
 }
 
 #[test]
-fn a_customer_is_called_at_the_number_that_the_cluster_has() {
-    // A CRM may know another one than the line.
+fn callback_dials_number_from_cluster() {
+    // A CRM may supply a number other than the caller ID.
     for known in [None, Some("+380447654321")] {
         let mut story = Story::waiting();
         story.happens(Happened::BecameCallback(event::BecameCallback::default()));
@@ -42,7 +42,7 @@ fn a_customer_is_called_at_the_number_that_the_cluster_has() {
 }
 
 #[test]
-fn a_caller_without_a_number_is_called_back_if_the_crm_has_one() {
+fn anonymous_caller_is_called_back_at_crm_number() {
     for number in ["anonymous", "+266696687", "0000000000"] {
         let mut caller = caller();
         caller.caller.number = number.into();
@@ -57,7 +57,8 @@ fn a_caller_without_a_number_is_called_back_if_the_crm_has_one() {
 }
 
 impl Story {
-    /// The customer waits for a callback, an agent picks up for it, and the customer's telephone rings.
+    /// Converts the call to a callback and advances until the agent has answered and the customer's
+    /// phone rings.
     pub(super) fn calls_back(&mut self) {
         self.happens(Happened::BecameCallback(event::BecameCallback::default()));
         assert!(self.call.is_to_be_called());
@@ -71,7 +72,7 @@ impl Story {
         assert!(!self.call.is_to_be_called());
     }
 
-    /// The customer who is called back picks up, and talks with the agent.
+    /// Has the called-back customer answer and talk to the agent.
     pub(super) fn reaches_customer(&mut self) {
         self.call.changed("qc-7-customer", true);
         self.call.answered(Asked::Joined(7), 204);
@@ -79,7 +80,7 @@ impl Story {
     }
 }
 
-/// An agent has picked up for a customer whose telephone rings.
+/// Creates a callback in which the agent has answered and the customer's phone is ringing.
 fn calling_back() -> Story {
     let mut story = Story::waiting();
     story.calls_back();
@@ -87,14 +88,14 @@ fn calling_back() -> Story {
 }
 
 #[test]
-fn a_connector_without_its_asterisk_knows_whom_it_was_calling_back() {
+fn calls_back_by_reports_active_callback_offer() {
     assert_eq!(calling_back().call.calls_back_by(), Some(7));
     assert_eq!(Story::talking().call.calls_back_by(), None);
     assert_eq!(Call::absent(shared(), CALLER).calls_back_by(), None, "it waits");
 }
 
 #[test]
-fn a_connector_that_cannot_ask_calls_nobody_and_keeps_nothing_of_what_another_one_has() {
+fn unconfirmed_callback_is_dropped_without_dialling() {
     let mut story = Story { call: Call::absent(shared(), CALLER) };
     story.ring(7, "anna", true);
     story.call.started("qc-7");
@@ -115,13 +116,13 @@ fn a_connector_that_cannot_ask_calls_nobody_and_keeps_nothing_of_what_another_on
 }
 
 #[test]
-fn who_was_reached_while_the_cluster_was_away_is_not_called_again() {
+fn customer_reached_during_outage_is_not_called_again() {
     let talking = || {
         let mut story = calling_back();
         story.reaches_customer();
         story
     };
-    // The cluster has given up the call, and the two keep talking.
+    // The cluster has given up on the call, but the conversation continues.
     let mut story = talking();
     story.call.judge(Verdict::Waiting);
     assert_eq!(story.wants(), ["tell withdraw-callback"]);
@@ -134,13 +135,13 @@ fn who_was_reached_while_the_cluster_was_away_is_not_called_again() {
     let hang_up = stored::contact_command::HangUp { contact: CALLER.into() };
     story.call.handle_answer(Command::HangUp(hang_up), Ok(done()));
     assert_eq!(story.wants(), ["forget"]);
-    // They hung up before the cluster was back.
+    // The two hung up before the cluster returned.
     let mut story = talking();
     story.call.gone("qc-7-customer", 16);
     story.wants();
     story.call.judge(Verdict::Waiting);
     assert_eq!(story.wants(), ["tell withdraw-callback"]);
-    // The cluster knows of the conversation. The rest is as for every caller.
+    // The cluster knows of the conversation, so the call is treated like any other.
     let mut story = talking();
     story.happens(Happened::Connected(event::Connected::default()));
     story.call.judge(Verdict::Waiting);
@@ -148,7 +149,7 @@ fn who_was_reached_while_the_cluster_was_away_is_not_called_again() {
 }
 
 #[test]
-fn a_call_back_that_was_not_heard_of_is_none_in_vain() {
+fn missed_callback_offer_does_not_count_as_attempt() {
     let mut story = Story { call: Call::absent(shared(), CALLER) };
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     assert_eq!(story.wants(), ["wake unheard"]);
@@ -157,7 +158,7 @@ fn a_call_back_that_was_not_heard_of_is_none_in_vain() {
 }
 
 #[test]
-fn nobody_is_promised_a_call_that_cannot_be_made() {
+fn callback_is_not_promised_without_dialable_number() {
     let mut caller = caller();
     caller.caller.number = "anonymous".into();
     let args = ["call".to_owned(), "support".to_owned()];
@@ -174,7 +175,7 @@ fn nobody_is_promised_a_call_that_cannot_be_made() {
 }
 
 #[test]
-fn who_picks_up_too_late_does_not_wait_on_the_line_for_the_next_call() {
+fn customer_who_answers_too_late_is_released() {
     let mut story = calling_back();
     story.call.changed("qc-7-customer", true);
     story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
@@ -184,19 +185,19 @@ fn who_picks_up_too_late_does_not_wait_on_the_line_for_the_next_call() {
 }
 
 #[test]
-fn a_customer_does_not_pick_up_for_an_agent_who_is_gone() {
+fn callback_is_cancelled_when_agent_is_gone() {
     let mut story = calling_back();
     story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
     let counts = "tell BRIDGE_FAILURE_CUSTOMER_NO_ANSWER";
     assert_eq!(story.wants(), ["DELETE qc-7-customer", "DELETE qc-7", counts]);
-    // A line that was lost with Asterisk does not count as a failed call.
+    // A channel lost while Asterisk was unreachable does not count as a failed attempt.
     let mut story = calling_back();
     story.call.gone("qc-7-customer", MISSED);
     assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
 }
 
 #[test]
-fn a_caller_may_ask_to_be_called_back_while_a_phone_rings() {
+fn caller_can_request_callback_while_agent_phone_rings() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     story.wants();
@@ -213,7 +214,7 @@ fn a_caller_may_ask_to_be_called_back_while_a_phone_rings() {
 }
 
 #[test]
-fn what_a_queue_refuses_is_not_offered_again() {
+fn callback_rejected_by_queue_is_not_offered_again() {
     let mut story = Story::waiting();
     assert!(story.call.offers_callback());
     let no = ClientError::Refused { code: "channel-not-taken".into(), message: String::new() };
@@ -227,7 +228,7 @@ fn what_a_queue_refuses_is_not_offered_again() {
 }
 
 #[test]
-fn no_phone_rings_for_a_call_back_that_this_city_cannot_make() {
+fn site_without_trunk_does_not_ring_agent_for_callback() {
     let mut config = shared().config.clone();
     config.phones.outside = None;
     let shared = Arc::new(Shared { config, begun: 1_000 });

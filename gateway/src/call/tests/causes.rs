@@ -1,9 +1,9 @@
-//! Failures of phones that were not picked up, and who is to blame.
+//! How unanswered phones are reported, and who is at fault.
 
 use super::*;
 
 #[test]
-fn the_cluster_hears_why_a_phone_was_not_picked_up() {
+fn unanswered_phone_is_reported_with_reason() {
     for (rings, answers, cause, why) in [
         (true, true, 19, "tell BRIDGE_FAILURE_AGENT_NO_ANSWER"),
         (true, true, 21, "work decline"),
@@ -29,7 +29,7 @@ fn the_cluster_hears_why_a_phone_was_not_picked_up() {
 }
 
 #[test]
-fn a_phone_rings_no_longer_when_its_agent_is_in_another_call() {
+fn ringing_stops_when_agent_is_in_another_call() {
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
     story.call.started("qc-7");
@@ -41,13 +41,14 @@ fn a_phone_rings_no_longer_when_its_agent_is_in_another_call() {
     assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
     assert_eq!(story.call.give_back("qc-7"), None);
 
-    // Whoever has picked up is with the customer.
+    // An agent who has answered keeps the customer.
     let mut story = Story::talking();
     assert_eq!(story.call.ringing("anna").next(), None);
     assert_eq!(story.call.give_back("qc-7"), None);
 }
 
-/// The cluster's report when the line to this phone ends, or was never created.
+/// Returns the report to the cluster when the channel to `phone` ends with `cause`, or cannot be
+/// created.
 fn blames(phone: &str, site: &str, cause: Option<u32>) -> String {
     let mut story = Story::waiting();
     let phone = Some(stored::Phone { name: phone.into(), site: site.into() });
@@ -65,12 +66,12 @@ fn blames(phone: &str, site: &str, cause: Option<u32>) -> String {
 }
 
 #[test]
-fn one_phone_does_not_make_its_city_unreachable() {
+fn single_phone_failure_does_not_mark_site_unreachable() {
     for (cause, why) in [
         (Some(34), "tell BRIDGE_FAILURE_AGENT_SITE_UNREACHABLE"),
         (Some(44), "tell BRIDGE_FAILURE_AGENT_SITE_UNREACHABLE"),
         (None, "tell BRIDGE_FAILURE_AGENT_SITE_UNREACHABLE"),
-        // The phone says at once that it is not available.
+        // The phone immediately reports itself unavailable.
         (Some(19), "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
         // The phone and Asterisk have no codec in common.
         (Some(58), "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
@@ -80,7 +81,7 @@ fn one_phone_does_not_make_its_city_unreachable() {
 }
 
 #[test]
-fn a_full_trunk_is_not_the_fault_of_an_agent_at_home_or_of_a_city() {
+fn full_trunk_is_not_blamed_on_remote_agent_or_site() {
     for site in ["lviv", "kyiv"] {
         for (cause, why) in [
             (Some(34), "tell BRIDGE_FAILURE_NO_LINE"),
@@ -96,7 +97,7 @@ fn a_full_trunk_is_not_the_fault_of_an_agent_at_home_or_of_a_city() {
 }
 
 #[test]
-fn a_phone_that_rang_in_vain_shows_a_missed_call_and_no_other_does() {
+fn only_rona_shows_as_missed_call() {
     use stored::OfferEnd as E;
     for (end, cause) in [(E::Rona, 19), (E::Abandoned, 26), (E::Withdrawn, 26)] {
         let mut story = Story::waiting();
@@ -112,7 +113,7 @@ fn a_phone_that_rang_in_vain_shows_a_missed_call_and_no_other_does() {
 }
 
 #[test]
-fn a_customer_is_found_by_the_phone_or_the_trunk_that_is_gone() {
+fn call_is_found_by_agent_phone_or_trunk() {
     for (site, endpoint) in [("lviv", "anna"), ("kyiv", "kyiv")] {
         let mut story = Story::waiting();
         let phone = Some(stored::Phone { name: "anna".into(), site: site.into() });

@@ -1,9 +1,9 @@
-//! Other people in a conversation: consulted colleagues, and supervisors who listen.
+//! Third parties in a conversation: consulted colleagues and monitoring supervisors.
 
 use super::*;
 
 #[test]
-fn a_colleague_who_was_asked_gets_the_customer_on_the_same_line() {
+fn consulted_colleague_takes_transfer_on_same_channel() {
     let mut story = Story::talking();
     let ask = |call: &mut Call, what| call.happened("question", what);
     story.happens(Happened::ConsultStarted("question".into()));
@@ -26,7 +26,7 @@ fn a_colleague_who_was_asked_gets_the_customer_on_the_same_line() {
     let wants = story.wants();
     assert!(wants.contains(&"DELETE qc-7".to_owned()), "{wants:?}");
     assert!(!wants.contains(&"DELETE qc-8".to_owned()), "{wants:?}");
-    // It does not matter what other lines the phone has: it is not to ring.
+    // The phone will not be rung, so its other channels do not matter.
     assert!(story.call.has_spare("borys"));
     story.ring(9, "borys", true);
     story.happens(Happened::Accepted(event::Accepted { token: 9, agent }));
@@ -35,7 +35,7 @@ fn a_colleague_who_was_asked_gets_the_customer_on_the_same_line() {
     assert!(!wants.contains(&"POST create".to_owned()), "{wants:?}");
 }
 
-/// A colleague who is asked about the customer picks up.
+/// Starts a consultation and has the colleague answer.
 pub(super) fn asks(story: &mut Story, question: &str, token: u64, agent: &str) {
     story.happens(Happened::ConsultStarted(question.into()));
     let phone = Some(stored::Phone { name: agent.into(), site: "lviv".into() });
@@ -48,7 +48,7 @@ pub(super) fn asks(story: &mut Story, question: &str, token: u64, agent: &str) {
 }
 
 #[test]
-fn an_agent_who_asks_two_colleagues_talks_with_both_and_then_with_whoever_is_left() {
+fn consultation_of_two_colleagues_continues_when_one_leaves() {
     let mut story = Story::talking();
     asks(&mut story, "first", 8, "borys");
     story.wants();
@@ -62,7 +62,7 @@ fn an_agent_who_asks_two_colleagues_talks_with_both_and_then_with_whoever_is_lef
 }
 
 #[test]
-fn a_customer_hears_music_after_a_question_until_the_agents_phone_ends_its_hold() {
+fn music_continues_after_consultation_until_phone_retrieves() {
     for holds_before in [true, false] {
         let mut story = Story::talking();
         if holds_before {
@@ -70,7 +70,7 @@ fn a_customer_hears_music_after_a_question_until_the_agents_phone_ends_its_hold(
         }
         asks(&mut story, "question", 8, "borys");
         story.wants();
-        // Said twice if it began before.
+        // A duplicate event if the hold started earlier.
         story.call.phone_holds("qc-7", true);
         story.wants();
         story.call.gone("qc-8", 16);
@@ -81,7 +81,7 @@ fn a_customer_hears_music_after_a_question_until_the_agents_phone_ends_its_hold(
 }
 
 #[test]
-fn colleagues_are_free_again_when_the_customer_they_were_asked_about_is_gone() {
+fn consulted_colleagues_are_released_when_customer_hangs_up() {
     let mut story = Story::talking();
     story.happens(Happened::ConsultStarted("question".into()));
     let phone = Some(stored::Phone { name: "borys".into(), site: "lviv".into() });
@@ -92,14 +92,14 @@ fn colleagues_are_free_again_when_the_customer_they_were_asked_about_is_gone() {
     let wants = story.wants();
     assert!(wants.contains(&"DELETE qc-8".to_owned()), "{wants:?}");
     assert_eq!(wants.iter().filter(|want| *want == "tell hang-up").count(), 2, "{wants:?}");
-    // The end of the question does not end the reports that are due for the customer.
+    // The consultation's hang-up must not end the call while the customer's is still pending.
     let question = stored::contact_command::HangUp { contact: "question".into() };
     story.call.handle_answer(Command::HangUp(question), Ok(done()));
     assert!(story.wants().is_empty());
 }
 
 #[test]
-fn an_agent_hears_a_tone_of_a_supervisor_who_listens_and_nothing_else() {
+fn monitored_agent_hears_only_warning_beep() {
     let mut story = Story::talking();
     let shared = Arc::get_mut(&mut story.call.shared).expect("nobody else has it");
     shared.config.phones.tell_when_overheard = true;
@@ -110,7 +110,7 @@ fn an_agent_hears_a_tone_of_a_supervisor_who_listens_and_nothing_else() {
     story.call.changed("qc-boss-pbx1-1.0-3", true);
     story.wants();
     story.call.started("qc-snoop-pbx1-1.0-4");
-    // While the tone plays, Asterisk would keep all other calls waiting for the bridge.
+    // Bridging while the tone plays would block all other calls in Asterisk.
     assert_eq!(story.wants(), ["POST play"]);
     story.call.said("qc-say-pbx1-1.0-5");
     let muted =
@@ -119,7 +119,7 @@ fn an_agent_hears_a_tone_of_a_supervisor_who_listens_and_nothing_else() {
 }
 
 #[test]
-fn a_supervisor_who_talks_to_both_stays_after_hold() {
+fn barging_supervisor_stays_after_hold() {
     let mut story = Story::talking();
     let phone = Some(stored::Phone { name: "202".into(), site: "lviv".into() });
     let how = stored::Overhearing::Barge.into();
@@ -139,7 +139,7 @@ fn a_supervisor_who_talks_to_both_stays_after_hold() {
 }
 
 #[test]
-fn a_supervisor_whose_phone_does_not_ring_is_told_so() {
+fn supervisor_phone_failure_is_reported() {
     const LINE: &str = "qc-boss-pbx1-1.0-3";
     type End = (fn(&mut Call), &'static str);
     let ends: [End; 4] = [

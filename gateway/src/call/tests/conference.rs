@@ -1,10 +1,10 @@
-//! Customer, agent and a colleague.
+//! Three-way conferences.
 
 use super::*;
 
 const TALK: &str = "qc-talk-pbx1-1.0";
 
-/// Anna has asked Borys, and now all three talk.
+/// Creates a conference between the customer, Anna and the consulted colleague Borys.
 fn conference() -> Story {
     let mut story = Story::talking();
     story.happens(Happened::ConsultStarted("question".into()));
@@ -34,7 +34,7 @@ fn ends(story: &mut Story, bridge: &str) -> bool {
 }
 
 #[test]
-fn whoever_leaves_a_conference_leaves_the_others_together() {
+fn remaining_parties_stay_bridged_when_one_leaves_conference() {
     let mut story = conference();
     story.call.happened("question", Happened::Closed(Default::default()));
     assert_eq!(story.wants(), ["DELETE qc-8"]);
@@ -42,12 +42,12 @@ fn whoever_leaves_a_conference_leaves_the_others_together() {
     let mut story = conference();
     story.call.gone("qc-8", 16);
     assert_eq!(story.wants(), ["work end"]);
-    // The agent's phone hangs up: the colleague has the customer, and nobody hears music.
+    // The agent's phone hangs up: the colleague keeps the customer, and no music plays.
     let mut story = conference();
     story.call.gone("qc-7", 44);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
     story.happens(Happened::Transferred(Transferred::default()));
-    // The answer may come before the other events.
+    // The response may arrive before the other events.
     let end = work::End { contact: CALLER.into(), token: 7 };
     story.call.worked(WorkCommand::End(end), Ok(done()));
     story.call.happened("question", Happened::Closed(Default::default()));
@@ -62,7 +62,7 @@ fn whoever_leaves_a_conference_leaves_the_others_together() {
 }
 
 #[test]
-fn customer_and_colleague_talk_on_while_nobody_answers_that_the_agent_has_left() {
+fn conference_continues_while_agent_exit_is_unconfirmed() {
     let mut story = conference();
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
@@ -70,7 +70,7 @@ fn customer_and_colleague_talk_on_while_nobody_answers_that_the_agent_has_left()
         story.call.handle_alarm(Alarm::Parted);
         assert_eq!(story.wants(), ["wake parted"]);
     }
-    // The cluster has given the contact up.
+    // The cluster has given up on the contact.
     story.call.judge(Verdict::Closed);
     assert_eq!(story.wants(), ["talkson"]);
     assert!(story.call.is_other_call("qc-8") && !story.call.is_other_call("qc-7"));
@@ -84,7 +84,7 @@ fn customer_and_colleague_talk_on_while_nobody_answers_that_the_agent_has_left()
 }
 
 #[test]
-fn a_colleague_has_the_customer_after_a_conference_until_another_agent_accepts() {
+fn conferenced_colleague_keeps_customer_until_another_agent_accepts() {
     let mut story = conference();
     story.call.gone("qc-7", 16);
     story.happens(Happened::Transferred(Transferred::default()));
@@ -100,7 +100,7 @@ fn a_colleague_has_the_customer_after_a_conference_until_another_agent_accepts()
 }
 
 #[test]
-fn a_customer_on_hold_leaves_agent_and_colleague_alone() {
+fn holding_customer_leaves_agent_and_colleague_bridged() {
     let mut story = conference();
     story.happens(Happened::Held(nothing()));
     assert_eq!(story.wants(), ["POST removeChannel", "POST moh"]);
@@ -108,13 +108,13 @@ fn a_customer_on_hold_leaves_agent_and_colleague_alone() {
     story.wants();
     story.happens(Happened::ConferenceStarted("question".into()));
     assert!(story.connects());
-    // The colleague hears music, and the two talk on.
+    // The colleague hears music while the other two keep talking.
     story.call.happened("question", Happened::Held(nothing()));
     assert_eq!(story.wants(), ["POST removeChannel", "POST moh"]);
 }
 
 #[test]
-fn an_agent_is_muted_and_a_colleague_who_gets_the_customer_is_not() {
+fn muted_colleague_is_unmuted_on_taking_over_customer() {
     let mut story = Story::talking();
     story.happens(Happened::Muted(true));
     assert_eq!(story.wants(), ["POST mute"]);
@@ -130,7 +130,7 @@ fn an_agent_is_muted_and_a_colleague_who_gets_the_customer_is_not() {
 }
 
 #[test]
-fn the_dial_plan_calls_the_number_to_which_a_customer_is_passed_on() {
+fn external_transfer_is_dialled_by_dial_plan() {
     let mut story = Story::talking();
     let passed = event::PassedOut { agent: "anna".into(), number: "0447654321".into() };
     story.happens(Happened::PassedOut(passed));

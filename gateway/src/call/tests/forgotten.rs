@@ -1,4 +1,4 @@
-//! Conversations that continue after the cluster has closed them.
+//! Conversations that continue after the cluster has closed their contact.
 
 use super::*;
 
@@ -6,7 +6,7 @@ fn closed(outcome: stored::Outcome) -> Happened {
     Happened::Closed(stored::ContactRecord { outcome: outcome.into(), ..Default::default() })
 }
 
-/// The agent hangs up, and the cluster does not know what follows.
+/// Has the agent hang up on a contact that the cluster no longer tracks.
 fn hangs_up(story: &mut Story, verdict: Verdict) {
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
@@ -19,7 +19,7 @@ fn hangs_up(story: &mut Story, verdict: Verdict) {
 }
 
 #[test]
-fn people_who_talk_are_not_parted_because_the_cluster_has_given_them_up() {
+fn conversation_survives_cluster_giving_up_contact() {
     let mut story = Story::talking();
     assert!(!story.call.is_other_call("qc-7"));
     for _ in 0..2 {
@@ -29,49 +29,49 @@ fn people_who_talk_are_not_parted_because_the_cluster_has_given_them_up() {
     assert!(story.call.is_other_call("qc-7") && story.call.is_with("anna", "201"));
     hangs_up(&mut story, Verdict::Closed);
     assert!(!story.call.is_other_call("qc-7") && !story.call.is_with("anna", "201"));
-    // An agent who ends the conversation at the desktop does end it.
+    // Ending the conversation on the desktop does end the call.
     let mut story = Story::talking();
     story.happens(closed(stored::Outcome::Handled));
     assert_eq!(story.wants().last().map(String::as_str), Some("forget"));
 }
 
 #[test]
-fn nobody_enters_the_queue_in_the_middle_of_a_conversation() {
+fn talking_customer_is_not_enqueued_again() {
     for verdict in [Verdict::Closed, Verdict::Unknown] {
         let mut story = Story::talking();
         story.call.judge(verdict);
         assert_eq!(story.wants(), ["talkson"]);
         hangs_up(&mut story, verdict);
     }
-    // Customers who wait are entered again.
+    // Waiting customers are enqueued again.
     let mut story = Story::waiting();
     story.call.judge(Verdict::Unknown);
     assert_eq!(story.wants(), ["tell enqueue"]);
 }
 
-/// Whether the caller is entered as a new contact, with nothing else to hear.
+/// Returns whether the only action is to enqueue the caller as a new contact.
 fn enters_anew(story: &mut Story) -> bool {
     let acts = story.call.acts();
     matches!(&acts[..], [Act::EnterAnew { line, arrival }] if line == CALLER && arrival.queue == "support")
 }
 
 #[test]
-fn callers_who_waited_through_an_outage_are_queued_again() {
+fn waiting_callers_are_enqueued_again_after_outage() {
     let mut story = Story::waiting();
     story.call.judge(Verdict::Closed);
     assert!(enters_anew(&mut story));
-    // The same, by an event.
+    // The same, triggered by an event.
     let mut story = Story::waiting();
     story.happens(closed(stored::Outcome::LostIngress));
     assert!(enters_anew(&mut story));
-    // Whom a supervisor has removed is not.
+    // A contact removed by a supervisor is not enqueued again.
     let mut story = Story::waiting();
     story.happens(closed(stored::Outcome::Removed));
     assert_eq!(story.wants().last().map(String::as_str), Some("forget"));
 }
 
 #[test]
-fn a_customer_whom_nobody_could_take_off_hold_is_with_the_agent_again() {
+fn held_customer_is_retrieved_when_contact_is_orphaned() {
     let mut story = Story::talking();
     story.happens(Happened::Held(nothing()));
     story.wants();

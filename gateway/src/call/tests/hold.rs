@@ -1,8 +1,8 @@
-//! Holds by phones in recorded conversations, in which Asterisk plays no music.
+//! Phone holds in recorded conversations, where Asterisk plays no music.
 
 use super::*;
 
-/// Anna talks with the customer, and has it recorded.
+/// Creates a recorded conversation between Anna and the customer.
 fn recorded() -> Story {
     let mut story = Story::talking();
     begin_recording(&mut story);
@@ -19,7 +19,7 @@ fn begin_recording(story: &mut Story) {
 }
 
 #[test]
-fn a_recorded_customer_hears_music_while_the_phone_has_them_on_hold() {
+fn recorded_customer_hears_music_during_phone_hold() {
     let mut story = recorded();
     story.call.phone_holds("qc-7", true);
     assert_eq!(story.wants(), ["POST moh", "work hold"]);
@@ -30,7 +30,7 @@ fn a_recorded_customer_hears_music_while_the_phone_has_them_on_hold() {
 }
 
 #[test]
-fn music_in_a_conversation_is_ended_twice_but_not_that_of_the_next_hold() {
+fn music_is_stopped_twice_unless_held_again() {
     let mut story = recorded();
     story.call.phone_holds("qc-7", true);
     story.wants();
@@ -46,7 +46,7 @@ fn music_in_a_conversation_is_ended_twice_but_not_that_of_the_next_hold() {
 }
 
 #[test]
-fn a_recorded_agent_hears_music_while_the_customers_phone_has_them_on_hold() {
+fn recorded_agent_hears_music_during_customer_hold() {
     let (begins, ends) = (Request::music("qc-7", ""), Request::stop_music("qc-7"));
     let mut story = recorded();
     for (holds, request) in [(true, begins.clone()), (false, ends.clone())] {
@@ -56,7 +56,7 @@ fn a_recorded_agent_hears_music_while_the_customers_phone_has_them_on_hold() {
         acts.retain(|act| !matches!(act, Act::Wake(_, Alarm::Music)));
         assert_eq!(acts, [Act::Ask(request, Asked::Nothing)]);
     }
-    // It ends while the agent has the customer on hold at the desktop, and goes on afterwards.
+    // The music stops while the agent holds from the desktop, and resumes afterwards.
     story.call.phone_holds(CALLER, true);
     story.wants();
     story.happens(Happened::Held(nothing()));
@@ -67,13 +67,13 @@ fn a_recorded_agent_hears_music_while_the_customers_phone_has_them_on_hold() {
     story.wants();
     story.call.answered(Asked::Recording, 201);
     assert!(story.call.acts().contains(&Act::Ask(begins, Asked::Nothing)));
-    // The customer has called for somebody else, and connects them with the agent.
+    // The caller connects the agent to the person on whose behalf they called.
     story.call.caller_is_at("pbx1-9.0");
     assert!(story.call.acts().contains(&Act::Ask(ends, Asked::Nothing)));
 }
 
 #[test]
-fn a_recorded_agent_hears_a_customer_who_had_the_queue_on_hold_before_the_callback() {
+fn hold_before_callback_does_not_carry_over() {
     let mut story = Story::waiting();
     story.call.phone_holds(CALLER, true);
     story.calls_back();
@@ -83,7 +83,7 @@ fn a_recorded_agent_hears_a_customer_who_had_the_queue_on_hold_before_the_callba
 }
 
 #[test]
-fn a_recorded_customer_is_back_though_asterisk_was_away_when_the_hold_ended() {
+fn recorded_hold_ended_during_outage_is_detected() {
     let mut story = recorded();
     story.call.phone_holds("qc-7", true);
     story.happens(Happened::Held(nothing()));
@@ -95,7 +95,7 @@ fn a_recorded_customer_is_back_though_asterisk_was_away_when_the_hold_ended() {
 }
 
 #[test]
-fn the_music_of_a_hold_goes_on_when_recording_begins() {
+fn hold_music_continues_when_recording_starts() {
     let mut story = Story::talking();
     story.call.phone_holds("qc-7", true);
     assert_eq!(story.wants(), ["work hold"], "Asterisk plays it");
@@ -104,7 +104,7 @@ fn the_music_of_a_hold_goes_on_when_recording_begins() {
 }
 
 #[test]
-fn a_recorded_customer_who_is_passed_on_from_a_hold_hears_the_music_of_the_queue() {
+fn transfer_from_recorded_hold_switches_to_queue_music() {
     let mut story = recorded();
     story.call.phone_holds("qc-7", true);
     story.wants();
@@ -114,7 +114,7 @@ fn a_recorded_customer_who_is_passed_on_from_a_hold_hears_the_music_of_the_queue
 }
 
 #[test]
-fn a_recorded_customer_on_hold_hears_a_supervisor_who_joins_instead_of_music() {
+fn barge_replaces_music_during_recorded_hold() {
     let mut story = recorded();
     story.call.phone_holds("qc-7", true);
     let phone = Some(stored::Phone { name: "202".into(), site: "lviv".into() });

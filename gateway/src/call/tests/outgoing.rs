@@ -1,4 +1,4 @@
-//! Calls that agents make to customers.
+//! Outbound calls by agents.
 
 use super::*;
 
@@ -7,7 +7,7 @@ fn failed(story: &mut Story, cause: u32) -> Vec<String> {
     story.wants()
 }
 
-/// Anna has asked for the call at the desktop, and picked up.
+/// Creates an outbound call that Anna started on the desktop and has answered.
 fn from_the_desktop() -> Story {
     let mut story = Story { call: Call::outgoing(shared(), CALLER) };
     story.ring(7, "anna", false);
@@ -20,7 +20,7 @@ fn from_the_desktop() -> Story {
 }
 
 #[test]
-fn the_agents_phone_rings_first_and_then_the_customers() {
+fn outbound_call_rings_agent_then_customer() {
     let mut story = from_the_desktop();
     // Agents may call short numbers, too.
     story.call.found_number(7, Some("118".into()));
@@ -33,7 +33,7 @@ fn the_agents_phone_rings_first_and_then_the_customers() {
 }
 
 #[test]
-fn the_cluster_hears_why_a_customer_was_not_reached() {
+fn unreached_customer_is_reported_with_reason() {
     for (cause, why) in [
         (17, "tell BRIDGE_FAILURE_CUSTOMER_BUSY"),
         (19, "tell BRIDGE_FAILURE_CUSTOMER_NO_ANSWER"),
@@ -45,7 +45,7 @@ fn the_cluster_hears_why_a_customer_was_not_reached() {
         story.wants();
         assert_eq!(failed(&mut story, cause), ["DELETE qc-7", why], "{cause}");
     }
-    // The agent does not wait for an answer.
+    // The agent hangs up before the customer answers.
     let mut story = from_the_desktop();
     story.call.found_number(7, Some("+380441234567".into()));
     story.wants();
@@ -53,7 +53,7 @@ fn the_cluster_hears_why_a_customer_was_not_reached() {
     assert_eq!(story.wants(), ["DELETE qc-7-customer", "work end"]);
 }
 
-/// Anna's phone has dialled the number.
+/// Creates an outbound call that Anna dialled on her phone.
 fn dialled() -> Story {
     let line = Channel { id: CALLER.into(), state: "Ring".into(), ..Channel::default() };
     let call = Call::dialled(shared(), &line, "anna", "support", "+380441234567");
@@ -64,7 +64,7 @@ fn dialled() -> Story {
 }
 
 #[test]
-fn a_phone_that_has_dialled_does_not_ring_and_hears_a_tone() {
+fn dialling_phone_hears_ringback_and_is_not_rung() {
     let mut story = dialled();
     story.ring(7, "anna", false);
     story.happens(Happened::Accepted(event::Accepted { token: 7, agent: "anna".into() }));
@@ -75,7 +75,7 @@ fn a_phone_that_has_dialled_does_not_ring_and_hears_a_tone() {
     let wants = story.wants();
     assert!(wants.contains(&"POST answer".to_owned()), "{wants:?}");
     assert_eq!(wants.last().map(String::as_str), Some("POST addChannel"));
-    // Nobody answers: the phone shows why.
+    // The call fails, and the phone shows the cause.
     let mut story = dialled();
     story.happens(Happened::Accepted(event::Accepted { token: 7, agent: "anna".into() }));
     story.wants();
@@ -85,7 +85,7 @@ fn a_phone_that_has_dialled_does_not_ring_and_hears_a_tone() {
 }
 
 #[test]
-fn a_phone_that_may_not_call_is_busy_and_one_that_gives_up_is_not_called() {
+fn rejected_dial_gets_busy_and_abandoned_dial_is_not_rung() {
     let mut story = dialled();
     story.call.not_allowed();
     let wants = story.wants();

@@ -1,10 +1,10 @@
-//! People outside who are asked about a customer.
+//! Consultations with external parties.
 
 use super::*;
 
 const BANK: &str = "+380447654321";
 
-/// Anna talks with a customer, and calls the bank about them.
+/// Creates a call in which Anna consults the bank about the customer.
 fn calls_the_bank() -> Story {
     let mut story = Story::talking();
     story.happens(Happened::ConsultStarted("question".into()));
@@ -22,7 +22,7 @@ fn calls_the_bank() -> Story {
 }
 
 #[test]
-fn a_customer_hears_music_while_the_agent_asks_somebody_outside_and_may_stay_with_them() {
+fn external_consultation_holds_customer_and_can_become_transfer() {
     let mut story = calls_the_bank();
     story.call.changed("qc-8", true);
     let asks =
@@ -40,7 +40,7 @@ fn a_customer_hears_music_while_the_agent_asks_somebody_outside_and_may_stay_wit
 }
 
 #[test]
-fn an_agent_who_reaches_nobody_outside_still_has_the_customer() {
+fn failed_external_consultation_leaves_customer_with_agent() {
     let mut story = calls_the_bank();
     story.call.gone("qc-8", 17);
     assert_eq!(story.wants(), ["tell BRIDGE_FAILURE_CUSTOMER_BUSY"]);

@@ -1,9 +1,9 @@
-//! Conversations that agents have recorded.
+//! Agent-controlled recording.
 
 use super::*;
 
 #[test]
-fn an_agent_has_a_conversation_recorded_and_pauses_it() {
+fn agent_starts_and_pauses_recording_by_dtmf() {
     let mut story = Story::talking();
     let place = || Some("2026-12-21/pbx1-1.0".to_owned());
     story.press("12*2");
@@ -17,7 +17,7 @@ fn an_agent_has_a_conversation_recorded_and_pauses_it() {
     assert_eq!(story.wants(), ["POST mute", "POST variable", "beep"]);
     story.press("*3");
     assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
-    // On hold the agent is alone. Then recording continues in another file, unless it is paused.
+    // Recording stops during a hold, then continues in a new file unless paused.
     for is_paused in [false, true] {
         story.happens(Happened::Held(nothing()));
         assert_eq!(story.wants()[0], "POST stop");
@@ -38,7 +38,7 @@ fn an_agent_has_a_conversation_recorded_and_pauses_it() {
 }
 
 #[test]
-fn an_agent_has_a_conversation_recorded_from_the_page() {
+fn agent_controls_recording_from_workspace() {
     let mut story = Story::talking();
     story.happens(Happened::RecordingAsked(true));
     let part = story.part().expect("it talks");
@@ -49,7 +49,7 @@ fn an_agent_has_a_conversation_recorded_from_the_page() {
     assert_eq!(story.wants(), ["tell set-recording", "beep"]);
     story.happens(Happened::RecordingAsked(false));
     assert_eq!(story.wants(), ["POST mute", "POST variable", "beep"]);
-    // The phone and the page have the same pause.
+    // The phone and the workspace share one pause state.
     story.press("*3");
     assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
     story.happens(Happened::RecordingAsked(true));
@@ -57,7 +57,7 @@ fn an_agent_has_a_conversation_recorded_from_the_page() {
 }
 
 #[test]
-fn who_may_not_record_hears_so_and_others_hear_nothing() {
+fn denied_recording_beeps_only_if_agent_requested_it() {
     let mut story = Story::talking();
     let part = |story: &mut Story, keys| {
         story.press(keys);
@@ -72,7 +72,7 @@ fn who_may_not_record_hears_so_and_others_hear_nothing() {
 }
 
 #[test]
-fn beeps_wait_for_the_end_of_the_last_key() {
+fn beeps_wait_for_last_dtmf_tone_to_end() {
     let mut story = Story::talking();
     let wake = |ms, count| Act::Wake(Duration::from_millis(ms), Alarm::Beep(count));
     story.press("*3");

@@ -1,11 +1,11 @@
-//! Recovery: after a restart of the connector, and after Asterisk was away.
+//! Recovery after a connector restart or a lost connection to Asterisk.
 
 use proto::stored::v1::transfer_target::Target;
 
 use super::*;
 
 #[test]
-fn a_customer_on_hold_does_not_hear_the_agent_after_a_restart() {
+fn held_customer_stays_held_after_restart() {
     let customer = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let caller = customer.1.clone();
     let agent = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
@@ -21,15 +21,15 @@ fn a_customer_on_hold_does_not_hear_the_agent_after_a_restart() {
 }
 
 #[test]
-fn a_call_with_the_contact_of_another_city_is_a_new_one() {
+fn channel_with_contact_of_another_site_is_not_resumed() {
     let (_, mut passed_on) = line(CALLER, "Up", "quorumcall,call,support", "pbx2-1.0");
     passed_on.channelvars.insert("QC_TOKEN".into(), "7".into());
     assert!(Call::found(shared(), &passed_on, &Inventory::default()).is_none());
 }
 
 #[test]
-fn a_caller_for_whom_somebody_has_called_talks_on_after_a_restart() {
-    // Some lines that Asterisk puts in the place of another one get no arguments.
+fn replaced_caller_channel_is_resumed_after_restart() {
+    // Some replacement channels have no arguments.
     for data in ["quorumcall,call,support", "quorumcall"] {
         let (id, oleh) = line("pbx1-9.0", "Up", data, CALLER);
         let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna,,support", CALLER);
@@ -43,7 +43,7 @@ fn a_caller_for_whom_somebody_has_called_talks_on_after_a_restart() {
 }
 
 #[test]
-fn a_caller_whose_agent_hung_up_during_a_restart_is_not_forgotten() {
+fn caller_is_recovered_if_agent_hung_up_during_restart() {
     let customer = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let caller = customer.1.clone();
     let there = Inventory {
@@ -53,7 +53,7 @@ fn a_caller_whose_agent_hung_up_during_a_restart_is_not_forgotten() {
     let mut story = Story { call: Call::found(shared(), &caller, &there).expect("a customer") };
     assert_eq!(story.wants(), ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce"]);
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    // If the cluster has not heard that they talked, it would look for another agent.
+    // Unless it knows of the conversation, the cluster would look for another agent.
     assert_eq!(story.wants(), ["tell bridged", "lookupalone(7)"]);
     story.call.found_alone(7, None);
     assert_eq!(story.wants(), ["wake unheard"]);
@@ -68,9 +68,9 @@ fn a_caller_whose_agent_hung_up_during_a_restart_is_not_forgotten() {
 }
 
 #[test]
-fn a_caller_whose_agent_had_them_on_hold_until_a_restart_waits_again() {
+fn held_caller_is_requeued_if_agent_left_during_restart() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
-    // Asterisk was to join the lines of the agent's phone, and has ended them.
+    // Asterisk failed to join the phone's two channels, and hung them up.
     let there = Inventory {
         channels: BTreeMap::from([(id, customer.clone())]),
         bridges: vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER])],
@@ -86,7 +86,7 @@ fn a_caller_whose_agent_had_them_on_hold_until_a_restart_waits_again() {
     story.happens(Happened::Transferred(Transferred::default()));
     story.ring(8, "borys", true);
     assert_eq!(story.wants(), ["POST create"], "the music goes on");
-    // Nobody is left to wait if the caller hangs up before.
+    // If the caller hangs up first, there is nothing to requeue.
     story.call.left(CALLER);
     story.wants();
     story.call.found_alone(7, Some(Target::Queue("sales".into())));
@@ -94,7 +94,7 @@ fn a_caller_whose_agent_had_them_on_hold_until_a_restart_waits_again() {
 }
 
 #[test]
-fn a_caller_whose_conversation_ended_during_a_restart_does_not_wait_again() {
+fn conversation_ended_during_restart_is_not_requeued() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     for (talked, last) in [(true, "forget"), (false, "enteranew")] {
         let there = Inventory {
@@ -110,7 +110,7 @@ fn a_caller_whose_conversation_ended_during_a_restart_does_not_wait_again() {
 }
 
 #[test]
-fn a_caller_who_was_not_picked_up_before_a_restart_hears_the_music_of_the_new_contact() {
+fn unanswered_caller_hears_music_when_enqueued_after_restart() {
     let (id, customer) = line(CALLER, "Ring", "quorumcall,call,support", CALLER);
     let there =
         Inventory { channels: BTreeMap::from([(id, customer.clone())]), bridges: Vec::new() };
@@ -123,7 +123,7 @@ fn a_caller_who_was_not_picked_up_before_a_restart_hears_the_music_of_the_new_co
 }
 
 #[test]
-fn a_phone_rings_for_an_offer_that_is_told_after_the_word_on_its_contact() {
+fn phone_rings_when_offer_event_follows_verdict() {
     let mut story = Story::waiting();
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     story.wants();
@@ -136,12 +136,12 @@ fn a_phone_rings_for_an_offer_that_is_told_after_the_word_on_its_contact() {
 }
 
 #[test]
-fn a_caller_hears_music_and_keeps_the_next_agent_while_it_is_looked_up_whether_they_were_on_hold() {
+fn pending_alone_lookup_keeps_music_and_next_offer() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let line = Channel { state: "Up".into(), ..caller() };
     let mut story = Story { call: Call::arrives(shared(), CALLER, &line, arrival) };
     story.wants();
-    // The answer to the arrival is lost with a stream. This comes before the events.
+    // The enqueue response was lost with a stream, so the verdict arrives before the events.
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     assert_eq!(story.wants(), ["POST moh", "wake announce", "lookupalone(7)"]);
     story.ring(7, "anna", true);
@@ -153,7 +153,7 @@ fn a_caller_hears_music_and_keeps_the_next_agent_while_it_is_looked_up_whether_t
 }
 
 #[test]
-fn a_customer_who_is_being_called_back_is_connected_after_a_restart() {
+fn ringing_callback_is_bridged_after_restart() {
     let customer = line("qc-7-customer", "Ringing", "quorumcall,customer,pbx1-1.0", CALLER);
     let agent = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
     let rings = customer.1.clone();
@@ -164,15 +164,15 @@ fn a_customer_who_is_being_called_back_is_connected_after_a_restart() {
     assert_eq!(story.wants(), ["work accept"], "nobody is connected with a telephone that rings");
     story.accepts(7);
     story.call.changed("qc-7-customer", true);
-    // The agent's tone would block all other requests for the channel.
+    // The agent's ringback would block all other requests for the channel.
     let connects = ["DELETE qc-7-tone", "POST qc-talk-pbx1-1.0-1001", "POST addChannel"];
     assert_eq!(story.wants(), connects);
-    // Without the agent, the customer's phone rings for nobody.
+    // Without the agent, the ringing callback is not resumed.
     let there = Inventory { channels: BTreeMap::from([customer]), bridges: Vec::new() };
     assert!(Call::found(shared(), &rings, &there).is_none());
 }
 
-/// A channel in Asterisk, with its id.
+/// Creates an Asterisk channel, paired with its id.
 pub(super) fn line(id: &str, state: &str, data: &str, contact: &str) -> (String, Channel) {
     let mut channel = Channel { id: id.into(), state: state.into(), ..Channel::default() };
     channel.dialplan.app_data = data.into();
@@ -186,7 +186,7 @@ pub(super) fn bridge(id: &str, channels: &[&str]) -> crate::ari::Bridge {
 }
 
 #[test]
-fn after_a_restart_the_call_goes_on_where_it_was() {
+fn conversation_resumes_after_restart() {
     let there = Inventory {
         channels: BTreeMap::from([
             line(CALLER, "Up", "quorumcall,call,support", CALLER),
@@ -214,7 +214,7 @@ fn after_a_restart_the_call_goes_on_where_it_was() {
     assert_eq!(story.wants(), ["work end", "wake parted"]);
 }
 
-/// Customer and agent talk, and a connector starts that finds this noted about their recording.
+/// Resumes a conversation after a restart, with `recording` as the stored recording state.
 fn noted(recording: &str) -> Story {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let mut anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
@@ -227,12 +227,12 @@ fn noted(recording: &str) -> Story {
 }
 
 #[test]
-fn after_a_restart_a_recording_can_be_paused() {
+fn recording_can_be_paused_after_restart() {
     let mut story = noted("a/b-2@support,");
     assert_eq!(story.part(), None, "it is recorded");
     story.press("*3");
     assert_eq!(story.wants()[0], "POST mute");
-    // The previous release noted the name alone.
+    // The previous release stores only the name.
     let mut story = noted("a/b-2@support");
     assert_eq!(story.part(), None, "it is recorded");
     story.press("*3");
@@ -244,7 +244,7 @@ fn after_a_restart_a_recording_can_be_paused() {
 }
 
 #[test]
-fn recorded_people_hear_each_other_after_a_hold_that_has_ended_during_a_restart() {
+fn recorded_hold_ended_during_restart_stops_music() {
     let found = || {
         let mut story = noted("a/b-2@support,");
         let phones = ["lookupphonehold(\"qc-7\")", "lookupphonehold(\"pbx1-1.0\")"];
@@ -256,17 +256,17 @@ fn recorded_people_hear_each_other_after_a_hold_that_has_ended_during_a_restart(
     assert_eq!(story.wants(), ["DELETE moh", "work something else"]);
     story.call.found_phone_hold(CALLER, false);
     assert_eq!(story.wants(), ["DELETE moh"]);
-    // It goes on, or has begun during the restart.
+    // The hold continues, or started during the restart.
     let mut story = found();
     story.call.found_phone_hold("qc-7", true);
     assert_eq!(story.wants(), ["POST moh", "work hold"]);
-    // The phone is faster than the answer.
+    // The phone's event arrives before the response.
     let mut story = found();
     story.call.phone_holds("qc-7", true);
     story.wants();
     story.call.found_phone_hold("qc-7", false);
     assert!(story.wants().is_empty());
-    // So is the desktop.
+    // The desktop's hold arrives before the response.
     let mut story = found();
     story.happens(Happened::Held(nothing()));
     story.wants();
@@ -274,7 +274,7 @@ fn recorded_people_hear_each_other_after_a_hold_that_has_ended_during_a_restart(
     assert!(story.wants().is_empty());
 }
 
-/// The next part of a conversation after a hold, if it may be recorded.
+/// Holds and retrieves the customer, and returns the new part if it may be recorded.
 fn next_part(story: &mut Story) -> Option<Part> {
     story.happens(Happened::Held(nothing()));
     story.wants();
@@ -283,7 +283,7 @@ fn next_part(story: &mut Story) -> Option<Part> {
 }
 
 #[test]
-fn a_pause_lasts_through_a_restart_and_a_hold() {
+fn recording_pause_survives_restart_and_hold() {
     let mut story = Story::talking();
     story.press("*3");
     let paused = Act::Ask(Request::set("qc-7", "QC_RECORDING", ",paused"), Asked::Nothing);
@@ -302,14 +302,14 @@ fn a_pause_lasts_through_a_restart_and_a_hold() {
 }
 
 #[test]
-fn an_agents_wish_to_record_lasts_through_a_restart() {
+fn agent_request_to_record_survives_restart() {
     let mut story = noted("a/b-2@support,wanted");
     let part = next_part(&mut story).expect("it is not paused");
     assert!(part.is_wanted);
     assert_eq!(part.place.as_deref(), Some("a/b"));
 }
 
-/// Anna asks Borys about the customer, who hears music.
+/// Returns Asterisk's state while Anna consults Borys and the customer hears music.
 fn asking() -> (Channel, Inventory) {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
@@ -322,7 +322,7 @@ fn asking() -> (Channel, Inventory) {
 }
 
 #[test]
-fn a_colleague_who_is_asked_does_not_notice_a_restart() {
+fn consultation_survives_restart() {
     let (customer, there) = asking();
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
     assert!(story.call.owns("qc-8"));
@@ -331,13 +331,13 @@ fn a_colleague_who_is_asked_does_not_notice_a_restart() {
     story.call.judge(with(7));
     story.call.judge_question("question", with(8));
     assert_eq!(story.wants(), ["tell bridged", "tell bridged"], "nobody is moved");
-    // Then the agent has the customer again.
+    // When the consultation ends, the agent returns to the customer.
     story.call.happened("question", Happened::Closed(Default::default()));
     assert!(story.connects());
 }
 
 #[test]
-fn a_colleague_in_a_conference_has_the_customer_when_the_agent_leaves_after_a_restart() {
+fn conferenced_colleague_keeps_customer_if_agent_leaves_after_restart() {
     let (customer, mut there) = asking();
     there.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &[CALLER, "qc-7", "qc-8"])];
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
@@ -353,7 +353,7 @@ fn a_colleague_in_a_conference_has_the_customer_when_the_agent_leaves_after_a_re
 }
 
 #[test]
-fn a_colleague_hears_the_customer_who_was_on_hold_in_a_conference_during_a_restart() {
+fn colleague_gets_customer_held_in_conference_during_restart() {
     let (customer, mut there) = asking();
     there.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &["qc-7", "qc-8"])];
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
@@ -366,7 +366,7 @@ fn a_colleague_hears_the_customer_who_was_on_hold_in_a_conference_during_a_resta
 }
 
 #[test]
-fn a_colleague_whose_phone_rang_during_a_restart_is_asked_by_picking_up() {
+fn colleague_ringing_during_restart_accepts_by_answering() {
     let (customer, mut there) = asking();
     there.channels.get_mut("qc-8").expect("Borys").state = "Ringing".into();
     there.bridges = vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER, "qc-7"])];
@@ -380,7 +380,7 @@ fn a_colleague_whose_phone_rang_during_a_restart_is_asked_by_picking_up() {
 }
 
 #[test]
-fn a_colleague_who_got_the_customer_keeps_them_over_a_restart() {
+fn colleague_keeps_transferred_customer_after_restart() {
     let (customer, mut there) = asking();
     there.channels.remove("qc-7");
     let borys = there.channels.get_mut("qc-8").expect("Borys");
@@ -392,7 +392,7 @@ fn a_colleague_who_got_the_customer_keeps_them_over_a_restart() {
 }
 
 #[test]
-fn an_agent_who_is_to_call_a_customer_does_so_after_a_restart() {
+fn pending_outbound_call_is_dialled_after_restart() {
     for (state, picks_up) in [("Ringing", true), ("Up", false)] {
         let anna = line("qc-7", state, "quorumcall,agent,to-ann,7,anna", "to-ann");
         let phone = anna.1.clone();
@@ -417,7 +417,7 @@ fn an_agent_who_is_to_call_a_customer_does_so_after_a_restart() {
 }
 
 #[test]
-fn a_phone_that_has_dialled_is_connected_after_a_restart() {
+fn dialling_phone_is_bridged_after_restart() {
     let customer = line("qc-7-customer", "Ringing", "quorumcall,customer,pbx1-1.0", CALLER);
     let mut anna = line(CALLER, "Ring", "quorumcall,dial,support,0441234567", CALLER);
     anna.1.channelvars.insert("QC_TOKEN".into(), "7".into());
@@ -434,12 +434,12 @@ fn a_phone_that_has_dialled_is_connected_after_a_restart() {
 }
 
 #[test]
-fn after_a_restart_a_call_has_the_queue_it_was_passed_on_to() {
+fn transferred_call_keeps_new_queue_after_restart() {
     let anna = |args: &str| line("qc-7", "Up", &format!("quorumcall,{args}"), CALLER);
     let talk = |customer: &str| vec![bridge("qc-talk-pbx1-1.0-2", &[customer, "qc-7"])];
     for (customer, args, queue) in [
         (line(CALLER, "Up", "quorumcall,call,support", CALLER), "7,anna,,sales", "sales"),
-        // The previous release created the line.
+        // A channel created by the previous release.
         (line(CALLER, "Up", "quorumcall,call,support", CALLER), "7,anna", "support"),
         // A callback.
         (
@@ -463,7 +463,7 @@ fn after_a_restart_a_call_has_the_queue_it_was_passed_on_to() {
 }
 
 #[test]
-fn a_phone_that_held_before_a_restart_takes_the_customer_back() {
+fn phone_retrieves_customer_held_before_restart() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
     let there = Inventory {

@@ -1,9 +1,9 @@
-//! Phones that pass their customers on, and do not wait for the outcome. Phones that call a queue
-//! for somebody else.
+//! Phones that hang up without waiting for the outcome of a transfer, and phones that call a queue
+//! on another person's behalf.
 
 use super::*;
 
-/// Anna's phone has asked for a transfer and hung up.
+/// Creates a call in which Anna's phone requested a transfer and hung up.
 fn hung_up() -> Story {
     let mut story = Story::talking();
     story.call.phone_passes_on("qc-7");
@@ -14,7 +14,7 @@ fn hung_up() -> Story {
 }
 
 #[test]
-fn a_phone_may_hang_up_before_its_customer_is_passed_on() {
+fn phone_may_hang_up_before_transfer_completes() {
     let mut story = hung_up();
     story.happens(Happened::Transferred(Transferred::default()));
     story.wants();
@@ -24,13 +24,13 @@ fn a_phone_may_hang_up_before_its_customer_is_passed_on() {
     assert!(story.wants().is_empty());
 }
 
-/// The customer hears music, and the cluster is asked for another agent.
+/// The actions that requeue the customer with music.
 const WAITS: [&str; 4] =
     ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce", "work something else"];
 
 #[test]
-fn a_customer_whom_nobody_takes_over_from_a_phone_that_is_gone_waits_again() {
-    // The cluster refuses the transfer, or nobody hears of it.
+fn failed_transfer_requeues_customer_if_phone_is_gone() {
+    // The transfer is rejected, or times out.
     let mut story = hung_up();
     story.call.tell_phone(false);
     assert_eq!(story.wants(), WAITS[3..], "they hear music already");
@@ -42,7 +42,7 @@ fn a_customer_whom_nobody_takes_over_from_a_phone_that_is_gone_waits_again() {
 }
 
 #[test]
-fn a_customer_waits_again_too_if_the_phone_hangs_up_just_after_the_refusal() {
+fn hang_up_just_after_rejected_transfer_requeues_customer() {
     let refused = || {
         let mut story = Story::talking();
         story.call.phone_passes_on("qc-7");
@@ -53,7 +53,7 @@ fn a_customer_waits_again_too_if_the_phone_hangs_up_just_after_the_refusal() {
     let mut story = refused();
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), WAITS);
-    // She has talked on, and ends the conversation.
+    // The agent kept talking, so this hang-up ends the conversation.
     let mut story = refused();
     story.call.handle_alarm(Alarm::Refused(7));
     story.call.gone("qc-7", 16);
@@ -61,11 +61,11 @@ fn a_customer_waits_again_too_if_the_phone_hangs_up_just_after_the_refusal() {
 }
 
 #[test]
-fn a_phone_that_joins_its_lines_keeps_its_bridge_though_the_cluster_hears_late_of_the_hold() {
+fn late_hold_event_keeps_bridge_during_attended_transfer() {
     let mut story = Story::talking();
     story.call.phone_holds("qc-7", true);
-    // Asterisk takes the customer off hold and says so twice. Half a second later it looks for the
-    // phone in this bridge.
+    // Asterisk retrieves the customer and reports it twice. Half a second later it expects the
+    // phone to be in this bridge.
     story.call.phone_holds("qc-7", false);
     story.call.phone_holds("qc-7", false);
     assert_eq!(story.wants(), ["work hold", "work something else"]);
@@ -79,9 +79,9 @@ fn a_phone_that_joins_its_lines_keeps_its_bridge_though_the_cluster_hears_late_o
 }
 
 #[test]
-fn a_desktop_puts_the_customer_on_hold_whatever_the_phone_has_said_of_holds_before() {
+fn desktop_hold_works_regardless_of_earlier_phone_holds() {
     let parts = ["POST removeChannel", "POST moh"];
-    // The phone ended a hold that was none: for the cluster, nothing has happened.
+    // The phone retrieved without a hold, so the cluster's state is unchanged.
     let mut story = Story::talking();
     story.call.phone_holds("qc-7", false);
     let retrieve = work::Retrieve { contact: CALLER.into(), token: 7 };
@@ -89,7 +89,7 @@ fn a_desktop_puts_the_customer_on_hold_whatever_the_phone_has_said_of_holds_befo
     story.wants();
     story.happens(Happened::Held(nothing()));
     assert_eq!(story.wants(), parts);
-    // It ended a hold while Asterisk was away, and the desktop did so for the cluster.
+    // The phone retrieved while Asterisk was unreachable, and the desktop did so in the cluster.
     let mut story = Story::talking();
     story.call.phone_holds("qc-7", true);
     story.happens(Happened::Held(nothing()));
@@ -98,8 +98,8 @@ fn a_desktop_puts_the_customer_on_hold_whatever_the_phone_has_said_of_holds_befo
     story.wants();
     story.happens(Happened::Held(nothing()));
     assert_eq!(story.wants(), parts);
-    // The phone's hold was refused, because the cluster did not know yet that the two talk. The
-    // answer may come after the desktop's hold.
+    // The phone's hold was rejected because the cluster did not know of the conversation yet. The
+    // rejection may arrive after the desktop's hold.
     for is_late in [false, true] {
         let mut story = Story::talking();
         story.call.phone_holds("qc-7", true);
@@ -118,7 +118,7 @@ fn a_desktop_puts_the_customer_on_hold_whatever_the_phone_has_said_of_holds_befo
 }
 
 #[test]
-fn a_customer_on_hold_by_desktop_and_phone_is_back_when_the_phone_ends_its_hold_last() {
+fn double_hold_ends_when_phone_retrieves_last() {
     let mut story = Story::talking();
     story.happens(Happened::Held(nothing()));
     story.call.phone_holds("qc-7", true);
@@ -130,7 +130,7 @@ fn a_customer_on_hold_by_desktop_and_phone_is_back_when_the_phone_ends_its_hold_
 }
 
 #[test]
-fn a_conversation_is_over_with_the_agents_line_unless_the_phone_passes_the_customer_on() {
+fn conversation_ends_with_agent_channel_unless_transferring() {
     let mut story = Story::talking();
     assert!(story.call.ends_with("qc-7") && !story.call.ends_with(CALLER));
     story.call.phone_passes_on("qc-7");
@@ -141,7 +141,7 @@ fn a_conversation_is_over_with_the_agents_line_unless_the_phone_passes_the_custo
 }
 
 #[test]
-fn a_phone_that_has_called_a_queue_is_known_until_it_hangs_up() {
+fn calling_phone_is_tracked_until_hang_up() {
     let viras = Channel { name: "PJSIP/vira-00000007".into(), ..caller() };
     let args = ["call".to_owned(), "support".to_owned()];
     let arrival = Arrival::new(&shared(), &args, &viras).expect("a queue");
@@ -151,11 +151,11 @@ fn a_phone_that_has_called_a_queue_is_known_until_it_hangs_up() {
     assert!(!call.is_from("vira"));
 }
 
-/// The line of somebody for whom the caller has called.
+/// The channel of the person on whose behalf the caller called.
 const OLEH: &str = "pbx1-9.0";
 
 #[test]
-fn whoever_a_caller_connects_with_the_queue_keeps_the_place_there() {
+fn replacement_caller_keeps_queue_position() {
     let mut story = Story::waiting();
     story.call.caller_is_at(OLEH);
     assert_eq!(story.wants(), ["POST variable", "POST moh"]);
@@ -168,7 +168,7 @@ fn whoever_a_caller_connects_with_the_queue_keeps_the_place_there() {
 }
 
 #[test]
-fn whoever_a_caller_connects_with_an_agent_talks_on_and_goes_where_callers_go_afterwards() {
+fn replacement_caller_keeps_talking_then_enters_outcome_context() {
     let mut story = Story::talking();
     story.call.caller_is_at(OLEH);
     story.call.left(CALLER);

@@ -1,4 +1,4 @@
-//! What queries ask of reports.
+//! Query parameters of reports.
 
 use acd::ids::{AgentId, QueueId, SiteId};
 use acd::limits::INTERVAL;
@@ -17,25 +17,25 @@ use crate::http::views;
 
 const DAY: Millis = Millis::days(1);
 const WEEK: Millis = Millis::days(7);
-/// Most contacts on a page.
+/// Maximum contacts per page.
 pub(in crate::http) const CONTACTS_MAX: u32 = 1_000;
-/// The days within which a customer comes again, if a request does not say it.
+/// The default window for repeat contacts, in days.
 pub(in crate::http) const REPEAT_DAYS: u32 = 7;
-/// The most of them that nodes take.
+/// The longest repeat window that nodes accept, in days.
 pub(in crate::http) const REPEAT_DAYS_MAX: u32 = 31;
-/// The most days between a report and what it is compared with.
+/// Maximum days between a report and its comparison period.
 pub(in crate::http) const COMPARE_DAYS_MAX: u32 = 400;
 
 /// A time in a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Moment {
     At(Timestamp),
-    /// The beginning of a day of the centre.
+    /// The start of a day in the centre's time zone.
     Day(Date),
 }
 
 impl Moment {
-    /// The parameter `name`, if it is there.
+    /// Parses the parameter `name`, if present.
     fn parse(query: &Query, name: &str) -> Result<Option<Self>, Problem> {
         let Some(text) = query.text(name) else { return Ok(None) };
         let moment = text.parse::<Timestamp>().map(Self::At);
@@ -47,22 +47,22 @@ impl Moment {
     fn ms(self, zone: &TimeZone) -> u64 {
         let at = match self {
             Self::At(at) => at,
-            // Only the last day of all has no time everywhere.
+            // Only the last representable day can be out of range.
             Self::Day(day) => {
                 day.to_zoned(zone.clone()).map_or(Timestamp::MAX, |start| start.timestamp())
             }
         };
-        // Log time does not reach back before 1970.
+        // Log time cannot represent times before 1970.
         u64::try_from(at.as_millisecond()).unwrap_or(0)
     }
 }
 
-/// The time of a report.
+/// The period of a report.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Period {
-    /// None: the beginning of this day.
+    /// `None` for the start of today.
     from: Option<Moment>,
-    /// None: now.
+    /// `None` for now.
     to: Option<Moment>,
 }
 
@@ -71,7 +71,7 @@ impl Period {
         Ok(Self { from: Moment::parse(query, "from")?, to: Moment::parse(query, "to")? })
     }
 
-    /// Start and end in ms of log time, in the time zone of the centre.
+    /// Returns the start and end as log time in milliseconds, resolving days in `zone`.
     pub fn range(self, zone: &TimeZone, now: Timestamp) -> Result<(u64, Option<u64>), Problem> {
         let today = || Moment::Day(zone.to_datetime(now).date());
         let from = self.from.unwrap_or_else(today).ms(zone);
@@ -89,7 +89,7 @@ fn wrong(name: &str, text: &str, form: &str) -> Problem {
     Problem::bad_request(format!("the parameter {name:?} is {text:?}: write {form}"))
 }
 
-/// The length of intervals in ms.
+/// Parses an interval length into milliseconds.
 fn parse_interval(text: &str) -> Result<u64, Problem> {
     let number = |unit: char| text.strip_suffix(unit)?.parse::<u32>().ok().map(u64::from);
     let length = match text {
@@ -104,14 +104,14 @@ fn parse_interval(text: &str) -> Result<u64, Problem> {
     length.filter(fits).map(|length| length.0).ok_or_else(|| wrong("by", text, form))
 }
 
-/// The number of days in the parameter `name`, if it is there.
+/// Parses the parameter `name` as a number of days, if present.
 fn parse_days(query: &Query, name: &str, max: u32) -> Result<Option<u32>, Problem> {
     let Some(text) = query.text(name) else { return Ok(None) };
     let days = text.parse::<u32>().ok().filter(|days| (1..=max).contains(days));
     days.map(Some).ok_or_else(|| wrong(name, text, &format!("a number of days from 1 to {max}")))
 }
 
-/// The value that has this word in the parameter `name`.
+/// Parses `text`, the value of the parameter `name`, as the enum value with that label.
 fn parse_word<T: Copy + TryFrom<i32>, W: Into<String>>(
     name: &str,
     text: &str,
@@ -140,7 +140,7 @@ fn parse_counted_as(text: &str) -> Result<api::CountedAs, Problem> {
     parse_word("counted_as", text, labels::counted_as)
 }
 
-/// The id in the parameter `name`, if it is there.
+/// Validates and returns the id in the parameter `name`, if present.
 fn parse_id<T>(
     query: &Query,
     name: &str,
@@ -153,7 +153,7 @@ fn parse_id<T>(
     }
 }
 
-/// The numbers that a query asks for, of any time.
+/// Builds the report request for a query, without its period.
 pub(super) fn asked(
     subject: api::ReportSubject,
     query: &Query,
@@ -168,7 +168,7 @@ pub(super) fn asked(
     })
 }
 
-/// The closed contacts that a query asks for, of any time.
+/// Builds the closed-contact request for a query, without its period.
 pub(super) fn wanted(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
     let page_size = query.number::<u32>("limit")?;
     if page_size > CONTACTS_MAX {
@@ -204,7 +204,7 @@ mod tests {
     use super::*;
     use crate::http::routes::own;
 
-    /// The range of a query at 14:00 of 2026-12-21 in Kyiv.
+    /// Resolves a query's period at 14:00 on 2026-12-21 in Kyiv.
     fn range(query: &str) -> Result<(u64, Option<u64>), Problem> {
         let query = Query::parse(Some(query), &["from", "to"].map(own)).expect("parameters");
         let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn days_are_those_of_the_centre_and_times_say_their_own_zone() {
+    fn days_use_centre_time_zone_and_timestamps_their_own() {
         let today = 1_797_804_000_000;
         assert_eq!(range(""), Ok((today, None)));
         let yesterday = today - DAY.0;
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_have_the_words_of_the_command_line() {
+    fn counted_as_uses_cli_labels() {
         assert_eq!(parse_counted_as("in-target"), Ok(api::CountedAs::AnsweredInTarget));
         assert_eq!(parse_counted_as("repeat"), Ok(api::CountedAs::Repeat));
         assert_eq!(parse_counted_as("called"), Ok(api::CountedAs::Called));
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn customers_to_call_back_gave_up_unless_the_query_says_otherwise() {
+    fn call_back_filter_defaults_to_abandoned() {
         let wanted = |query| {
             let query =
                 Query::parse(Some(query), &["call_back", "outcome"].map(own)).expect("parameters");
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn days_are_as_many_as_nodes_take() {
+    fn day_counts_are_bounded_by_node_limits() {
         let days = |query| {
             let query = Query::parse(Some(query), &["compare_days"].map(own)).expect("parameters");
             parse_days(&query, "compare_days", COMPARE_DAYS_MAX)
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn outcomes_and_channels_have_the_words_of_records() {
+    fn outcomes_and_channels_use_record_labels() {
         assert_eq!(parse_outcome("waited-too-long"), Ok(stored::Outcome::WaitedTooLong as i32));
         let refused = parse_outcome("unspecified").expect_err("it is none");
         assert!(format!("{refused:?}").contains("handled, abandoned, "), "{refused:?}");

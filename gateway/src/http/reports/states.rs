@@ -1,4 +1,4 @@
-//! The states of an agent, one by one: what the times in reports are made of.
+//! An agent's state history, from which the times in reports are computed.
 
 use std::ops::Range;
 
@@ -49,13 +49,14 @@ struct AgentState {
 }
 
 impl AgentState {
-    /// A state, and how much of it was in a time, in ms of the log.
+    /// Converts a state record, counting the part of it that falls within `time` (log time in
+    /// milliseconds).
     fn of(record: &stored::AgentRecord, time: &Range<u64>, goes_on: bool) -> Self {
         let (state, why) = match record.state.as_ref().and_then(|state| state.state.as_ref()) {
             Some(State::Ready(_)) => ("ready", None),
             Some(State::NotReady(why)) => ("not-ready", Some(views::reason(why))),
             Some(State::Unreachable(_)) => ("unreachable", None),
-            // A state of a later release.
+            // A state from a later release.
             None => ("other", None),
         };
         let (reason_kind, text) = why.unzip();
@@ -74,7 +75,7 @@ impl AgentState {
 }
 
 impl Visit {
-    /// The states of an agent, the oldest first.
+    /// Lists an agent's states, oldest first.
     pub async fn list_agent_states(
         &self,
         id: &str,
@@ -107,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_state_counts_as_far_as_it_was_in_the_time() {
+    fn state_counts_only_within_period() {
         let lunch = stored::NotReadyReason { reason: Some(Reason::Said("lunch".to_owned())) };
         let record = stored::AgentRecord {
             state: Some(stored::AgentState { state: Some(State::NotReady(lunch)) }),

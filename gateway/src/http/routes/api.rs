@@ -1,4 +1,4 @@
-//! The routes of the API, with their part of the OpenAPI document.
+//! The routes of the public API, with their OpenAPI descriptions.
 
 use client::labels::{all, counted_as};
 use proto::api::v1::{CountedAs, ReportSubject};
@@ -32,7 +32,7 @@ const SUPERVISORS: &str =
 const CLOSERS: &str = "Needs one of the roles supervisor, operator, and a session instead of a key. It stands in the audit trail.";
 const WEBHOOK_READERS: &str = "Needs one of the roles operator, admin, gateway.";
 
-/// The status of an answer, with its meaning.
+/// Response statuses, with their descriptions.
 type Statuses = &'static [(u16, &'static str)];
 
 const NOW: Statuses = &[(200, "As it is now; `as_of` is the moment up to which that holds.")];
@@ -220,7 +220,7 @@ pub const ROUTES: &[Route] = &[
             BY,
             CHANNEL,
             COMPARE_DAYS,
-            // Customers come again to queues.
+            // Repeat contacts are counted for queues only.
             Parameter {
                 name: "repeat_days",
                 about: "Also which customers came again within this number of days after an answer, as `repeats` in each row. It \

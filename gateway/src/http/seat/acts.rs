@@ -1,5 +1,6 @@
-//! What an agent does, as the page writes it: `{"do": "hold", "contact": "c-1", "token": 12}`. With `"until": TIME`, it counts until
-//! then by the clock of this gateway, which sends its time with each sign of life.
+//! Agent actions as the workspace sends them: `{"do": "hold", "contact": "c-1", "token": 12}`. An
+//! optional `"until": TIME` is a deadline on this gateway's clock, which the gateway sends with
+//! each keep-alive.
 
 use std::time::Duration;
 
@@ -19,10 +20,10 @@ use crate::http::problem::Problem;
 use crate::http::views::now_ms;
 use crate::numbers::NumberPlan;
 
-/// An act as it is written.
+/// An action with its optional deadline.
 #[derive(Debug, Deserialize)]
 pub(super) struct Written {
-    /// When it is too late for it, as in RFC 3339. None: it counts whenever it comes.
+    /// The deadline in RFC 3339 format, or `None` if the action never expires.
     until: Option<String>,
     #[serde(flatten)]
     pub act: Act,
@@ -33,7 +34,8 @@ impl Written {
         serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
     }
 
-    /// When it is too late for it. It may be so already: browsers, lines and computers that were stopped hold requests up.
+    /// Returns the deadline, or an error if it has passed. Browsers, networks and suspended
+    /// computers can delay requests.
     pub fn ends(&self) -> Result<Option<Instant>, Problem> {
         let Some(until) = &self.until else { return Ok(None) };
         let left = parse_time(until)?.saturating_sub(now_ms());
@@ -56,9 +58,9 @@ pub(super) enum Act {
     },
     LogOut,
     UsePhone {
-        /// None: the agent's own city.
+        /// `None` for the agent's home site.
         site: Option<String>,
-        /// None: the phone on the roster.
+        /// `None` for the phone on the roster.
         phone: Option<String>,
         #[serde(default)]
         alone: bool,
@@ -141,14 +143,14 @@ pub(super) enum Act {
         token: u64,
         /// The id of the callback.
         callback: String,
-        /// As in RFC 3339.
+        /// The time of the callback, in RFC 3339 format.
         at: String,
-        /// None: the contact's.
+        /// `None` for the contact's own number.
         number: Option<String>,
     },
 }
 
-/// The target of a contact: `{"queue": "billing"}`.
+/// The target of a transfer or consultation, such as `{"queue": "billing"}`.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Target {
@@ -169,8 +171,8 @@ impl Target {
 }
 
 impl Act {
-    /// Whether this means something else in each city: a phone without its city, which is the
-    /// agent's own, or a number without its country.
+    /// Returns whether the action depends on the agent's site: it has a phone without a site, or a
+    /// number without a country code.
     pub fn depends_on_city(&self) -> bool {
         match self {
             Self::UsePhone { site, phone, .. } => site.is_none() && phone.is_some(),
@@ -181,8 +183,9 @@ impl Act {
         }
     }
 
-    /// The request of the agent's desktop. `home` is the agent's own city. `numbers` are the rules
-    /// that this gateway has. The agent calls customers from its city, or from `elsewhere`.
+    /// Converts the action into a desktop request. `home` is the agent's home site and `numbers`
+    /// this gateway's numbering plan. `elsewhere` is the site that dials for the agent, if it is
+    /// not the gateway's.
     pub fn into_request(
         self,
         home: &str,
@@ -200,7 +203,8 @@ impl Act {
                 return Ok(Request::UsePhone(UsePhone { phone, alone }));
             }
             Self::Call { contact, queue, number } => {
-                // In full, so that the cluster knows whether the customer is on the line.
+                // Normalise the number, so that the cluster can detect a customer who is already on
+                // the line.
                 let number = numbers.written_in(&number, elsewhere);
                 return Ok(Request::Call(Call { contact, queue, number, ..Call::default() }));
             }
@@ -254,7 +258,7 @@ impl Act {
     }
 }
 
-/// The number for a promised call, written out in full.
+/// Normalises the number for a scheduled callback.
 fn callable(
     number: &str,
     numbers: &NumberPlan,
@@ -281,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn an_act_becomes_the_request_of_the_desktop() {
+    fn action_converts_to_desktop_request() {
         let of_work = |command| Request::Work(stored::WorkCommand { command: Some(command) });
         let contact = || "c-1".to_owned();
         let lunch = NotReady { reason: "lunch".to_owned() };
@@ -307,7 +311,8 @@ mod tests {
         };
         for (act, expected) in [
             (r#"{"do":"ready"}"#, Request::Ready(Ready {})),
-            // The customer's earlier contacts have the number in full. Short ones are only dialled.
+            // Numbers are normalised to match the customer's earlier contacts. Short codes are
+            // dialled as they are.
             (
                 r#"{"do":"call","contact":"c-1","queue":"support","number":"(044) 123-45-67"}"#,
                 outgoing("+380441234567"),
@@ -348,11 +353,11 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_of_another_city_calls_the_number_by_which_the_customer_is_known() {
+    fn numbers_are_normalised_for_agents_at_other_sites() {
         for (city, written, number) in [
             ("lviv", "044 123 45 67", "+380441234567"),
             ("berlin", "030 1234 5678", "+493012345678"),
-            // The connector there adds the area.
+            // That site's connector adds the area code.
             ("lviv", "61-23-45", "612345"),
             ("lviv", "112", "112"),
         ] {
@@ -366,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn an_act_ends_when_the_page_says_so() {
+    fn action_deadline_is_enforced() {
         let ends = |until: &str| {
             let act = format!(r#"{{"do":"hold","contact":"c-1","token":7{until}}}"#);
             Written::parse(act.as_bytes()).and_then(|written| written.ends())
@@ -378,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn slips_are_named() {
+    fn parse_errors_name_the_problem() {
         for (wrong, named) in [
             (r#"{"do":"fly"}"#, "fly"),
             (r#"{"do":"not-ready"}"#, "reason"),
@@ -403,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn odd_texts_arrive_as_they_were_typed() {
+    fn special_characters_are_preserved() {
         let odd = "<b>\"'&\u{0}\r\n\u{202e}🦊";
         let act = serde_json::json!({ "do": "notes", "contact": "c-1", "token": 7, "notes": odd });
         let (contact, notes) = ("c-1".to_owned(), odd.to_owned());

@@ -1,4 +1,4 @@
-//! Calls to nodes for the pages. Nearly all carry the session of the person.
+//! Node calls for the web app. Nearly all carry the user's session.
 
 use std::future::Future;
 use std::time::Duration;
@@ -15,16 +15,16 @@ use tonic::{Code, Response, Status};
 use crate::http::problem::Problem;
 use crate::http::visit::Visit;
 
-/// The time for one node to check a password: it is made slow on purpose, and others may wait, too.
+/// Timeout for one node to verify a password, which is deliberately slow and may be queued.
 const NODE_WITHIN: Duration = Duration::from_secs(5);
-/// The time for any node to do so. It covers the loss of a city and an election.
+/// Overall timeout across nodes. Long enough for the loss of a site and an election.
 const ANY_WITHIN: Duration = Duration::from_secs(15);
-/// The pause before all nodes are asked again.
+/// Delay before all nodes are tried again.
 const PAUSE: Duration = Duration::from_millis(200);
-/// The pause after too many wrong passwords, if the node does not say how long it is.
+/// The lockout after too many wrong passwords, if the node does not specify one.
 const TOO_MANY_WAIT: Duration = Duration::from_secs(60);
 
-/// Signs somebody in who has typed a name and a password.
+/// Signs a user in with a name and password.
 pub(super) async fn with_password(
     client: &Client,
     ask: api::WithPasswordRequest,
@@ -37,7 +37,7 @@ pub(super) async fn with_password(
     sent.await.map_err(|status| refused(&status, "wrong-password", wrong))
 }
 
-/// Signs somebody in who came by an invitation, and sets their password.
+/// Signs a user in with an invitation, and sets their password.
 pub(super) async fn with_invitation(
     client: &Client,
     ask: api::WithInvitationRequest,
@@ -50,8 +50,8 @@ pub(super) async fn with_invitation(
     sent.await.map_err(|status| refused(&status, "invitation-over", wrong))
 }
 
-/// Asks one node after the other until one decides. To have tried too often is a decision, which another
-/// node must not change. That no node knows the call is one, too.
+/// Tries the nodes in turn until one gives a definitive response. Throttling is definitive, so that
+/// another node cannot bypass it, and so is a call that no node implements.
 async fn decided<T, F>(client: &Client, ask: impl Fn(Channel) -> F) -> Result<T, Status>
 where
     F: Future<Output = Result<Response<T>, Status>>,
@@ -82,7 +82,7 @@ where
     }
 }
 
-/// Whether another node may do it. One with an older program may not know the call.
+/// Returns whether to try another node. An older node may not implement the call.
 pub(super) fn is_elsewhere(code: Code) -> bool {
     matches!(
         code,
@@ -103,12 +103,12 @@ fn refused(status: &Status, code: &str, wrong: &str) -> Problem {
             Problem::too_many(status.message(), wait.unwrap_or(TOO_MANY_WAIT))
         }
         Code::InvalidArgument => Problem::bad_request(status.message()),
-        // The password is right, but the person may not come in any more.
+        // The password is correct, but the user no longer has access.
         Code::FailedPrecondition => {
             Problem::new(StatusCode::FORBIDDEN, "not-permitted", status.message())
         }
         Code::Unavailable => Problem::unavailable(),
-        // The principal of this gateway lacks its role, for instance.
+        // For example, this gateway's principal lacks its role.
         _ => {
             tracing::error!(%status, "people cannot sign in at this gateway");
             let why = "this gateway cannot sign anybody in; its log says why";
@@ -117,12 +117,12 @@ fn refused(status: &Status, code: &str, wrong: &str) -> Problem {
     }
 }
 
-/// The number of an agent's present session, if there is one.
+/// Returns the epoch of an agent's current session, if any.
 pub(super) async fn session_of(client: &Client, agent: &str) -> Result<Option<u64>, ClientError> {
     Ok(find_agent(client, agent, true).await?.session.map(|session| session.epoch))
 }
 
-/// The agent's own city, and the one whose telephone system calls customers for the agent.
+/// Returns the agent's home site, and the site whose PBX places the agent's outbound calls.
 pub(super) async fn cities_of(client: &Client, agent: &str) -> Result<[String; 2], ClientError> {
     let api::AgentStatus { config, session, phone, .. } = find_agent(client, agent, true).await?;
     let works_at = session.map(|session| session.site);
@@ -130,7 +130,7 @@ pub(super) async fn cities_of(client: &Client, agent: &str) -> Result<[String; 2
     Ok([config.unwrap_or_default().home_site, calls_from.unwrap_or_default()])
 }
 
-/// The phone that rings for an agent, and whether the agent works with it alone.
+/// Returns an agent's current phone, and whether the agent is phone-only.
 pub(super) async fn phone_of(
     client: &Client,
     agent: &str,
@@ -139,7 +139,7 @@ pub(super) async fn phone_of(
     Ok((phone, alone))
 }
 
-/// The agent's own city, and the queues that the agent serves, now or usually.
+/// Returns the agent's home site, and their regular and temporary queues.
 pub(super) async fn home_and_queues_of(
     client: &Client,
     agent: &str,
@@ -150,7 +150,7 @@ pub(super) async fn home_and_queues_of(
     Ok((home_site, queues.into_iter().chain(now).map(|served| served.queue).collect()))
 }
 
-/// Whether a queue takes callbacks. The gateway reads it in its own name.
+/// Returns whether a queue accepts callbacks. Reads with the gateway's own identity.
 pub(super) async fn takes_callbacks(client: &Client, queue: &str) -> Result<bool, ClientError> {
     let ask = api::ListQueuesRequest { linearizable: false, queue: Some(queue.to_owned()) };
     let queues = client.ask(ask).await?.queues;
@@ -158,8 +158,8 @@ pub(super) async fn takes_callbacks(client: &Client, queue: &str) -> Result<bool
     Ok(config.is_some_and(|it| it.channels().any(|one| one == stored::Channel::Callback)))
 }
 
-/// The cluster's entry of an agent; if it is to be `linearizable`, with all that was acknowledged before. The gateway reads it
-/// in its own name.
+/// Reads an agent's status with the gateway's own identity. A `linearizable` read reflects
+/// everything acknowledged before it.
 async fn find_agent(
     client: &Client,
     agent: &str,
@@ -170,12 +170,12 @@ async fn find_agent(
 }
 
 impl Visit {
-    /// The person who has signed in.
+    /// Returns the signed-in user.
     pub(super) async fn person(&self) -> Result<api::Person, Problem> {
         Ok(self.ask(api::GetPersonRequest {}).await?)
     }
 
-    /// The agent who has signed in. Anybody else is refused.
+    /// Returns the signed-in agent's id. Fails if the user is not an agent.
     pub(super) async fn agent(&self) -> Result<String, Problem> {
         let api::Person { principal, agent_name, .. } = self.person().await?;
         if agent_name.is_none() {
@@ -185,7 +185,7 @@ impl Visit {
         Ok(principal)
     }
 
-    /// Ends the session. One that is over already is no error.
+    /// Ends the session. Succeeds if it has already ended.
     pub(super) async fn sign_out(&self) -> Result<(), Problem> {
         let sent = self.client.command(|channel| {
             let request = self.key.request(api::SignOutRequest {});
@@ -208,10 +208,10 @@ mod tests {
     use crate::http::tests::identity;
 
     #[tokio::test]
-    async fn a_node_that_does_not_know_the_call_leaves_it_to_the_next_one() {
+    async fn unimplemented_call_falls_through_to_next_node() {
         let folder = tempfile::tempdir().expect("a folder");
         let identity = identity(folder.path(), SocketAddr::from((Ipv4Addr::LOCALHOST, 1)));
-        // They are never called.
+        // These addresses are never dialled.
         let nodes = ["127.0.0.1:1", "127.0.0.1:2"].map(str::to_owned);
         let client = Client::new(&identity, &nodes, NODE_WITHIN).expect("two nodes");
         for (knows_it, expected) in [(2, (true, 2)), (3, (false, 2))] {

@@ -1,4 +1,5 @@
-//! What an agent's page shows beside the contacts: the customer's card, the day, lists to choose from, names, and the phone.
+//! Supporting data for the agent workspace: the screen pop, today's statistics, code lists, names
+//! and the phone.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,7 +61,8 @@ impl Visit {
         Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
     }
 
-    /// `windows` are the queues whose customers have a window of their own.
+    /// Returns the workspace's selection lists. `windows` holds the queues whose screen pops open
+    /// in a separate window.
     pub(super) async fn list_choices(
         &self,
         cities: BTreeSet<String>,
@@ -78,7 +80,7 @@ impl Visit {
         Ok(ok(&lists))
     }
 
-    /// Names by ids, of which the page sends those of a kind with commas between them.
+    /// Resolves ids to display names. Each query parameter is a comma-separated list of ids.
     pub(super) async fn get_names(&self, query: &Query) -> Result<Response<Body>, Problem> {
         let ids = |kind: &str| {
             let ids = query.text(kind).unwrap_or_default().split(',');
@@ -89,14 +91,14 @@ impl Visit {
         Ok(ok(&names(&ask, self.ask(ask.clone()).await?)))
     }
 
-    /// The phone that rings for the agent, as the page names it when it sets another one.
+    /// Returns the agent's current phone, in the form that the workspace uses to change it.
     pub(super) async fn get_phone(&self) -> Result<Response<Body>, Problem> {
         let (phone, alone) = phone_of(&self.client, &self.agent().await?).await?;
         let (name, site) = phone.map(|phone| (phone.name, phone.site)).unzip();
         Ok(ok(&json!({ "phone": name, "site": site, "alone": alone })))
     }
 
-    /// Whether agents may promise a call to customers of a queue.
+    /// Returns whether agents may schedule callbacks for a queue's customers.
     pub(super) async fn get_callbacks(&self, query: &Query) -> Result<Response<Body>, Problem> {
         self.agent().await?;
         let queue = query.text("queue").unwrap_or_default();
@@ -138,7 +140,7 @@ fn returned(returned: &api::Returned) -> Value {
     })
 }
 
-/// An earlier contact of the customer.
+/// Serialises one of the customer's earlier contacts.
 fn past(past: &Past) -> Value {
     json!({
         "arrived_at": time(past.arrived_ms),
@@ -172,7 +174,7 @@ fn names(ask: &api::GetNamesRequest, names: api::Names) -> Value {
     })
 }
 
-/// Reasons of breaks, and dispositions.
+/// Serialises the break reasons and disposition codes.
 fn choices(choices: &[stored::ChoiceEntry]) -> Value {
     let of = |list: stored::ChoiceList| {
         let all = choices.iter().filter_map(|entry| entry.config.as_ref());
@@ -199,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_card_says_why_this_agent_got_the_customer_and_what_was_before() {
+    fn screen_pop_shows_routing_reason_and_history() {
         let odd = "<img src=x onerror=alert(1)>\r\n\u{0}";
         let before = Past {
             outcome: stored::Outcome::Handled.into(),
@@ -216,7 +218,7 @@ mod tests {
         assert_eq!(card(&pages, &api::Card::default())["why"], "next");
     }
 
-    /// Pages of an earlier release go on at this gateway when their own city is down.
+    /// Workspaces from an earlier release fail over to this gateway when their own site is down.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let pages = Pages::of("https://kyiv.desk.example", &[]).expect("good");
@@ -241,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_of_the_crm_is_shown_unless_its_server_would_get_the_session() {
+    fn crm_page_is_hidden_if_it_would_receive_session_cookie() {
         let pages = Pages::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
         let pages = pages.expect("good");
         let shown = |url: &str| {
@@ -259,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn agents_choose_from_two_lists_in_their_language() {
+    fn code_lists_include_translations() {
         let entry = |list: stored::ChoiceList, id: &str| {
             let name =
                 stored::Translation { language: "uk".to_owned(), name: "Обід".to_owned() };
@@ -282,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_told_by_their_ids() {
+    fn names_are_keyed_by_id() {
         let id = |id: &str| vec![id.to_owned()];
         let ask =
             api::GetNamesRequest { agents: id("anna"), sites: id("kyiv"), ..Default::default() };

@@ -1,8 +1,8 @@
-//! What browsers keep for their people: the secret of the session, and what the OpenID provider gave them. And for a screen on
-//! the wall the key of a program. No script reads it.
+//! `HttpOnly` cookies: the session secret, the OpenID provider's tokens, and a wallboard's API key.
 //!
-//! People's sessions end with the browser: the next one at the same desk must not go on with them. A screen keeps its key for
-//! weeks, and browsers send that to the wallboard's own addresses only. So it replaces nobody's session, and opens no other page.
+//! User sessions end when the browser closes, so that the next person at the desk cannot continue
+//! them. A wallboard's key is persistent, but is sent only to the wallboard's own paths, so it
+//! neither replaces a user's session nor opens other pages.
 
 use std::borrow::Cow;
 
@@ -12,17 +12,17 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_perc
 
 use super::origin::Pages;
 
-/// The longest time for which browsers keep a cookie: 400 days.
+/// The maximum cookie lifetime that browsers allow: 400 days.
 const LONG_S: u64 = 400 * 24 * 3_600;
 
 struct Kind {
-    /// Without its prefix.
+    /// The name, without its prefix.
     name: &'static str,
     path: &'static str,
     same_site: &'static str,
-    /// Whether the gateways of all cities get it.
+    /// Whether the cookie is shared by the gateways of all sites.
     is_common: bool,
-    /// The seconds for which browsers keep it. None: until they are closed.
+    /// The lifetime in seconds, or `None` for a session cookie.
     kept_s: Option<u64>,
 }
 
@@ -43,17 +43,17 @@ const RENEWAL_PARTS: [Kind; 3] =
     [RENEWAL, Kind { name: "qc_renewal_2", ..RENEWAL }, Kind { name: "qc_renewal_3", ..RENEWAL }];
 /// Ends each part of a refresh token but the last. Within a token, this character is percent-encoded.
 const CONTINUED: &str = "~";
-/// The secret of a browser that is at the provider, and comes back from there: from another site.
+/// The state of an OpenID sign-in. `Lax`, because the browser returns from the provider's site.
 const VISIT: Kind = Kind {
     name: "qc_oidc",
     path: "/seat/oidc",
     same_site: "Lax",
     is_common: false,
-    // The time for somebody to sign in at the provider.
+    // Time allowed for signing in at the provider.
     kept_s: Some(15 * 60),
 };
 
-/// The cookie of people who have signed in with this browser at this gateway.
+/// The users who have signed in to this gateway with this browser.
 const PEOPLE: Kind = Kind {
     name: "qc_people",
     path: "/seat",
@@ -62,39 +62,39 @@ const PEOPLE: Kind = Kind {
     kept_s: Some(LONG_S),
 };
 
-/// The longest value: browsers silently refuse cookies of more than 4,096 bytes.
+/// Maximum value size. Browsers silently drop cookies over 4,096 bytes.
 const VALUE_BYTES_MAX: usize = 4_000;
 /// Characters that are percent-encoded in a cookie.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 
-/// The session of whoever has signed in.
+/// Returns the user's session secret.
 pub(in crate::http) fn session(pages: &Pages, headers: &HeaderMap) -> Option<SessionSecret> {
     all(headers, &name(pages, &SESSION)).filter_map(SessionSecret::parse).next_back()
 }
 
-/// The viewer of the wallboard: its screen, or else a person who has signed in.
+/// Returns the wallboard's credentials: its API key, or else a user session.
 pub(in crate::http) fn viewer(pages: &Pages, headers: &HeaderMap) -> Option<Bearer> {
     let key = all(headers, &name(pages, &SCREEN)).filter_map(ProgramKey::parse).next_back();
     let session = || session(pages, headers).map(Bearer::Person);
     key.map(Bearer::Program).or_else(session)
 }
 
-/// Gives a browser the session.
+/// Sets the session cookie.
 pub(super) fn give(pages: &Pages, secret: &SessionSecret, headers: &mut HeaderMap) {
     write(pages, &SESSION, Some(secret.reveal()), headers);
 }
 
-/// Takes the session from a browser.
+/// Expires the session cookie.
 pub(super) fn take_back(pages: &Pages, headers: &mut HeaderMap) {
     write(pages, &SESSION, None, headers);
 }
 
-/// Gives a screen the key of a program.
+/// Sets the wallboard's API key cookie.
 pub(super) fn give_key(pages: &Pages, key: &ProgramKey, headers: &mut HeaderMap) {
     write(pages, &SCREEN, Some(key.reveal()), headers);
 }
 
-/// Takes the key from a screen.
+/// Expires the wallboard's API key cookie.
 pub(super) fn take_key_back(pages: &Pages, headers: &mut HeaderMap) {
     write(pages, &SCREEN, None, headers);
 }
@@ -141,28 +141,28 @@ pub(super) fn end_renewal(pages: &Pages, request: &HeaderMap, response: &mut Hea
     }
 }
 
-/// The secret of a browser that comes back from the provider.
+/// Returns the sign-in state of a browser that returns from the provider.
 pub(super) fn visit(pages: &Pages, headers: &HeaderMap) -> Option<String> {
     text(pages, headers, &VISIT)
 }
 
-/// Gives a browser a secret on its way to the provider.
+/// Sets the sign-in state before redirecting to the provider.
 pub(super) fn give_visit(pages: &Pages, visit: &str, headers: &mut HeaderMap) {
     let visit = utf8_percent_encode(visit, RESERVED).to_string();
     write(pages, &VISIT, Some(&visit), headers);
 }
 
-/// Takes the secret from a browser that has come back.
+/// Expires the sign-in state.
 pub(super) fn end_visit(pages: &Pages, headers: &mut HeaderMap) {
     write(pages, &VISIT, None, headers);
 }
 
-/// The people of a browser, as it keeps them.
+/// Returns the browser's known-users cookie.
 pub(super) fn people(pages: &Pages, headers: &HeaderMap) -> Option<String> {
     text(pages, headers, &PEOPLE)
 }
 
-/// Gives a browser its people.
+/// Sets the browser's known-users cookie.
 pub(super) fn give_people(pages: &Pages, people: &str, headers: &mut HeaderMap) {
     let people = utf8_percent_encode(people, RESERVED).to_string();
     write(pages, &PEOPLE, Some(&people), headers);
@@ -172,8 +172,8 @@ fn domain<'a>(pages: &'a Pages, kind: &Kind) -> Option<&'a str> {
     pages.domain().filter(|_| kind.is_common)
 }
 
-/// The name of a cookie with its prefix (RFC 6265bis, 4.1.3): whoever sits on the line cannot set one that is called so, and with
-/// `__Host-` no other server can.
+/// Returns a cookie's name with its prefix (RFC 6265bis, 4.1.3). A network attacker cannot set a
+/// prefixed cookie, and with `__Host-` neither can another server.
 fn name(pages: &Pages, kind: &Kind) -> String {
     let prefix = match pages.is_https() {
         false => "",
@@ -201,7 +201,7 @@ fn text(pages: &Pages, headers: &HeaderMap, kind: &Kind) -> Option<String> {
     decode(value(pages, headers, kind)?)
 }
 
-/// Gives a browser a cookie, or takes it back if there is no value.
+/// Sets a cookie, or expires it if `value` is `None`.
 fn write(pages: &Pages, kind: &Kind, value: Option<&str>, headers: &mut HeaderMap) {
     let Kind { path, same_site, kept_s, .. } = kind;
     let name = name(pages, kind);
@@ -213,7 +213,7 @@ fn write(pages: &Pages, kind: &Kind, value: Option<&str>, headers: &mut HeaderMa
     let mut cookies = Vec::new();
     match domain(pages, kind) {
         Some(domain) => {
-            // One from the time when this was the only gateway.
+            // Expire any host-only cookie left from a single-gateway configuration.
             cookies.push(format!("{name}=; Max-Age=0{rules}"));
             cookies.push(format!("{name}={value}{kept}; Domain={domain}{rules}"));
         }
@@ -238,7 +238,7 @@ mod tests {
         Pages::of("https://kyiv.desk.example", &["https://lviv.desk.example"]).expect("good")
     }
 
-    /// The last cookie in an answer.
+    /// Returns the last cookie that `give` sets.
     fn given(give: impl FnOnce(&mut HeaderMap)) -> String {
         let mut headers = HeaderMap::new();
         give(&mut headers);
@@ -246,7 +246,7 @@ mod tests {
         last.to_str().expect("ASCII").to_owned()
     }
 
-    /// The headers with which a browser sends this cookie back.
+    /// Returns the request headers with which a browser would send `cookie` back.
     fn sent(cookie: &str) -> HeaderMap {
         let (pair, _) = cookie.split_once(';').unwrap_or((cookie, ""));
         let mut headers = HeaderMap::new();
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_is_for_the_gateways_alone_and_ends_with_the_browser() {
+    fn session_cookie_is_gateway_only_and_not_persistent() {
         let secret = SessionSecret::parse(SECRET).expect("a secret");
         let alone = |address| Pages::of(address, &[]).expect("good");
         for (pages, name, more) in [
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn the_session_is_found_among_other_cookies() {
+    fn session_is_found_among_other_cookies() {
         let pages = Pages::of("http://127.0.0.1:8080", &[]).expect("good");
         let newer = SECRET.replace('a', "b");
         let found = |cookies: &str| {
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn the_key_of_a_screen_replaces_nobodys_session_and_is_for_the_wallboard() {
+    fn wallboard_key_is_path_scoped_and_leaves_session_intact() {
         let pages = cities();
         let key = ProgramKey::parse(&SECRET.replace("qs_", "qc_")).expect("a key");
         let cookie = given(|headers| give_key(&pages, &key, headers));
@@ -317,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_provider_gave_comes_back_as_it_was() {
+    fn provider_values_round_trip_through_cookies() {
         let pages = cities();
         let token = "eyJ.a-b_c; \"d\"/e+f==";
         let renewal_given = given(|headers| assert!(give_renewal(&pages, token, headers)));
@@ -343,7 +343,7 @@ mod tests {
                 jar.append(COOKIE, HeaderValue::try_from(pair).unwrap());
             }
         };
-        // Each token is shorter than the one before, whose further parts stay in the browser.
+        // Each token is shorter than the previous one, whose extra parts stay in the browser.
         let mut jar = HeaderMap::new();
         for token in ["a".repeat(12_000), "b~/".repeat(700), "c".repeat(4_001), "d".repeat(4_000)] {
             store(&token, &mut jar);
@@ -364,7 +364,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn a_text_changes_nothing_else_of_its_cookie(text in texts()) {
+        fn cookie_value_cannot_inject_attributes(text in texts()) {
             let pages = cities();
             let cookie = given(|headers| assert!(give_renewal(&pages, &text, headers)));
             let rules = "; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict; Secure";

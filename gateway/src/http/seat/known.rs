@@ -1,24 +1,26 @@
-//! Browsers in which somebody has signed in before. Nodes count wrong passwords from them apart from all others, so that nobody
-//! is kept out who works there every day.
+//! Device cookies for browsers in which a user has signed in before. Nodes count wrong passwords
+//! from these browsers separately, so that an attacker cannot lock out a regular user.
 //!
-//! A browser has a mark, and for each of its people a proof that only this gateway can make: `MARK.PROOF.PROOF`.
+//! The cookie holds a random browser id, followed by one proof per user that only this gateway can
+//! compute: `MARK.PROOF.PROOF`.
 
-/// People whom a browser remembers: the last ones at a desk that many share.
+/// Maximum users remembered per browser. On a shared desk, the most recent are kept.
 const PEOPLE_MAX: usize = 16;
 
-/// What nodes call this browser. None: the person has not signed in with it before. `derive` is this gateway's own.
+/// Returns the browser's name for nodes, or `None` if `person` has not signed in with it before.
+/// `derive` is this gateway's keyed derivation.
 pub(super) fn name(
     browser: Option<&str>,
     person: &str,
     derive: impl Fn(&str) -> String,
 ) -> Option<String> {
     let (mark, proofs) = browser?.split_once('.')?;
-    // As nodes read names.
+    // Normalise the name as nodes do.
     let proof = prove(mark, &person.trim().to_lowercase(), derive);
     proofs.split('.').any(|known| known == proof).then_some(proof)
 }
 
-/// The value of the cookie after this person has signed in.
+/// Returns the cookie's value after `person` has signed in.
 pub(super) fn with(browser: Option<&str>, person: &str, derive: impl Fn(&str) -> String) -> String {
     let drawn = format!("{:016x}", rand::random::<u64>());
     let known = browser.and_then(|browser| browser.split_once('.'));
@@ -37,13 +39,13 @@ fn prove(mark: &str, person: &str, derive: impl Fn(&str) -> String) -> String {
 mod tests {
     use super::*;
 
-    /// Plays the gateway.
+    /// Stands in for the gateway's derivation.
     fn derive(text: &str) -> String {
         text.replace(' ', "-")
     }
 
     #[test]
-    fn a_browser_is_known_for_the_last_people_who_have_signed_in_with_it() {
+    fn browser_remembers_its_most_recent_users() {
         let mut browser = with(None, "anna", derive);
         let hers = name(Some(&browser), " Anna", derive).expect("she has just signed in");
         assert_eq!(name(Some(&browser), "ihor", derive), None);

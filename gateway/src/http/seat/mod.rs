@@ -1,9 +1,9 @@
-//! The seat of an agent or supervisor: what the pages ask for the person who uses them.
+//! The backend of the web app, which acts on behalf of the signed-in agent or supervisor.
 //!
 //! ```text
-//!  a page ── HTTPS, a [cookie] ──▶ [origin] is it a page of ours? ─▶ [session] events and acts
-//!                                                                  ─▶ [card]    all the rest
-//!                                   the person's roles ◀── gRPC, with the same session
+//!  web app ── HTTPS, a [cookie] ──▶ [origin] allowed origin? ─▶ [session] events and actions
+//!                                                            ─▶ [card]    everything else
+//!                                    the user's roles ◀── gRPC, with the same session
 //! ```
 
 mod acts;
@@ -50,7 +50,7 @@ use super::views::{time, word};
 use super::visit::Visit;
 use super::{Guest, Server};
 
-/// A name and a password, as they were typed.
+/// The body of a password sign-in.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Typed {
@@ -58,7 +58,7 @@ struct Typed {
     password: String,
 }
 
-/// An invitation, and the password that the person has chosen.
+/// The body of a sign-in by invitation, with the user's chosen password.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Welcomed {
@@ -66,7 +66,7 @@ struct Welcomed {
     password: String,
 }
 
-/// The key of a program, which stands in the address of a screen: `/wall#key=qc_…`.
+/// The API key from a wallboard's URL: `/wall#key=qc_…`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Screen {
@@ -74,7 +74,7 @@ struct Screen {
 }
 
 impl Server {
-    /// Serves a page. Its request has come from one of ours.
+    /// Serves a web app request whose origin has been checked.
     pub(super) async fn sit(
         &self,
         pages: &Pages,
@@ -130,7 +130,7 @@ impl Server {
         let query = Query::parse(head.uri.query(), route.parameters)?;
         let visit = Visit { client: self.work(), key: Bearer::Person(secret.clone()) };
         let answer = match what {
-            // No node is asked whose session it is: whoever has one here is known.
+            // No node lookup is needed: an open agent session here already identifies the user.
             Stays::Act => return self.act(&key, &visit, body).await,
             Stays::SignOut => self.sign_out(pages, &key, &visit, &head.headers).await,
             Stays::GetPerson => visit.person().await.map(|person| ok(&self.shown(pages, &person))),
@@ -157,12 +157,13 @@ impl Server {
         answer.map_err(Problem::of_person)
     }
 
-    /// The connection for what people do.
+    /// Returns the connection for users' commands.
     fn work(&self) -> Client {
         self.nodes.client_of_people(Share::Writes)
     }
 
-    /// Signs somebody in, when it is their turn, and gives the session to the browser, which is known from then on.
+    /// Signs a user in once a permit is free, sets the session cookie, and marks the browser as
+    /// known.
     async fn sign_in(
         &self,
         pages: &Pages,
@@ -183,7 +184,7 @@ impl Server {
         Ok(response)
     }
 
-    /// Gives a session to the browser, and takes its person for known.
+    /// Sets the session cookie and marks the session as validated.
     fn remember(
         &self,
         pages: &Pages,
@@ -202,8 +203,8 @@ impl Server {
         Ok(person)
     }
 
-    /// Signs somebody out. An agent who still has a contact stays. Whoever came by the OpenID provider leaves it
-    /// then, too: the next one at this computer may be somebody else.
+    /// Signs a user out, unless they are an agent who still has a contact. OpenID users are then
+    /// signed out at the provider too, since another person may use the computer next.
     async fn sign_out(
         &self,
         pages: &Pages,
@@ -225,8 +226,8 @@ impl Server {
         Ok(response)
     }
 
-    /// Tells the wallboard of a screen that its key is good. One that is not is taken from the browser: whoever signs in there
-    /// instead is let in.
+    /// Validates a wallboard's key. An invalid key is removed from the browser, so that a user can
+    /// sign in there instead.
     async fn show_screen(
         &self,
         pages: &Pages,
@@ -239,7 +240,7 @@ impl Server {
                 cookie::take_key_back(pages, response.headers_mut());
                 Ok(response)
             }
-            // The browser keeps it for as long again: nobody has to come while the screen is in use.
+            // Renew the cookie, so that it never expires while the wallboard is in use.
             Ok(mut response) => {
                 cookie::give_key(pages, key, response.headers_mut());
                 Ok(response)
@@ -248,7 +249,7 @@ impl Server {
         }
     }
 
-    /// Makes sure that a key is good and may read. The answer is that for a person who may look.
+    /// Checks that a key is valid and may read, and responds as for a user with the viewer role.
     async fn know_screen(
         &self,
         pages: &Pages,
@@ -260,7 +261,7 @@ impl Server {
         let visit = Visit { client: self.nodes.client(Share::Reads), key: key.into() };
         let answer = visit.get_cluster().await.map(|_| {
             let roles = vec![stored::Role::Viewer.into()];
-            // Whoever made the key knows when it ends.
+            // The key's expiry is left for its creator to track.
             let nobody = api::Person { roles, until_ms: u64::MAX, ..api::Person::default() };
             ok(&self.shown(pages, &nobody))
         });
@@ -268,7 +269,8 @@ impl Server {
         answer
     }
 
-    /// The event stream of an agent's session. A page that comes back names the one it had.
+    /// Opens the event stream of an agent's session. A reconnecting workspace passes its previous
+    /// session.
     async fn follow(
         &self,
         secret: &SessionSecret,
@@ -288,7 +290,7 @@ impl Server {
         Ok(page_stream.answer(permit))
     }
 
-    /// Does something for an agent.
+    /// Performs an agent action.
     async fn act(
         &self,
         key: &PublicKey,
@@ -297,7 +299,7 @@ impl Server {
     ) -> Result<Response<Body>, Problem> {
         let written = Written::parse(&read(body).await?)?;
         let (ends, act) = (written.ends()?, written.act);
-        // The page may be here because the gateway of that city is down.
+        // The workspace may have failed over from the gateway of the agent's own site.
         let [home, calls_from] = match act.depends_on_city() {
             true => {
                 let person = visit.person().await.map_err(Problem::of_person)?;
@@ -316,7 +318,7 @@ impl Server {
         Ok(ok(&DONE))
     }
 
-    /// Somebody who has signed in, as the pages know them.
+    /// Serialises a signed-in user for the web app.
     fn shown(&self, pages: &Pages, person: &api::Person) -> Value {
         let roles = person.roles().map(|role| word(role.as_str_name(), "ROLE"));
         let part = |limit: Option<&stored::Scope>| {
@@ -337,14 +339,14 @@ impl Server {
     }
 }
 
-/// The answer that takes the session from a browser.
+/// Builds the response that expires the session cookie.
 fn signed_out(pages: &Pages) -> Response<Body> {
     let mut response = no_content();
     cookie::take_back(pages, response.headers_mut());
     response
 }
 
-/// Reads a body with a secret, which no error may quote.
+/// Parses a body that contains a secret, which the error must not quote.
 fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let wrong =
         |_| Problem::bad_request("this takes a JSON object with texts, as the pages send it");

@@ -1,13 +1,13 @@
-//! Signing in by the OpenID provider.
+//! Sign-in through the OpenID provider.
 //!
 //! ```text
-//!  GET  /seat/oidc        ─▶ a node tells where ─▶ the browser goes there, and comes back with a code to
-//!  GET  /seat/oidc/back   ─▶ a node asks the provider who it is ─▶ a session, and the page from before
-//!  POST /seat/oidc/renew  ─▶ a node asks it whether they may stay: pages want this all the time
-//!  GET  /seat/oidc/leave  ─▶ a node tells where they sign out there ─▶ the browser goes there
+//!  GET  /seat/oidc        ─▶ a node returns the provider's URL ─▶ the browser signs in, and returns with a code to
+//!  GET  /seat/oidc/back   ─▶ a node redeems the code ─▶ a session, and a redirect to the original page
+//!  POST /seat/oidc/renew  ─▶ a node revalidates the user; the web app calls this periodically
+//!  GET  /seat/oidc/leave  ─▶ a node returns the provider's sign-out URL ─▶ the browser is redirected
 //! ```
 //!
-//! The gateway keeps nothing of it. Browsers have it all, in cookies that no script reads.
+//! The gateway is stateless here: all state is in `HttpOnly` cookies.
 
 use std::time::Duration;
 
@@ -32,19 +32,19 @@ use crate::http::requests::turn;
 use crate::http::routes::Route;
 use crate::http::{Guest, Server};
 
-/// Path to which the provider sends browsers back. It has to know this address.
+/// The path of the redirect URI, which must be registered with the provider.
 const BACK: &str = "/seat/oidc/back";
-/// Path for browsers that have signed out.
+/// The path that signs a browser out at the provider.
 pub(super) const LEAVE: &str = "/seat/oidc/leave";
-/// Pages on which people sign in.
+/// The pages on which users sign in.
 const PAGES: [&str; 3] = ["/", "/floor", "/wall"];
-/// The longest place on a page.
+/// Maximum length of a URL fragment.
 const PLACE_BYTES_MAX: usize = 500;
-/// The time to find out where somebody signs out at the provider.
+/// Timeout for looking up the provider's sign-out URL.
 const WAY_OUT_WITHIN: Duration = Duration::from_secs(5);
 
 impl Server {
-    /// By what people can sign in, beside their passwords.
+    /// Lists the sign-in methods other than passwords.
     pub(super) async fn list_ways(&self) -> Result<Response<Body>, Problem> {
         let why = "this gateway answers many other reads: ask again in a moment";
         let _turn = turn(&self.reads, limits::READ_WAIT, why).await?;
@@ -52,7 +52,7 @@ impl Server {
         Ok(ok(&json!({ "provider": told.name })))
     }
 
-    /// Sends a browser to the provider.
+    /// Redirects the browser to the provider.
     pub(super) async fn go_to_provider(
         &self,
         pages: &Pages,
@@ -71,7 +71,7 @@ impl Server {
         Ok(response)
     }
 
-    /// Takes a browser from the provider, and signs its person in.
+    /// Handles the provider's redirect and signs the user in.
     pub(super) async fn come_back(
         &self,
         pages: &Pages,
@@ -79,7 +79,7 @@ impl Server {
         head: &Parts,
         guest: &Guest,
     ) -> Result<Response<Body>, Problem> {
-        // Providers say more than is asked.
+        // Providers send extra parameters, which are ignored.
         let said = head.uri.query().unwrap_or_default().split('&');
         let asked = |pair: &&str| {
             let name = pair.split('=').next().unwrap_or_default();
@@ -126,7 +126,7 @@ impl Server {
         Ok(response)
     }
 
-    /// Lets a session go on, if the provider has nothing against it.
+    /// Extends a session if the provider still accepts the user.
     pub(super) async fn renew(
         &self,
         pages: &Pages,
@@ -164,8 +164,8 @@ impl Server {
         }
     }
 
-    /// Sends somebody who has signed out to where they do the same at the provider. Another site cannot: browsers do not send
-    /// the cookie then.
+    /// Redirects a signed-out user to the provider's sign-out page. Other sites cannot trigger
+    /// this, since browsers would not send the cookie.
     pub(super) async fn leave_provider(
         &self,
         pages: &Pages,
@@ -186,7 +186,7 @@ impl Server {
         Ok(response)
     }
 
-    /// Has a node talk with the provider, when it is the person's turn.
+    /// Has a node call the provider, once a sign-in permit is free.
     async fn by_provider(&self, wanted: Wanted) -> Result<Said, Status> {
         let why = "many people sign in at this moment: try again";
         let turn = turn(&self.sign_ins, limits::SIGN_IN_WAIT, why).await;
@@ -198,7 +198,7 @@ impl Server {
         talked
     }
 
-    /// Gives a browser its session, and what renews it.
+    /// Sets the session and refresh token cookies.
     fn keep(
         &self,
         pages: &Pages,
@@ -217,19 +217,20 @@ impl Server {
     }
 }
 
-/// A secret of a browser: 43 letters, digits, `-` and `_`.
+/// Generates a random secret of 43 base64url characters.
 fn drawn() -> String {
     BASE64URL_NOPAD.encode(&rand::random::<[u8; 32]>())
 }
 
-/// A page of ours, with a place on it. Anything else is the first one.
+/// Returns `text` if it is one of the web app's pages with an optional fragment, otherwise the
+/// first page.
 fn place(text: &str) -> &str {
     let (page, rest) = text.split_at(text.find('#').unwrap_or(text.len()));
     let is_plain = rest.len() <= PLACE_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
     if is_plain && PAGES.contains(&page) { text } else { PAGES[0] }
 }
 
-/// A page that says why nobody is signed in.
+/// Returns the URL of the page that explains why sign-in failed.
 fn back(to: &str, why: &Status) -> String {
     let page = to.split('#').next().unwrap_or_default();
     let why = match why.code() {
@@ -240,7 +241,7 @@ fn back(to: &str, why: &Status) -> String {
     format!("{page}#refused={why}")
 }
 
-/// Sends a browser somewhere.
+/// Builds a redirect.
 fn go(to: &str) -> Result<Response<Body>, Problem> {
     let to = HeaderValue::try_from(to).map_err(|_| odd())?;
     let mut response = answer(StatusCode::SEE_OTHER, "text/plain; charset=utf-8", whole(""));
@@ -261,7 +262,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_comes_back_is_sent_to_no_other_site() {
+    fn return_address_cannot_redirect_to_other_site() {
         for ours in ["/", "/floor", "/wall#queues=billing", "/floor#report?time=today&by=%D0%B0"] {
             assert_eq!(place(ours), ours);
         }
@@ -285,7 +286,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn whatever_an_address_asks_for_leads_to_a_page_of_ours(text in texts()) {
+        fn any_return_address_maps_to_own_page(text in texts()) {
             for wanted in [text.clone(), format!("/{text}"), format!("/floor#{text}")] {
                 let to = place(&wanted);
                 prop_assert!(PAGES.contains(&to.split('#').next().unwrap_or_default()), "{to}");

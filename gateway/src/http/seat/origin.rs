@@ -1,7 +1,8 @@
-//! `[pages]` in `gateway.toml`: the addresses of the pages in all cities.
+//! `[pages]` in `gateway.toml`: the web app's origins at all sites.
 //!
-//! A browser sends somebody's session with requests of every page in the domain of these addresses. Only requests of
-//! the pages themselves count. Those of another city's gateway may also read the answers (CORS).
+//! Browsers send the session cookie with requests from any page in the origins' domain, so only
+//! requests from the web app itself are accepted. Pages served by another site's gateway may also
+//! read the responses (CORS).
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::path::{Path, PathBuf};
@@ -18,24 +19,25 @@ use serde::Deserialize;
 use crate::http::answer::{Body, no_content};
 use crate::http::problem::Problem;
 
-/// The fewest parts of the domain that all gateways have in common. Browsers refuse cookies for `example` alone.
+/// Minimum number of labels in the gateways' common domain. Browsers reject cookies for a bare
+/// `example`.
 const DOMAIN_PARTS_MIN: usize = 2;
-/// Seconds for which a browser remembers that it may ask another city's gateway.
+/// How long a browser may cache a CORS preflight, in seconds.
 const REMEMBERED_S: &str = "7200";
 
-/// The addresses of the pages.
+/// The web app's origins and cookie domain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pages {
-    /// Those of all gateways, this one first.
+    /// The origins of all gateways, this one first.
     gateways: Vec<String>,
     is_https: bool,
-    /// The domain of the session's cookie. None: all gateways have the same name.
+    /// The session cookie's domain, or `None` if all gateways have the same host name.
     domain: Option<String>,
-    /// The file with the secret of the contact centre at the OpenID provider. None: it has none.
+    /// The file with the OpenID client secret, if there is one.
     client_secret: Option<PathBuf>,
 }
 
-/// The section as it is written.
+/// The unvalidated `[pages]` section.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct WrittenPages {
@@ -45,11 +47,11 @@ pub(crate) struct WrittenPages {
     client_secret_file: Option<PathBuf>,
 }
 
-/// Scheme, name and port of an address, as browsers write them.
+/// A scheme, host and port, normalised as browsers do.
 struct Origin {
     is_https: bool,
     host: String,
-    /// None: that of the scheme.
+    /// `None` for the scheme's default port.
     port: Option<u16>,
 }
 
@@ -71,7 +73,7 @@ impl Origin {
         };
         let rest = rest.strip_suffix('/').unwrap_or(rest);
         let (host, port) = match rest.rsplit_once(':') {
-            // Behind a bracket it is a part of an IPv6 address.
+            // A colon before the closing bracket is part of an IPv6 address.
             Some((host, port)) if !port.ends_with(']') => (host, Some(port.parse::<u16>().ok()?)),
             _ => (rest, None),
         };
@@ -87,7 +89,7 @@ impl Origin {
         ipv6(&self.host).is_some() || self.host.parse::<Ipv4Addr>().is_ok()
     }
 
-    /// Whether it is on the browser's own machine.
+    /// Returns whether the host is the browser's own machine.
     fn is_loopback(&self) -> bool {
         self.host == "localhost"
             || self.host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback())
@@ -100,7 +102,8 @@ fn ipv6(host: &str) -> Option<Ipv6Addr> {
 }
 
 impl WrittenPages {
-    /// Checks the section. `has_certificate` is whether the gateway serves HTTPS. Relative paths start at `folder`.
+    /// Validates the section. `has_certificate` is whether the gateway serves HTTPS. Relative paths
+    /// are resolved against `folder`.
     pub(crate) fn check(self, has_certificate: bool, folder: &Path) -> Result<Pages, String> {
         let parse = |name: &str, text: &str| {
             Origin::parse(text).ok_or_else(|| {
@@ -129,7 +132,7 @@ impl WrittenPages {
         let domain = common_domain(&all)?;
         let mut gateways: Vec<String> = Vec::new();
         for gateway in all.iter().map(Origin::to_string) {
-            // The same list may be in the files of all cities.
+            // Deduplicate, so that all sites can use the same list.
             if !gateways.contains(&gateway) {
                 gateways.push(gateway);
             }
@@ -139,7 +142,7 @@ impl WrittenPages {
     }
 }
 
-/// The longest domain that has all these addresses. None: they have the same name.
+/// Returns the longest domain common to all origins, or `None` if they have the same host name.
 fn common_domain(all: &[Origin]) -> Result<Option<String>, String> {
     let Some((first, others)) = all.split_first() else { return Ok(None) };
     if others.iter().all(|other| other.host == first.host) {
@@ -170,17 +173,18 @@ impl Pages {
         written.check(has_certificate, Path::new(""))
     }
 
-    /// The addresses of all gateways, this one first.
+    /// Returns the origins of all gateways, this one first.
     pub(in crate::http) fn gateways(&self) -> &[String] {
         &self.gateways
     }
 
-    /// This gateway, with a path.
+    /// Returns the URL of `path` on this gateway.
     pub(super) fn here(&self, path: &str) -> String {
         self.gateways.first().map_or(String::new(), |own| format!("{own}{path}"))
     }
 
-    /// The secret of the contact centre at the OpenID provider, if it has one. Read each time: it may have been renewed.
+    /// Returns the OpenID client secret, if any. The file is read each time, since the secret may
+    /// have been rotated.
     pub(super) fn client_secret(&self) -> io::Result<Option<String>> {
         const SECRET_FILE_BYTES_MAX: u64 = 64 << 10;
         let Some(file) = &self.client_secret else { return Ok(None) };
@@ -194,12 +198,12 @@ impl Pages {
         self.is_https
     }
 
-    /// The domain to whose servers browsers send sessions. None: they send them to this server alone.
+    /// Returns the session cookie's domain, or `None` if the cookie is host-only.
     pub(in crate::http) fn domain(&self) -> Option<&str> {
         self.domain.as_deref()
     }
 
-    /// Makes sure that a request with somebody's session comes from one of the pages.
+    /// Checks that a request with a session comes from the web app, to prevent CSRF.
     pub(in crate::http) fn check(
         &self,
         method: &Method,
@@ -208,8 +212,8 @@ impl Pages {
         let reads = method == Method::GET;
         let is_ours = match headers.get(ORIGIN) {
             Some(origin) => self.gateways.iter().any(|known| known.as_bytes() == origin.as_bytes()),
-            // A page that only reads from its own gateway does not name itself. An image on another
-            // page does not either, but then the browser says so.
+            // Same-origin reads have no `Origin` header. Neither do images on other pages, but
+            // `Sec-Fetch-Site` identifies those.
             None => {
                 let site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
                 reads && matches!(site, None | Some(b"same-origin" | b"none"))
@@ -219,7 +223,7 @@ impl Pages {
             let why = "only pages at the addresses in `[pages]` of gateway.toml may ask this";
             return Err(Problem::new(StatusCode::FORBIDDEN, "foreign-origin", why));
         }
-        // Forms cannot send it.
+        // HTML forms cannot send this content type.
         let is_json = |kind: &HeaderValue| kind.as_bytes().starts_with(b"application/json");
         if !reads && !headers.get(CONTENT_TYPE).is_some_and(is_json) {
             let why = "send JSON: `Content-Type: application/json`";
@@ -228,8 +232,8 @@ impl Pages {
         Ok(())
     }
 
-    /// Whether browsers would send somebody's session to the server of a URL: it has the name of a gateway, whatever its
-    /// port, or one in the domain of the cookie.
+    /// Returns whether browsers would send the session cookie to `url`: its host is a gateway's, on
+    /// any port, or is within the cookie's domain.
     pub(in crate::http) fn gives_session_to(&self, url: &str) -> bool {
         let end = url.find("://").map_or(0, |at| at + 3);
         let end = url[end..].find(['/', '?', '#']).map_or(url.len(), |at| end + at);
@@ -242,12 +246,12 @@ impl Pages {
         self.gateways.iter().any(is_gateway) || self.domain.as_ref().is_some_and(is_below)
     }
 
-    /// Whether it is the address of another city's gateway.
+    /// Returns whether `origin` is another site's gateway.
     fn is_other(&self, origin: &HeaderValue) -> bool {
         self.gateways.iter().skip(1).any(|known| known.as_bytes() == origin.as_bytes())
     }
 
-    /// Allows a page of another city's gateway to ask. None: it is not one of them.
+    /// Answers a CORS preflight from another site's gateway. Returns `None` for any other origin.
     pub(in crate::http) fn preflight(
         &self,
         origin: Option<&HeaderValue>,
@@ -262,7 +266,7 @@ impl Pages {
         Some(response)
     }
 
-    /// Lets a page of another city's gateway read an answer.
+    /// Adds the CORS headers that let another site's web app read a response.
     pub(in crate::http) fn share(&self, origin: Option<&HeaderValue>, headers: &mut HeaderMap) {
         if self.gateways.len() > 1 {
             headers.append(VARY, HeaderValue::from_static("origin"));
@@ -280,7 +284,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_those_that_browsers_write() {
+    fn origins_are_normalised_like_browsers_do() {
         let both = ["https://Kyiv.desk.example:443/", "https://lviv.desk.example:8443"];
         let pages = Pages::of(both[0], &both).expect("good");
         assert_eq!(
@@ -301,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn the_session_is_for_the_gateways_and_for_as_few_others_as_can_be() {
+    fn cookie_domain_is_narrowest_common_domain() {
         let domain = |address, others: &[&str]| {
             Pages::of(address, others).map(|pages| pages.domain().map(str::to_owned))
         };
@@ -323,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_elsewhere_cannot_use_the_session() {
+    fn foreign_origin_cannot_use_session() {
         let pages = Pages::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
         let pages = pages.expect("good");
         let check = |method: Method, given: &[(&'static str, &'static str)]| {

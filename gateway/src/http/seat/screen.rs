@@ -1,4 +1,5 @@
-//! Makes a wallboard of the screen before which an admin stands: it gets a key of its own, which reads figures alone.
+//! Turns an admin's current browser into a wallboard, with its own API key that can read only
+//! statistics.
 
 use std::net::IpAddr;
 
@@ -14,14 +15,14 @@ use crate::http::administration::{Once, of_config};
 use crate::http::problem::Problem;
 use crate::http::visit::Visit;
 
-/// The owner of the keys of all these screens. It has one role, so that they open nothing but the wallboard.
+/// The principal that owns all wallboard keys. It has only the wallboard role.
 const SCREENS: &str = "wallboards";
 
 impl Visit {
-    /// A key for the screen at this address. It is good until somebody revokes it.
+    /// Creates a key for the wallboard at `address`, valid until revoked.
     pub(super) async fn make_screen(&self, address: IpAddr) -> Result<ProgramKey, Problem> {
         self.check_owner().await?;
-        // Each screen has a key of its own, so nothing is a repeat.
+        // Each wallboard gets its own key, so no request is a retry.
         let once = Once::default();
         let owner = PutPrincipal {
             principal: SCREENS.to_owned(),
@@ -44,7 +45,7 @@ impl Visit {
         Ok(key)
     }
 
-    /// Refuses to take the roles of somebody else who has the name.
+    /// Fails if the principal already exists with other roles, which would be overwritten.
     async fn check_owner(&self) -> Result<(), Problem> {
         let ask = api::ListIdentitiesRequest {
             linearizable: true,

@@ -1,19 +1,22 @@
-//! The sessions of agents, each with the event stream of a page.
+//! Agent sessions, each with an event stream to the workspace.
 //!
 //! ```text
-//!  a node ⇄ desktop ⇄ [Desk], a task ── the latest state ──▶ [PageStream], the body of an answer ──▶ the page
-//!                         ▲ acts
+//!  node ⇄ desktop ⇄ [Desk] task ── latest state ──▶ [PageStream] response body ──▶ workspace
+//!                       ▲ actions
 //! ```
-//! A session begins with the first stream, and goes on for a while after the last one broke: a page that is loaded
-//! again finds it as it was. A page that reads slowly gets the latest state only, and nothing waits for it.
 //!
-//! When a gateway is silent, its pages go on at that of another city. It may only be cut off, and must not take their
-//! agents back later. So it opens a session when a page has just been loaded. If one breaks, or a page comes back that
-//! had one, it looks first whether the agent has another by now: somebody may have worked elsewhere while a laptop slept.
-//! When nobody tells, the stream ends with `cut-off`, and the page goes on elsewhere.
+//! A session starts with its first stream and lingers after the last one breaks, so that it
+//! survives a page reload. A slow reader receives only the latest state and blocks nothing.
 //!
-//! While the city is cut off from the others, its agents work on the island, as its callers do. Their sessions go over with all
-//! acts that have no outcome.
+//! When a gateway stops responding, its workspaces fail over to another site's. The gateway may
+//! only be partitioned, and must not take those agents back later. It therefore opens a session
+//! unconditionally only for a freshly loaded page. When a session breaks or a workspace reconnects,
+//! it first checks whether the agent has a newer session, for example from working elsewhere while
+//! a laptop slept. If the check gets no response, the stream ends with `cut-off` and the workspace
+//! fails over.
+//!
+//! In island mode the site's agents work on the island, along with its callers. Their sessions move
+//! there with all pending actions.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -42,47 +45,49 @@ use crate::http::problem::Problem;
 use crate::http::views::{now_ms, time};
 use crate::nodes::Outages;
 
-/// Time for which a session continues without a page.
+/// How long a session survives without a workspace.
 const LINGER: Duration = Duration::from_secs(10);
-/// The interval of signs of life. A page goes elsewhere after three of them.
+/// The keep-alive interval. A workspace fails over after three missed keep-alives.
 const BEAT_EVERY: Duration = Duration::from_millis(500);
-/// How long sessions may be opened after a page has connected, or after a look for the agent.
+/// How long sessions may be opened after a workspace connects, or after a check for a newer
+/// session.
 const OPENED_WITHIN: Duration = Duration::from_secs(5);
-/// The time for the cluster to tell where an agent is.
+/// Timeout for the check for a newer session.
 const LOOK_WITHIN: Duration = Duration::from_secs(2);
-/// The same on an island: nobody else can tell before the city goes over to another side, which it does by then.
+/// Timeout for that check on an island. No other node can respond until the site switches sides,
+/// which it does within this time.
 const LOOK_ON_ISLAND_WITHIN: Duration = Duration::from_secs(90);
-/// The timeout of an act, long enough for an election.
+/// Timeout for an action, long enough for an election.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// Acts and pages that wait for one session.
+/// Maximum queued requests per session.
 const ORDERS_MAX: usize = 32;
-/// Attempts to find a session that does not end at the same moment.
+/// Attempts to connect to a session, which may be ending at the same moment.
 const TRIES: usize = 3;
 
 type Outcome = Result<Committed, ClientError>;
 
-/// A request of a page to its session.
+/// A workspace's request to its session.
 enum Order {
-    /// A page has connected, which has shown this session before. None: it has just been loaded.
+    /// A workspace connects, with its previous session, or `None` if freshly loaded.
     Connect(Option<u64>, oneshot::Sender<PageStream>),
-    /// Does something for the agent, unless it is too late for it then.
+    /// Performs an action, unless its deadline passes first.
     Do(Box<Request>, Option<Instant>, oneshot::Sender<Outcome>),
-    /// Logs the agent out, who signs out.
+    /// Logs the agent out as part of signing out.
     SignOut(oneshot::Sender<Outcome>),
 }
 
-/// The sessions at this gateway, by the person's own.
+/// The agent sessions on this gateway, by the user's sign-in session.
 #[derive(Default)]
 pub(in crate::http) struct Desks(Mutex<HashMap<PublicKey, mpsc::Sender<Order>>>);
 
 impl Desks {
     fn all(&self) -> MutexGuard<'_, HashMap<PublicKey, mpsc::Sender<Order>>> {
-        // Each change is one insertion or removal.
+        // Poisoning is harmless: each change is a single insertion or removal.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Connects a page with the session of its agent, which begins if there is none. `before` is the number of the session that
-    /// the page had before.
+    /// Connects a workspace to its agent's session, starting one if needed. `before` is the epoch
+    /// of the workspace's previous session.
     pub(super) async fn connect(
         self: &Arc<Self>,
         nodes: &Arc<Nodes>,
@@ -102,7 +107,7 @@ impl Desks {
         Err(Problem::unavailable())
     }
 
-    /// The session of an agent. One that has ended is replaced.
+    /// Returns the sender of an agent's session task, spawning a new task if none is running.
     fn desk(
         self: &Arc<Self>,
         nodes: &Arc<Nodes>,
@@ -121,7 +126,7 @@ impl Desks {
         tokio::spawn(async move {
             desk.run(ordered).await;
             let mut all = desks.all();
-            // The agent may have another one by now.
+            // The agent may have a new session by now.
             if all.get(&key).is_some_and(mpsc::Sender::is_closed) {
                 all.remove(&key);
             }
@@ -129,7 +134,7 @@ impl Desks {
         Ok(orders)
     }
 
-    /// Does something for an agent, until `ends` at the latest. None: there is no session.
+    /// Performs an action with the deadline `ends`. Returns `None` if there is no session.
     pub(super) async fn act(
         &self,
         key: &PublicKey,
@@ -139,7 +144,7 @@ impl Desks {
         self.order(key, |reply| Order::Do(Box::new(request), ends, reply)).await
     }
 
-    /// Logs an agent out who signs out. None: there is no session.
+    /// Logs the agent out as part of signing out. Returns `None` if there is no session.
     pub(super) async fn sign_out(&self, key: &PublicKey) -> Option<Outcome> {
         self.order(key, Order::SignOut).await
     }
@@ -158,10 +163,10 @@ impl Desks {
     }
 }
 
-/// The state that the pages of a session show.
+/// The state published to a session's workspaces.
 #[derive(Clone)]
 struct Shown {
-    /// The number of the page that has connected last. The streams of the others end.
+    /// The number of the workspace that connected last. The streams of all others end.
     page: u64,
     what: What,
 }
@@ -171,19 +176,19 @@ enum What {
     /// The session is being opened.
     Nothing,
     State(Bytes),
-    /// The session broke, and no node opens another one. The page goes on elsewhere.
+    /// The session broke and no node opens a new one. The workspace fails over.
     Broken,
-    /// The session is over, for this reason. `by` is who has logged the agent out.
+    /// The session has ended. `by` is the user who logged the agent out.
     Over {
         why: &'static str,
         by: Option<String>,
     },
 }
 
-/// An act without an outcome.
+/// A pending action.
 struct Asked {
     reply: oneshot::Sender<Outcome>,
-    /// When it is too late for it. None: the desktop's patience decides.
+    /// The deadline, or `None` to use the desktop's timeout.
     ends: Option<Instant>,
 }
 
@@ -193,27 +198,28 @@ struct Desk {
     agent: String,
     secret: SessionSecret,
     desktop: Desktop,
-    /// None: no session is open.
+    /// `None` while no session is open.
     state: Option<State>,
-    /// The city of the node that has the session.
+    /// The site of the node that holds the session.
     through: Option<String>,
     outages: watch::Receiver<Outages>,
     side: watch::Receiver<Side>,
-    /// The number of the last session.
+    /// The epoch of the latest session.
     epoch: u64,
-    /// Whether there is no session, and none may be opened yet.
+    /// Whether there is no session and none may be opened yet.
     is_broken: bool,
-    /// Looks whether the agent may have another session. None: nobody tells.
+    /// The pending check of whether the agent is free of newer sessions. Yields `None` if no node
+    /// responds.
     look: Option<BoxFuture<'static, Option<bool>>>,
-    /// Acts without an outcome, by their tags.
+    /// Pending actions, by tag.
     acts: HashMap<u64, Asked>,
-    /// Whether the agent is being logged out for signing out.
+    /// Whether the agent is being logged out as part of signing out.
     signs_out: bool,
     pages: u64,
     shown: watch::Sender<Shown>,
-    /// Sessions may be opened until then.
+    /// The time until which sessions may be opened.
     opens_until: Instant,
-    /// The end of the session, if no page connects. None: one is connected.
+    /// When the session ends unless a workspace connects, or `None` while one is connected.
     ends: Option<Instant>,
 }
 
@@ -277,7 +283,7 @@ impl Desk {
         match order {
             Order::Connect(before, reply) => {
                 let page_stream = self.connect(before);
-                // An error means that the page has left already.
+                // The workspace may have disconnected.
                 let _ = reply.send(page_stream);
             }
             Order::Do(request, ends, reply) => self.ask(*request, Asked { reply, ends }),
@@ -296,7 +302,7 @@ impl Desk {
         match before {
             _ if !self.is_broken => {}
             Some(before) => {
-                // This gateway may have opened a later one for the same page.
+                // This gateway may have opened a later session for the same workspace.
                 self.epoch = self.epoch.max(before);
                 self.look_for_agent();
             }
@@ -316,8 +322,9 @@ impl Desk {
         }
     }
 
-    /// Moves to the cluster's current nodes, as all old ones may be gone. Acts without an outcome stay with
-    /// the old ones. If the nodes are the same, the desktop stays: it knows which of them were silent.
+    /// Switches to the cluster's current nodes, since all old ones may be gone. Does nothing while
+    /// actions are pending, or if the nodes are unchanged, since the desktop knows which of them
+    /// were unresponsive.
     fn move_on(&mut self) {
         if self.desktop.pending() == 0
             && let Ok(lane) = self.nodes.lane()
@@ -328,7 +335,8 @@ impl Desk {
         }
     }
 
-    /// Goes over to an island, or back to the cluster. The page shows what it has until a session is open there.
+    /// Switches to an island or back to the cluster. The workspace keeps its last state until a
+    /// session opens there.
     fn go_over(&mut self) {
         let Ok(lane) = self.nodes.lane() else { return };
         self.desktop.go_over(lane.endpoints.clone());
@@ -341,26 +349,27 @@ impl Desk {
     fn ask(&mut self, request: Request, asked: Asked) {
         let Some(tag) = self.desktop.ask(request) else {
             let last = "too many acts have no outcome yet".to_owned();
-            // An error means that the page has left already.
+            // The workspace may have disconnected.
             let _ = asked.reply.send(Err(ClientError::Unavailable { within: PATIENCE, last }));
             return;
         };
         self.acts.insert(tag, asked);
     }
 
-    /// Gives up acts that nobody wants any more, also while no session is open. Returns when the next one is late.
+    /// Cancels actions past their deadline, even while no session is open. Returns the next
+    /// deadline.
     fn drop_late(&mut self, now: Instant) -> Option<Instant> {
         let is_late = |asked: &Asked| asked.ends.is_some_and(|ends| ends <= now);
         for (tag, asked) in self.acts.extract_if(|_, asked| is_late(asked)) {
             if let Some(outcome) = self.desktop.give_up(tag) {
-                // An error means that the page has left.
+                // The workspace may have disconnected.
                 let _ = asked.reply.send(outcome);
             }
         }
         self.acts.values().filter_map(|asked| asked.ends).min()
     }
 
-    /// Sends the present state, and how the cities are.
+    /// Publishes the agent's current state and the site outages.
     fn show(&self) {
         self.tell(match &self.state {
             Some(state) => {
@@ -380,7 +389,7 @@ impl Desk {
 
     // -- The cluster ----------------------------------------------------------------------------------
 
-    /// False: the session is over.
+    /// Handles a desktop event. Returns `false` if the session has ended.
     fn handle_news(&mut self, news: DesktopNews) -> bool {
         match news {
             DesktopNews::Opened { all, endpoint, .. } => {
@@ -396,7 +405,7 @@ impl Desk {
                     self.signs_out = false;
                 }
                 if let Some(asked) = self.acts.remove(&tag) {
-                    // An error means that the page has left.
+                    // The workspace may have disconnected.
                     let _ = asked.reply.send(result);
                 }
                 return true;
@@ -417,7 +426,7 @@ impl Desk {
     }
 
     fn change(&mut self, change: impl FnOnce(&mut State)) {
-        // Changes come behind `Opened` only.
+        // Changes arrive only after `Opened`.
         if let Some(state) = &mut self.state {
             change(state);
         }
@@ -426,7 +435,7 @@ impl Desk {
     fn broke(&mut self) {
         let was_open = self.state.take().is_some();
         if self.ends.is_none() && Instant::now() < self.opens_until {
-            // Another node may open one.
+            // Another node may open a session.
             return;
         }
         self.is_broken = true;
@@ -437,20 +446,21 @@ impl Desk {
         }
     }
 
-    /// Begins to look whether the agent has another session than the last one here.
+    /// Starts checking whether the agent has a newer session than the last one here.
     fn look_for_agent(&mut self) {
         let within = if self.nodes.is_island() { LOOK_ON_ISLAND_WITHIN } else { LOOK_WITHIN };
         let client = self.nodes.client_of_people(Share::Writes).within(within);
         let (agent, epoch) = (self.agent.clone(), self.epoch);
         let look = async move {
             let now = session_of(&client, &agent).await.ok()?;
-            // An island may have handed its sessions back, or not yet.
+            // An island may or may not have merged its sessions yet.
             Some(now.is_none_or(|now| now <= epoch))
         };
         self.look = Some(look.boxed());
     }
 
-    /// Opens another session, unless the agent has one elsewhere. False: this one is over.
+    /// Opens a new session unless the agent has one elsewhere. Returns `false` if this session has
+    /// ended.
     fn judge(&mut self, is_free: Option<bool>) -> bool {
         self.look = None;
         match is_free {
@@ -484,23 +494,23 @@ fn reason(why: Why, signs_out: bool) -> &'static str {
     }
 }
 
-/// An event of a stream. JSON has no line breaks of its own.
+/// Formats a server-sent event. Compact JSON contains no line breaks.
 fn event(name: &str, data: &Value) -> Bytes {
     Bytes::from(format!("event: {name}\ndata: {data}\n\n"))
 }
 
-/// The event stream of one page.
+/// The event stream of one workspace.
 pub(in crate::http) struct PageStream {
     shown: watch::Receiver<Shown>,
     page: u64,
-    /// The time of the next sign of life.
+    /// When the next keep-alive is due.
     beats_at: Instant,
     is_first: bool,
     is_over: bool,
 }
 
 impl PageStream {
-    /// The answer to the page. `permit` is free when the page has left.
+    /// Builds the streaming response. `permit` is released when the workspace disconnects.
     pub(super) fn answer(self, permit: Permit<PublicKey>) -> Response<Body> {
         event_stream(stream::unfold((self, permit), |(mut page_stream, permit)| async move {
             let event = page_stream.next().await?;
@@ -508,7 +518,7 @@ impl PageStream {
         }))
     }
 
-    /// The next event. None: the stream is over.
+    /// Returns the next event, or `None` if the stream has ended.
     async fn next(&mut self) -> Option<Bytes> {
         if self.is_first {
             self.is_first = false;
@@ -550,10 +560,10 @@ mod tests {
     use super::*;
     use crate::http::seat::tests::node::{Node, secret};
 
-    /// A session at a gateway whose city is on this side.
+    /// Creates a session on a gateway whose site is on `side`.
     async fn desk(side: impl FnOnce(String) -> Side) -> Desk {
         let (_, identity) = Node::start().await;
-        // Nobody changes it.
+        // The side never changes.
         let (_, side) = watch::channel(side(identity.endpoints[0].clone()));
         let nodes = Arc::new(Nodes::known(identity, PATIENCE, 3).following(side));
         let secret = SessionSecret::parse(&secret("agent")).expect("a secret");
@@ -569,7 +579,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn pages_of_an_island_that_is_over_wait_until_their_city_has_gone_over() {
+    async fn workspace_waits_for_side_switch_after_island_ends() {
         let island = |address| Side::Island { epoch: 7, site: "kyiv".into(), address };
         let mut desk = desk(island).await;
         let _page = desk.connect(None);
@@ -583,13 +593,13 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_session_that_broke_goes_on_unless_the_agent_is_elsewhere() {
+    async fn broken_session_reopens_unless_agent_is_elsewhere() {
         let mut desk = desk(|_| Side::Cluster).await;
         let mut page = desk.connect(None);
         assert!(desk.handle_news(opened()) && desk.handle_news(broken()));
         assert!(!desk.is_broken, "the page was there a moment ago");
 
-        // It may have gone to another city since.
+        // The workspace may have failed over to another site since.
         tokio::time::advance(2 * OPENED_WITHIN).await;
         assert!(desk.handle_news(opened()) && desk.handle_news(broken()));
         assert!(desk.is_broken && desk.look.is_some());

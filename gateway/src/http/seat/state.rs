@@ -1,4 +1,4 @@
-//! What an agent has now, as the page gets it: the presence and all contacts, whole at each change.
+//! The agent's state as sent to the workspace: presence and all contacts, in full on every change.
 
 use std::time::Duration;
 
@@ -11,16 +11,16 @@ use tokio::time::Instant;
 use crate::http::views::{attributes, channel, reason, time, word};
 
 pub(super) struct State {
-    /// The number of the session.
+    /// The session's epoch.
     epoch: u64,
     standing: Standing,
     held: Vec<Held>,
 }
 
-/// An offer or a contact that the agent has.
+/// An offer or contact that the agent holds.
 struct Held {
     item: Item,
-    /// The time at which its stage ends by itself.
+    /// When the current stage times out.
     ends: Option<Instant>,
 }
 
@@ -64,7 +64,7 @@ impl State {
         self.standing = standing;
     }
 
-    /// Takes a contact that is new or stands elsewhere now. The others keep their places.
+    /// Adds or updates a contact, preserving the order of the others.
     pub fn change(&mut self, item: Item) {
         let is_same =
             |held: &Held| held.item.contact == item.contact && held.item.token == item.token;
@@ -111,7 +111,7 @@ impl State {
     }
 }
 
-/// The word for a medium: `voice`.
+/// Returns the label of a medium, such as `voice`.
 pub(super) fn medium(medium: stored::Medium) -> String {
     word(medium.as_str_name(), "MEDIUM")
 }
@@ -120,7 +120,7 @@ fn stage(stage: Stage) -> String {
     word(stage.as_str_name(), "STAGE")
 }
 
-/// A colleague who is asked. Nobody may have the question yet.
+/// Serialises a consultation, which may not have been offered to an agent yet.
 fn consult(consult: &Consult) -> Value {
     let is_with_somebody = consult.stage() != Stage::Unspecified;
     json!({
@@ -155,11 +155,11 @@ mod tests {
     }
 
     #[test]
-    fn contacts_keep_their_places_while_they_change() {
+    fn contacts_keep_their_order_when_updated() {
         let items = vec![item("c-1", 1, Stage::Connected), item("c-2", 2, Stage::Offered)];
         let mut state = State::new(Opened { items, ..Opened::default() });
         state.change(item("c-1", 1, Stage::WrapUp));
-        // Passed on, and back by another offer.
+        // Transferred, then returned under a new offer.
         state.change(item("c-1", 3, Stage::Offered));
         let pair = |contact: &str, state: &str| (contact.to_owned(), state.to_owned());
         let all = [pair("c-1", "wrap-up"), pair("c-2", "offered"), pair("c-1", "offered")];
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_time_to_answer_runs_while_the_page_is_away() {
+    async fn offer_countdown_runs_while_workspace_is_disconnected() {
         let offer = Item { ends_in_ms: Some(12_000), ..item("c-1", 1, Stage::Offered) };
         let state = State::new(Opened { items: vec![offer], ..Opened::default() });
         tokio::time::advance(Duration::from_secs(5)).await;
@@ -178,7 +178,7 @@ mod tests {
         assert_eq!(state.json()["contacts"][0]["ends_in_ms"], 0);
     }
 
-    /// Pages of an earlier release go on at this gateway when their own city is down.
+    /// Workspaces from an earlier release fail over to this gateway when their own site is down.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let asked = Item { consults: vec![Consult::default()], ..item("c-1", 1, Stage::Connected) };
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_sees_who_set_the_state_and_texts_stay_texts() {
+    fn state_names_its_setter_and_escapes_text() {
         let odd = "</script>\r\n\r\nevent: over\u{0}\"";
         let why = stored::NotReadyReason { reason: Some(Reason::Supervisor(odd.to_owned())) };
         let presence = stored::Presence { presence: Some(Presence::NotReady(why)) };
@@ -236,7 +236,7 @@ mod tests {
         assert_eq!(json["closed_media"], json!(["voice"]));
         assert_eq!(json["contacts"][0]["attributes"]["from"], odd);
         assert_eq!(json["contacts"][0]["notes"], odd);
-        // It is one line of an event stream.
+        // The JSON must fit on one line of the event stream.
         assert!(!json.to_string().contains(['\r', '\n', '\0']));
     }
 }

@@ -1,4 +1,4 @@
-//! The pages before a node that is played.
+//! Tests of the web app's backend against a mock node.
 
 mod island;
 pub mod node;
@@ -27,20 +27,20 @@ use crate::http::{HttpServer, Server};
 use crate::numbers::NumberPlan;
 use crate::outbound::tests::{Does, Played};
 
-/// The address of the pages, as far as browsers are told.
+/// The web app's configured origin.
 const HERE: &str = "http://127.0.0.1:8080";
-/// That of another city's.
+/// The origin of another site's gateway.
 const THERE: &str = "http://127.0.0.1:8081";
-/// Longer than anything takes.
+/// A timeout that should never expire.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A gateway with pages before a node that is played.
+/// A gateway with the web app enabled, connected to a mock node.
 struct Gateway {
     address: SocketAddr,
     node: Node,
 }
 
-/// The head of an answer, and its body, which may still come.
+/// A response head, with a body that may still be streaming.
 struct Answer {
     status: u16,
     headers: Vec<(String, String)>,
@@ -59,7 +59,7 @@ impl Answer {
         serde_json::from_slice(&body).expect("JSON")
     }
 
-    /// The next event that is no sign of life. None: the stream is over.
+    /// Returns the next event other than a keep-alive, or `None` if the stream has ended.
     async fn event(&mut self) -> Option<(String, Value)> {
         let next = async {
             let mut name = String::new();
@@ -85,14 +85,14 @@ impl Gateway {
         Self::with(Vec::new()).await
     }
 
-    /// A gateway of a centre whose queues have these pages and questions.
+    /// Starts a gateway for a centre whose queues have these screen pop and lookup rules.
     async fn with(cards: Vec<Card>) -> Self {
         let (node, identity) = Node::start().await;
         node.configure(cards);
         Self::before(node, Nodes::known(identity, PATIENCE, 3)).await
     }
 
-    /// A gateway with these connections to a node.
+    /// Starts a gateway that reaches `node` through `nodes`.
     async fn before(node: Node, nodes: Nodes) -> Self {
         let nodes = Arc::new(nodes);
         let pages = Pages::of(HERE, &[THERE]).expect("good");
@@ -106,7 +106,7 @@ impl Gateway {
         Self { address, node }
     }
 
-    /// Sends a request with these headers, and reads the head of the answer.
+    /// Sends a request with these headers and reads the response head.
     async fn send(&self, request: &str, headers: &str, body: &str) -> Answer {
         let length = body.len();
         let request = format!(
@@ -131,7 +131,7 @@ impl Gateway {
         Answer { status, headers: headers.collect(), body }
     }
 
-    /// Sends a request of a page here, as somebody with this role.
+    /// Sends a same-origin request as a user with this role.
     async fn ask(&self, role: &str, request: &str, body: &str) -> Answer {
         let cookie = format!("Cookie: qc_session={}\r\nOrigin: {HERE}\r\n", secret(role));
         self.send(request, &cookie, body).await
@@ -139,7 +139,7 @@ impl Gateway {
 }
 
 #[tokio::test]
-async fn only_pages_of_the_gateways_use_the_session() {
+async fn only_gateway_origins_can_use_session() {
     let gateway = Gateway::start().await;
     let cookie = format!("Cookie: qc_session={}\r\n", secret("supervisor"));
     let training = r#"{"state":"not-ready","reason":"training"}"#;
@@ -166,7 +166,7 @@ async fn only_pages_of_the_gateways_use_the_session() {
 }
 
 #[tokio::test]
-async fn an_agent_sees_each_change_and_one_page_at_a_time_has_the_session() {
+async fn agent_sees_changes_in_one_workspace_at_a_time() {
     let gateway = Gateway::start().await;
     let early = gateway.ask("agent", "POST /seat/acts", r#"{"do":"ready"}"#).await;
     assert_eq!((early.status, early.json().await["code"].as_str()), (409, Some("no-session")));
@@ -189,7 +189,7 @@ async fn an_agent_sees_each_change_and_one_page_at_a_time_has_the_session() {
     let (_, state) = page.event().await.expect("the state");
     assert_eq!(state["presence"]["state"], "ready");
 
-    // The page is loaded again: the session goes on, and the stream before ends.
+    // On reload, the session continues and the previous stream ends.
     let mut again = gateway.ask("agent", "GET /seat/events", "").await;
     let (_, state) = again.event().await.expect("the state");
     assert_eq!(state["presence"]["state"], "ready");
@@ -206,7 +206,7 @@ async fn an_agent_sees_each_change_and_one_page_at_a_time_has_the_session() {
 }
 
 #[tokio::test]
-async fn servers_in_between_are_told_to_pass_each_event_on_at_once() {
+async fn event_streams_disable_proxy_buffering() {
     let gateway = Gateway::start().await;
     for (role, request) in [("agent", "GET /seat/events"), ("supervisor", "GET /v1/events")] {
         let events = gateway.ask(role, request, "").await;
@@ -216,7 +216,7 @@ async fn servers_in_between_are_told_to_pass_each_event_on_at_once() {
 }
 
 #[tokio::test]
-async fn whoever_watches_the_pages_by_their_heads_sees_them_up_and_begins_nothing() {
+async fn head_requests_succeed_without_side_effects() {
     let gateway = Gateway::start().await;
     for path in ["/", "/wall", "/floor", "/pages/icon.svg", "/wall/v1/queues", "/v1/queues"] {
         let whole = gateway.ask("supervisor", &format!("GET {path}"), "").await;
@@ -234,7 +234,7 @@ async fn whoever_watches_the_pages_by_their_heads_sees_them_up_and_begins_nothin
 }
 
 #[tokio::test]
-async fn json_may_have_a_byte_order_mark_before_it() {
+async fn json_may_start_with_byte_order_mark() {
     let gateway = Gateway::start().await;
     let key = format!("Authorization: Bearer {}\r\n", key("ingress"));
     let mail = json!({ "queue": "support", "channel": "email" });
@@ -243,7 +243,7 @@ async fn json_may_have_a_byte_order_mark_before_it() {
 }
 
 #[tokio::test]
-async fn a_page_that_comes_back_leaves_the_agent_where_they_work_by_now() {
+async fn reconnecting_workspace_does_not_take_over_newer_session() {
     let gateway = Gateway::start().await;
     gateway.node.log_in_elsewhere(9);
     let mut page = gateway.ask("agent", "GET /seat/events?session=5", "").await;
@@ -253,7 +253,7 @@ async fn a_page_that_comes_back_leaves_the_agent_where_they_work_by_now() {
     );
     assert_eq!(gateway.node.opened(), 0);
 
-    // Nobody has worked elsewhere, or somebody wants to work here now.
+    // There is no newer session, or the page is freshly loaded.
     for request in ["GET /seat/events?session=9", "GET /seat/events"] {
         let gateway = Gateway::start().await;
         gateway.node.log_in_elsewhere(9);
@@ -264,7 +264,7 @@ async fn a_page_that_comes_back_leaves_the_agent_where_they_work_by_now() {
 }
 
 #[tokio::test]
-async fn another_phone_is_in_the_agents_own_city_unless_the_page_names_one() {
+async fn phone_site_defaults_to_agent_home_site() {
     let gateway = Gateway::start().await;
     let mut page = gateway.ask("agent", "GET /seat/events", "").await;
     page.event().await.expect("the state");
@@ -276,7 +276,7 @@ async fn another_phone_is_in_the_agents_own_city_unless_the_page_names_one() {
     ] {
         assert_eq!(gateway.ask("agent", "POST /seat/acts", act).await.status, 200);
         assert_eq!(gateway.node.phone(), Some(("305".to_owned(), city.to_owned())));
-        // The page shows it the next time.
+        // The workspace shows the new phone on its next load.
         assert_eq!(phone().await, json!({ "phone": "305", "site": city, "alone": alone }));
     }
     let lists = gateway.ask("agent", "GET /seat/choices", "").await.json().await;
@@ -284,12 +284,12 @@ async fn another_phone_is_in_the_agents_own_city_unless_the_page_names_one() {
 }
 
 #[tokio::test]
-async fn a_number_without_its_area_is_one_of_the_city_that_calls_it() {
+async fn local_number_is_resolved_by_dialling_site() {
     let gateway = Gateway::start().await;
     let mut page = gateway.ask("agent", "GET /seat/events", "").await;
     page.event().await.expect("the state");
-    // This gateway is in Kyiv, and knows the rules in Berlin. The connector in Lviv knows those there, but any city may
-    // make a callback.
+    // This gateway is in Kyiv and has Berlin's numbering plan. Lviv's connector has its own plan,
+    // but any site may place a callback.
     for (city, promised) in [("kyiv", 200), ("lviv", 422), ("berlin", 422)] {
         let phone = json!({ "do": "use-phone", "phone": "305", "site": city });
         let call =
@@ -319,7 +319,7 @@ async fn a_number_without_its_area_is_one_of_the_city_that_calls_it() {
 }
 
 #[tokio::test]
-async fn an_agent_hears_whether_a_window_opens_for_customers_of_their_queues() {
+async fn workspace_learns_whether_its_queues_open_crm_window() {
     for (queue, has_window) in [("support", true), ("sales", false)] {
         let url = "https://crm.example/?phone={from}".to_owned();
         let page = Some(stored::CardPage { url, ..stored::CardPage::default() });
@@ -333,7 +333,7 @@ async fn an_agent_hears_whether_a_window_opens_for_customers_of_their_queues() {
 }
 
 #[tokio::test]
-async fn a_contact_gets_what_the_crm_says_without_what_the_cluster_refuses() {
+async fn contact_keeps_crm_data_that_cluster_accepts() {
     let key = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
     let new = json!({ "queue": "support", "channel": "email" }).to_string();
     for (agent, expected) in [("anna", vec![7]), ("nobody", vec![7, 7])] {
@@ -350,18 +350,18 @@ async fn a_contact_gets_what_the_crm_says_without_what_the_cluster_refuses() {
 }
 
 #[tokio::test]
-async fn a_program_that_repeats_a_request_gets_its_first_answer_and_one_that_has_news_is_refused() {
+async fn retry_gets_first_response_and_late_put_is_rejected() {
     let headers =
         "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\nIdempotency-Key: mail-1\r\n";
     let new = json!({ "queue": "support", "channel": "email" }).to_string();
     let gateway = Gateway::start().await;
     for (over_after_ms, request, expected) in [
         (None, "PUT /v1/contacts/t-1", (200, None, None)),
-        // Its first answer was lost.
+        // The first response was lost.
         (Some(59_000), "PUT /v1/contacts/t-1", (200, Some(true), None)),
         // The customer has written again.
         (Some(61_000), "PUT /v1/contacts/t-1", (409, None, Some("contact-over"))),
-        // The key says that it is a repeat.
+        // The idempotency key marks this as a retry.
         (Some(61_000), "POST /v1/contacts", (201, Some(true), None)),
     ] {
         if let Some(after_ms) = over_after_ms {
@@ -374,7 +374,7 @@ async fn a_program_that_repeats_a_request_gets_its_first_answer_and_one_that_has
 }
 
 #[tokio::test]
-async fn a_repeat_finds_the_contact_that_a_gateway_of_the_earlier_release_put_in_as_written() {
+async fn retry_matches_unnormalised_contact_from_earlier_release() {
     let key = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
     let from = |number: &str| {
         json!({ "queue": "support", "channel": "message", "attributes": { "from": number } })
@@ -396,7 +396,7 @@ async fn a_repeat_finds_the_contact_that_a_gateway_of_the_earlier_release_put_in
 }
 
 #[tokio::test]
-async fn a_supervisor_hears_the_conversation_they_chose_on_the_phone_they_named() {
+async fn supervisor_monitors_chosen_contact_on_chosen_phone() {
     use stored::Overhearing::{Barge, Listen, Whisper};
 
     let gateway = Gateway::start().await;
@@ -415,7 +415,7 @@ async fn a_supervisor_hears_the_conversation_they_chose_on_the_phone_they_named(
 }
 
 #[tokio::test]
-async fn a_supervisor_moves_contacts_turns_them_away_and_closes_queues() {
+async fn supervisor_moves_and_removes_contacts_and_closes_queues() {
     let gateway = Gateway::start().await;
     let ask = async |request: &str, body: Value| {
         gateway.ask("supervisor", request, &body.to_string()).await.status
@@ -444,14 +444,14 @@ async fn a_supervisor_moves_contacts_turns_them_away_and_closes_queues() {
     let without_reason = json!({ "until": until, "revision": 5 });
     assert_eq!(ask("POST /v1/queues/billing/close", without_reason).await, 400);
     assert_eq!(ask("POST /v1/contacts/c-2/remove", json!({ "reason": "" })).await, 400);
-    // Programs have no say in it.
+    // API keys cannot perform supervisor actions.
     let key = format!("Authorization: Bearer {}\r\n", key("supervisor"));
     let program = gateway.send("POST /v1/contacts/c-2/remove", &key, &test.to_string()).await;
     assert_eq!(program.status, 403);
 }
 
 #[tokio::test]
-async fn a_change_that_comes_too_late_is_not_made_but_whoever_repeats_one_is_told_of_it() {
+async fn late_change_is_rejected_but_retry_gets_first_outcome() {
     const UNTIL_MS: u64 = 1_797_877_800_000;
     let gateway = Gateway::start().await;
     let close = json!({ "until": "2026-12-22T18:30:00Z", "revision": 5, "reason": "fire drill" });
@@ -468,7 +468,7 @@ async fn a_change_that_comes_too_late_is_not_made_but_whoever_repeats_one_is_tol
     assert_eq!(ask("first").await, (None, 1), "it was made in time");
     assert_eq!(ask("second").await, (Some("too-late".to_owned()), 1));
 
-    // The gateway does not go on for longer, either.
+    // The gateway does not retry past the deadline either.
     gateway.node.lose_leader();
     gateway.node.set_time(UNTIL_MS - 500);
     let begun = Instant::now();
@@ -478,7 +478,7 @@ async fn a_change_that_comes_too_late_is_not_made_but_whoever_repeats_one_is_tol
 }
 
 #[tokio::test]
-async fn a_webhook_is_registered_once_and_its_secret_is_shown_once() {
+async fn webhook_registration_is_idempotent_and_secret_shown_once() {
     let gateway = Gateway::start().await;
     let put = "PUT /v1/webhooks/crm";
     let headers = format!("Authorization: Bearer {}\r\nIdempotency-Key: 1\r\n", key("admin"));

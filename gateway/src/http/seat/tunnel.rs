@@ -1,5 +1,6 @@
-//! Calls in which a node talks with the OpenID provider. Nodes mostly have no way out: the gateway opens the connections and
-//! carries the bytes. They are TLS, so it cannot read or change them.
+//! Tunnels a node's connections to the OpenID provider. Nodes usually have no outbound access, so
+//! the gateway opens the connections and relays the bytes. They are TLS, so it can neither read nor
+//! modify them.
 
 use std::io;
 use std::time::Duration;
@@ -20,24 +21,25 @@ use tonic::transport::Channel;
 
 use super::calls::is_elsewhere;
 
-/// The time for a node to begin.
+/// Timeout for a node's first message.
 const NODE_WITHIN: Duration = Duration::from_secs(3);
-/// The time for a connection to the provider.
+/// Timeout for connecting to the provider.
 const CONNECT_WITHIN: Duration = Duration::from_secs(4);
-/// The time for a whole call. Nodes give up a little earlier.
+/// Timeout for a whole call. Nodes time out slightly earlier.
 const CALL_WITHIN: Duration = Duration::from_secs(16);
-/// Parts of answers that a node has not read yet.
+/// Maximum number of chunks buffered for the node.
 const PARTS_MAX: usize = 8;
 const PART_BYTES_MAX: usize = 16 << 10;
 
-/// An event of a call.
+/// The next input to the relay.
 enum Heard {
     Node(Option<Box<Said>>),
-    /// So many bytes of the provider; none: its connection is over.
+    /// The number of bytes read from the provider; 0 if its connection has closed.
     Provider(usize),
 }
 
-/// Asks nodes one after the other until one has asked the provider: what it gives is often good only once.
+/// Tries the nodes in turn, but stops once one has contacted the provider, whose codes and tokens
+/// are often single-use.
 pub(super) async fn talk(client: &Client, wanted: &Wanted) -> Result<Said, Status> {
     let mut last = Status::unavailable("no node answers");
     for (address, channel) in client.nodes_to_ask() {
@@ -57,7 +59,7 @@ pub(super) async fn talk(client: &Client, wanted: &Wanted) -> Result<Said, Statu
     Err(last)
 }
 
-/// Carries bytes between a node and the provider until the node has an answer.
+/// Relays bytes between a node and the provider until the node has a result.
 async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result<Said, Status> {
     let (say, said) = mpsc::channel(PARTS_MAX);
     tell(&say, wanted).await;
@@ -92,7 +94,7 @@ async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
                 }
                 Said::Data(data) => {
                     if let Some(stream) = &mut provider {
-                        // Whoever reads learns that the connection broke.
+                        // The next read detects a broken connection.
                         let _ = stream.write_all(&data).await;
                     }
                 }
@@ -122,7 +124,7 @@ async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
 }
 
 async fn tell(node: &mpsc::Sender<WithProviderRequest>, message: Wanted) {
-    // One that listens no more has its answer.
+    // A node that has stopped reading already has its result.
     let _ = node.send(WithProviderRequest { message: Some(message) }).await;
 }
 

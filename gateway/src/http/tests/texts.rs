@@ -1,4 +1,4 @@
-//! What people write is one value wherever it goes: in JSON, in a stream of events, in a URL.
+//! Checks that user-supplied text is escaped in JSON, event streams and URLs.
 
 use acd::channel::Channel;
 use acd::config::CardUrl;
@@ -21,7 +21,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn what_people_write_is_one_value_wherever_it_goes(text in texts()) {
+    fn user_text_is_escaped_everywhere(text in texts()) {
         let item = stored::Attribute { name: "name".to_owned(), value: text.clone() };
         let encoded = stored::Attributes { items: vec![item] }.encode_to_vec();
         let status = api::ContactStatus { attributes: encoded.clone().into(), ..Default::default() };

@@ -1,4 +1,5 @@
-//! What programs are told, word for word as 5d74c742 told it: programs of customers were written against that.
+//! Checks that API output exactly matches release 5d74c742, which customers' integrations were
+//! written against.
 
 use std::time::Duration;
 
@@ -49,7 +50,7 @@ fn closed() -> stored::ContactRecord {
 }
 
 #[test]
-fn each_event_is_told_as_ever() {
+fn events_match_released_format() {
     let text = str::to_owned;
     let enqueued = Enqueued {
         queue: text("support"),
@@ -179,7 +180,7 @@ fn each_event_is_told_as_ever() {
 }
 
 #[tokio::test]
-async fn each_problem_is_told_as_ever() {
+async fn problems_match_released_format() {
     let text = str::to_owned;
     let (message, last) = (text("so"), text("a node is gone"));
     let within = Duration::from_secs(1);
@@ -211,7 +212,7 @@ async fn each_problem_is_told_as_ever() {
         assert_eq!(told, expected);
         assert!(!detail.contains("node is gone"), "{told}");
     }
-    // This one has told what it names only since a later release.
+    // `values` was added in a later release.
     let (code, message) =
         (text("channel-not-taken"), text("queue billing does not take this channel"));
     let values = [(text("queue"), text("billing"))].into();

@@ -1,4 +1,4 @@
-//! Queues, agents and cities.
+//! Views of queues, agents and sites.
 
 use std::collections::BTreeMap;
 
@@ -176,12 +176,12 @@ pub(in crate::http) struct Site {
     now: live::Site,
 }
 
-/// The service level of a quarter of an hour. None: nobody's waiting ended.
+/// Returns the service level of a 15-minute interval, or `None` if no contact finished waiting.
 pub(in crate::http) fn service_level(counters: stored::QueueCounters) -> Option<f64> {
     share(QueueCounters::of(Some(counters)).sums().service_level().negative)
 }
 
-/// The service level of two quarters of an hour together.
+/// Returns the combined service level of the current and previous intervals.
 fn level_of_both(metrics: &stored::QueueMetrics) -> Option<f64> {
     let [running, mut both] = [&metrics.interval, &metrics.previous]
         .map(|counters| *QueueCounters::of(counters.clone()).sums());
@@ -206,13 +206,13 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
     }
 }
 
-/// The reason why an agent is not ready: its kind, and the text that was given.
+/// Returns the kind and text of a not-ready reason.
 pub(in crate::http) fn reason(why: &stored::NotReadyReason) -> (ReasonKind, Option<&str>) {
     let (kind, text) = not_ready(why).unwrap_or(("other", None));
     (ReasonKind(kind), text)
 }
 
-/// An agent as lists have it.
+/// Returns the list view of an agent.
 pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     let config = agent.config.clone().unwrap_or_default();
     let presence = agent.presence.as_ref().and_then(|presence| presence.presence.as_ref());
@@ -246,19 +246,20 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     }
 }
 
-/// Queues, with the grade that the agent has for each.
+/// Returns the agent's grade for each queue.
 fn served(queues: &[stored::Assignment]) -> BTreeMap<String, Grade> {
     queues.iter().map(|served| (served.queue.clone(), Grade(served.grade))).collect()
 }
 
-/// A single agent, with what moves are planned from.
+/// Returns the detailed view of an agent, with the data needed to plan moves.
 pub(in crate::http) fn whole_agent(status: &api::AgentStatus) -> Agent {
     let usual = status.config.as_ref().map_or(&[][..], |config| &config.queues[..]);
     let details = Details { revision: status.revision, usual_queues: served(usual) };
     Agent { details: Some(details), ..agent(status) }
 }
 
-/// The alarms that are to be seen. `drilled`: the city that a drill keeps out, and the number of the drill.
+/// Returns the alarms that are not shelved. `drilled` is the site isolated by a drill, with the
+/// drill's id.
 pub(in crate::http) fn alarms(all: &[stored::Alarm], drilled: Option<(&str, u64)>) -> Vec<Alarm> {
     let open = all.iter().filter(|alarm| alarm.shelved_until_ms.is_none());
     let alarm = |alarm: &stored::Alarm| {
@@ -282,7 +283,7 @@ pub(in crate::http) fn alarms(all: &[stored::Alarm], drilled: Option<(&str, u64)
     open.map(alarm).collect()
 }
 
-/// A site, with the alarms that stand.
+/// Returns the view of a site, given the active alarms.
 pub(in crate::http) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
     let lost = format!("site-lost:{}", site.id);
     let lost = alarms.iter().find(|alarm| alarm.id == lost);
@@ -305,7 +306,7 @@ mod tests {
     const AT: u64 = 1_797_877_800_123;
 
     #[test]
-    fn queues_and_cities_have_the_fields_that_programs_read() {
+    fn queue_and_site_views_have_expected_fields() {
         let counts = api::AgentCounts {
             free: 1,
             busy: 2,
@@ -365,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn an_alarm_says_who_has_it_and_what_the_next_shift_should_know() {
+    fn alarm_view_has_owner_and_handover_note() {
         let lost = stored::Alarm {
             id: "site-lost:lviv".to_owned(),
             text: acd::alarm::site_lost("lviv"),
@@ -399,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_has_the_fields_that_programs_read() {
+    fn agent_view_has_expected_fields() {
         let served = |queue: &str, grade| stored::Assignment { queue: queue.to_owned(), grade };
         let config = stored::AgentConfig {
             id: "anna".to_owned(),
@@ -446,12 +447,12 @@ mod tests {
     }
 
     #[test]
-    fn a_queue_has_its_target_and_the_level_by_which_it_is_judged() {
+    fn queue_view_has_target_and_service_level() {
         let counters = |offered, answered_in_target| {
             Some(stored::QueueCounters { offered, answered_in_target, ..Default::default() })
         };
         let metrics = |offered, answered_in_target| stored::QueueMetrics {
-            // 18:15 of that day.
+            // 18:15 on that day.
             interval_start_ms: 1_797_876_900_000,
             interval: counters(offered, answered_in_target),
             previous: counters(3, 3),
@@ -476,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    fn a_queue_says_what_becomes_of_contacts_while_it_is_closed() {
+    fn queue_view_shows_closed_rule() {
         let shown = |outcome| {
             let closed = Some(stored::Overflow { outcome: Some(outcome) });
             let config = Some(stored::QueueConfig { closed, ..stored::QueueConfig::default() });
@@ -489,7 +490,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_who_is_not_ready_has_a_reason_and_maybe_somebody_who_wanted_it() {
+    fn not_ready_agent_has_reason_and_setter() {
         let why = stored::NotReadyReason { reason: Some(Reason::Supervisor("training".into())) };
         let presence = stored::Presence { presence: Some(Presence::NotReady(why)) };
         let set_by = Some("olena".to_owned());
@@ -505,7 +506,7 @@ mod tests {
     }
 
     #[test]
-    fn reasons_have_the_words_that_they_always_had() {
+    fn reason_kinds_keep_their_labels() {
         use stored::not_ready_reason::{LoggedIn, OtherCall, PhoneOff, Rona};
         let text = || "training".to_owned();
         for (reason, kind, said) in [
@@ -523,7 +524,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_who_is_moved_has_other_queues_for_a_while_and_the_usual_ones() {
+    fn moved_agent_has_temporary_and_usual_queues() {
         let assignment = |queue: &str, grade| {
             let queue = queue.to_owned();
             stored::Assignment { queue, grade }
@@ -553,7 +554,7 @@ mod tests {
     }
 
     #[test]
-    fn a_city_that_is_lost_says_since_when() {
+    fn lost_site_has_lost_since() {
         let alarm = |id: &str| {
             let since_ms = 1_797_877_800_123;
             stored::Alarm { id: id.to_owned(), since_ms, ..stored::Alarm::default() }

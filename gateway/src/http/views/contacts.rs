@@ -1,4 +1,4 @@
-//! Contacts, live and closed.
+//! Views of live and closed contacts.
 
 use client::record::{Amendment, Channel, Moment};
 use proto::api::v1 as api;
@@ -164,10 +164,10 @@ pub(in crate::http) struct Later {
     passed_out_to: Option<String>,
 }
 
-/// Whether the customer was helped. Beside a subject it is there also if the agent has not said so.
+/// The first-contact resolution field. Alongside a disposition it is always present, even if null.
 const RESOLVED: &str = "resolved";
 
-/// Writes moments of a way, or amendments, each with the fields alone that it has.
+/// Serialises history entries or amendments, omitting null fields.
 pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
     all: &[T],
     serializer: S,
@@ -180,7 +180,7 @@ pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
     all.serialize(serializer)
 }
 
-/// Says the same of them.
+/// Adjusts a schema to match `without_nulls`.
 pub(in crate::http) fn never_null(all: &mut Schema) {
     let Some(one) = all.get_mut("items") else { return };
     let mut always = Vec::new();
@@ -194,12 +194,12 @@ pub(in crate::http) fn never_null(all: &mut Schema) {
     one["required"] = always.into();
 }
 
-/// A live contact as lists have it.
+/// Returns the list view of a live contact.
 pub(in crate::http) fn contact(contact: &api::ContactStatus) -> Contact {
     Contact::Live(live(contact, None))
 }
 
-/// A single live contact.
+/// Returns the detailed view of a live contact.
 pub(in crate::http) fn whole_contact(contact: &api::ContactStatus) -> Contact {
     let notes = Some(contact.notes.clone()).filter(|notes| !notes.is_empty());
     Contact::Live(live(contact, Some(Details { ahead: contact.ahead, notes })))
@@ -220,7 +220,7 @@ fn live(contact: &api::ContactStatus, details: Option<Details>) -> Live {
     }
 }
 
-/// A contact that was closed a short while ago.
+/// Returns the view of a recently closed contact.
 pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
     Contact::Closed(Closed {
         contact: contact.id.clone(),
@@ -234,12 +234,13 @@ pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
     })
 }
 
-/// A closed contact as its record tells it.
+/// Returns the view of a closed contact from its record.
 pub(in crate::http) fn closed_record(record: &stored::ContactRecord) -> Contact {
     Contact::Recorded { state: "closed".to_owned(), record: whole_record(record) }
 }
 
-/// The offer of a contact, in the words of its event. None: the contact is with nobody.
+/// Returns a contact's offer, with the same field names as its event, or `None` if the contact has
+/// no agent.
 pub(in crate::http) fn offer(contact: &api::ContactStatus) -> Option<Offer> {
     let with = contact.with.as_ref()?;
     Some(Offer {
@@ -252,7 +253,7 @@ pub(in crate::http) fn offer(contact: &api::ContactStatus) -> Option<Offer> {
     })
 }
 
-/// A record as events have it.
+/// Returns the view of a record used in events.
 pub(in crate::http) fn record(record: &stored::ContactRecord) -> Record {
     Record {
         contact: record.contact.clone(),
@@ -278,14 +279,14 @@ pub(in crate::http) fn record(record: &stored::ContactRecord) -> Record {
     }
 }
 
-/// The same with its way, and with the notes of its agents.
+/// Like `record`, with the history and the agents' notes.
 pub(in crate::http) fn whole_record(record: &stored::ContactRecord) -> Record {
     let way = record.way.iter().filter_map(Moment::of).collect();
     let written = Some(Written { notes: record.notes.clone(), way });
     Record { written, ..self::record(record) }
 }
 
-/// An addition to a contact's record. It is empty if the record has it in its way.
+/// Returns the view of an amendment, which is empty if the record's history already contains it.
 pub(in crate::http) fn later(amendment: &stored::Amendment) -> Later {
     let mut known = Amendment::of(amendment).unwrap_or_default();
     Later { passed_out_to: known.passed_out.take(), known }
@@ -299,7 +300,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_live_contact_has_the_fields_that_programs_read() {
+    fn live_contact_view_has_expected_fields() {
         let item = stored::Attribute { name: "customer".to_owned(), value: "A1".to_owned() };
         let with = stored::Engagement { agent: "anna".to_owned(), ..Default::default() };
         let status = api::ContactStatus {
@@ -328,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn an_offer_names_the_agent_and_the_agents_city() {
+    fn offer_names_agent_and_agent_site() {
         let with = stored::Engagement {
             agent: "anna".to_owned(),
             site: "lviv".to_owned(),
@@ -349,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_tells_the_whole_way_and_an_event_does_not() {
+    fn record_includes_history_but_event_does_not() {
         use stored::moment::{Offered, What};
         let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
         let offered = Offered { agent: "anna".to_owned(), site: "lviv".to_owned() };
@@ -374,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn text_of_customers_stays_text() {
+    fn customer_text_is_escaped() {
         let odd = "</script>\r\nid: 7\"\u{0}";
         let item = stored::Attribute { name: "from".to_owned(), value: odd.to_owned() };
         let encoded = stored::Attributes { items: vec![item] }.encode_to_vec();

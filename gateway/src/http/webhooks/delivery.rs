@@ -1,13 +1,14 @@
-//! Delivers the events of a webhook, and says how far it has come.
+//! Delivers a webhook's events and reports its progress.
 //!
 //! ```text
-//!  [reading] ─▶ [lanes] ─▶ several at once ─▶ [receiver]
-//!                  └─▶ the first event that is not delivered ─▶ the cluster
+//!  [reading] ─▶ [lanes] ─▶ concurrent requests ─▶ [receiver]
+//!                  └─▶ first undelivered event ─▶ the cluster
 //! ```
 //!
-//! Customers may be erased while events wait that name them. So whoever sends such an event after a while first looks whether
-//! the cluster still has the contact's record. Without one, the receiver is told only that it has missed something: the contact
-//! has ended all the same. That notice takes the event's place in its lane. It is no delivery failure, and raises no alarm.
+//! A customer may be erased while an event with their data is waiting. Before sending such a
+//! delayed event, the sender checks that the cluster still has the contact's record. If not, the
+//! receiver gets only a missed-events notice, since the contact has ended regardless. The notice
+//! takes the event's place in its lane; it is not a delivery failure and raises no alarm.
 
 use std::future::pending;
 use std::sync::Arc;
@@ -33,22 +34,23 @@ use crate::http::nodes::Nodes;
 use crate::http::views::now_ms;
 
 const DAY_MS: u64 = 86_400_000;
-/// The time for a receiver to take an event. Nodes keep events for as long.
+/// How long delivery of an event is attempted. Nodes retain events for the same time.
 const GIVEN_UP_AFTER_MS: u64 = 3 * DAY_MS;
-/// The time for which the cluster remembers that a receiver has missed events, after the receiver was told.
+/// How long the cluster remembers missed events after the receiver has been notified.
 const REMEMBERED_FOR_MS: u64 = DAY_MS;
-/// The age up to which an event is sent without a look whether its customer was erased.
+/// Maximum age at which an event is sent without checking for an erasure.
 const NEW_FOR_MS: u64 = 1_000;
-/// The interval of looks for events that are too old. What a receiver has missed is told again as often, until it takes that.
+/// Interval at which expired events are dropped, and an undelivered missed-events notice is
+/// retried.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
 
-/// A message that is on its way.
+/// An in-flight message.
 enum Sent {
     /// The next event of this contact or agent.
     Event(String),
-    /// The message that the receiver has missed these events.
+    /// The notice that the receiver has missed these events.
     Missed(stored::MissedEvents),
-    /// An event to try the webhook.
+    /// A test event.
     Test,
 }
 
@@ -57,13 +59,13 @@ type Answered = (Sent, Result<(), Refusal>);
 pub(super) struct Delivery {
     nodes: Arc<Nodes>,
     receiver: Arc<Receiver>,
-    /// The source of its CloudEvents, which names the cluster.
+    /// The CloudEvents source, which names the cluster.
     source: String,
     webhook: String,
     revision: u64,
     lanes: Lanes,
     on_the_way: FuturesUnordered<BoxFuture<'static, Answered>>,
-    /// Up to where the log was read, with the log time there.
+    /// The position up to which the log has been read, and its log time.
     read: (api::Token, u64),
     progress: stored::WebhookProgress,
     told: watch::Sender<stored::WebhookProgress>,
@@ -71,7 +73,7 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// `told` gets the progress whenever there is some.
+    /// Creates a delivery that publishes its progress to `told`.
     pub fn new(
         nodes: Arc<Nodes>,
         receiver: Receiver,
@@ -96,7 +98,8 @@ impl Delivery {
         }
     }
 
-    /// Delivers what is read, for as long as there is a reader. To a receiver that wants nothing any more it does nothing.
+    /// Delivers events for as long as the reader runs. Once the receiver has responded with 410,
+    /// stays idle.
     pub async fn run(mut self, mut reads: mpsc::Receiver<Read>) {
         if self.progress.tested != self.revision {
             let id = format!("test-{}-{}", self.webhook, self.revision);
@@ -164,7 +167,7 @@ impl Delivery {
         self.own_event(&id, "webhook.events-missed", Data::Missed(missed.into()))
     }
 
-    /// Gives up what is too old, and tells the receiver what it has missed.
+    /// Drops expired events, and notifies the receiver of those that it missed.
     fn look(&mut self) {
         let now = now_ms();
         if let Some((from_ms, to_ms)) = self.lanes.give_up(now.saturating_sub(GIVEN_UP_AFTER_MS)) {
@@ -185,7 +188,7 @@ impl Delivery {
         self.next_look = Instant::now() + LOOK_EVERY;
     }
 
-    /// Notes that the receiver does not get the events between these log times.
+    /// Records that the receiver misses the events between these log times.
     fn miss(&mut self, from_ms: u64, to_ms: u64) {
         let untold = self.progress.missed.filter(|missed| missed.told_ms.is_none());
         let (from_ms, to_ms) = untold.map_or((from_ms, to_ms), |missed| {
@@ -194,7 +197,7 @@ impl Delivery {
         self.progress.missed = Some(stored::MissedEvents { from_ms, to_ms, told_ms: None });
     }
 
-    /// The same for one event, by its log time. The receiver is told at once.
+    /// Records one missed event by its log time, and schedules the notice immediately.
     fn miss_one(&mut self, at_ms: Option<u64>) {
         let Some(at_ms) = at_ms else { return };
         self.miss(at_ms, at_ms);
@@ -210,7 +213,7 @@ impl Delivery {
         read.letters.into_iter().for_each(|letter| self.lanes.push(letter));
     }
 
-    /// Notes what the receiver has answered.
+    /// Handles the receiver's response.
     fn note(&mut self, sent: Sent, answer: Result<(), Refusal>) {
         let failure = answer.err().map(|refusal| match refusal {
             Refusal::Gone => {
@@ -229,7 +232,7 @@ impl Delivery {
                 let told_ms = Some(now_ms());
                 self.progress.missed = Some(stored::MissedEvents { told_ms, ..missed });
             }
-            // More was missed meanwhile, or it is told again.
+            // More events were missed in the meantime, or the notice will be retried.
             (Sent::Missed(_), _) => {}
             (Sent::Test, _) => {
                 self.progress.tested = self.revision;
@@ -241,7 +244,7 @@ impl Delivery {
         }
     }
 
-    /// Says how far it has come: to the first event that is not delivered yet.
+    /// Publishes the progress, up to the first undelivered event.
     fn tell(&mut self) {
         let oldest = self.lanes.oldest().map(|letter| (letter.after, letter.stamp_ms));
         let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read);
@@ -256,10 +259,11 @@ impl Delivery {
     }
 }
 
-/// Whether the record of a closed contact is still there. It is not once the customer was erased, or its time is over.
+/// Returns whether a closed contact's record still exists. It is gone once the customer is erased
+/// or its retention has expired.
 async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, String> {
     let client = nodes.client(Share::Reads);
-    // A node that is behind may not know who was erased.
+    // A lagging node may not know of an erasure.
     let ask = api::GetContactRequest { linearizable: true, contact: contact.to_owned() };
     match client.ask(ask).await {
         Ok(found) if found.records.iter().any(|record| record.seq == seq) => Ok(true),
@@ -271,7 +275,7 @@ async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, Str
     }
 }
 
-/// A reason as the cluster takes it.
+/// Truncates and sanitises a reason into a label that the cluster accepts.
 pub(super) fn label(why: &str) -> String {
     let mut ends = (0..=LABEL_BYTES_MAX).rev();
     let end = ends.find(|end| why.is_char_boundary(*end)).unwrap_or_default();

@@ -1,16 +1,18 @@
-//! The order of a receiver's events: those of one contact or agent one after the other, of several at the same time.
+//! Orders a receiver's events: sequentially per contact or agent, and concurrently across them.
 //!
 //! ```text
-//!  contact 1   ▣ ▢ ▢ ▢     ▣ on its way
-//!  contact 2   ▣ ▢         ▢ waits for the one before it
+//!  contact 1   ▣ ▢ ▢ ▢     ▣ in flight
+//!  contact 2   ▣ ▢         ▢ waiting for its predecessor
 //!  agent anna  ▣
 //! ```
-//! An event that is refused is tried again after growing pauses, and only its contact waits. One that is refused again and again
-//! while others are taken is given up: it would hold up its contact, and with others like it everything, for days. A receiver
-//! that refuses several contacts in a row, and takes none, is down: it is asked about one at a time, and gets everything as soon
-//! as it takes one.
 //!
-//! No clock and no sockets: times come in.
+//! A rejected event is retried with exponential backoff, blocking only its own lane. An event that
+//! keeps being rejected while others are accepted is dropped; otherwise it would block its lane for
+//! days, and enough such events would block everything. A receiver that rejects several lanes in a
+//! row and accepts nothing is considered down. It is then probed with one event at a time, and gets
+//! the rest as soon as it accepts one.
+//!
+//! This module performs no I/O and reads no clock; times are passed in.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::time::Duration;
@@ -19,31 +21,33 @@ use hyper::body::Bytes;
 use proto::api::v1::Token;
 use tokio::time::Instant;
 
-/// Events on their way to one receiver at the same time.
+/// Maximum in-flight events per receiver.
 const ON_THE_WAY_MAX: usize = 16;
-/// Bytes of events that wait. The reader goes on when there is room.
+/// Maximum size of the waiting events. The reader pauses until there is room.
 const BYTES_MAX: usize = 4 << 20;
-/// Bytes of memory of an event beside its body.
+/// Memory per event besides its body, in bytes.
 const OVERHEAD: usize = 300;
-/// Contacts and agents in a row whose events are refused, after which the receiver counts as down.
+/// Number of lanes rejected in a row after which the receiver is considered down.
 const DOWN_AFTER: usize = 3;
-/// An event is given up after so many refusals, each after the receiver had taken others, and after this many of the longest
-/// pauses: an hour. The time for which a receiver is down does not count: when it is back, it may have too much to do, and refuse
-/// some and take others.
+/// An event is dropped after `VAIN_MAX` rejections, each following the acceptance of other events,
+/// that span `VAIN_FOR` maximum backoffs (one hour). Time while the receiver is down does not
+/// count, since on recovery it may be overloaded and reject some events while accepting others.
 const VAIN_MAX: u32 = 10;
 const VAIN_FOR: u32 = 6;
 
-/// The pauses before an event is tried again.
+/// The retry backoff.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pace {
-    /// The first one. Each further one is three times as long. Also the pause between two tries while the receiver is down.
+    /// The initial backoff, which triples with each retry. Also the probe interval while the
+    /// receiver is down.
     pub first: Duration,
-    /// The longest one.
+    /// The maximum backoff.
     pub most: Duration,
 }
 
 impl Default for Pace {
-    /// 5 s, 15 s, 45 s, 2 min, 7 min, and then every 10 min: a receiver that was repaired does not wait long for the rest.
+    /// 5 s, 15 s, 45 s, 2 min, 7 min, then every 10 min, so that a repaired receiver catches up
+    /// soon.
     fn default() -> Self {
         Self { first: Duration::from_secs(5), most: Duration::from_secs(600) }
     }
@@ -61,49 +65,50 @@ impl Pace {
 pub(super) struct Letter {
     /// The contact or the agent.
     pub subject: String,
-    /// The same however often it is sent.
+    /// The message id, which is the same on every attempt.
     pub id: String,
-    /// The place in the log before it.
+    /// The cursor just before this event.
     pub after: Token,
-    /// Log time of its entry.
+    /// The log time of the event's entry.
     pub stamp_ms: u64,
-    /// The number of the contact whose customer it names. None: it names nobody.
+    /// The sequence number of the contact whose customer data the event contains, or `None` if it
+    /// contains none.
     pub names: Option<u64>,
     pub body: Bytes,
 }
 
 #[derive(Default)]
 struct Lane {
-    /// With their numbers. The first one may be on its way.
+    /// The events with their sequence numbers. The first may be in flight.
     letters: VecDeque<(u64, Letter)>,
     is_on_its_way: bool,
-    /// Tries of the first one that failed.
+    /// Failed attempts for the first event.
     tries: u32,
-    /// The time of the last one of them.
+    /// The time of the last failed attempt.
     refused_at: Option<Instant>,
-    /// The time of the next try. None: now.
+    /// The time of the next attempt, or `None` for immediately.
     due: Option<Instant>,
-    /// Tries that failed after the receiver had taken others.
+    /// Attempts that failed after the receiver had accepted other events.
     vain: u32,
-    /// The pauses before these.
+    /// The total backoff before those attempts.
     vain_for: Duration,
-    /// Number of events that the receiver had taken at the last refusal.
+    /// The receiver's count of accepted events at the last rejection.
     taken: u64,
 }
 
 pub(super) struct Lanes {
     pace: Pace,
     lanes: HashMap<String, Lane>,
-    /// The subject of each lane by the number of its first letter: the oldest comes first.
+    /// Each lane's subject by the number of its first event, oldest first.
     order: BTreeMap<u64, String>,
     next_number: u64,
     bytes: usize,
     on_the_way: usize,
-    /// Events that the receiver has taken.
+    /// The number of events that the receiver has accepted.
     taken: u64,
-    /// Subjects that were refused since the receiver took something last, as far as it matters.
+    /// Subjects rejected since the receiver last accepted an event, up to `DOWN_AFTER`.
     refused: Vec<String>,
-    /// The last refusal.
+    /// The time of the last rejection.
     refused_at: Option<Instant>,
 }
 
@@ -138,17 +143,17 @@ impl Lanes {
         self.bytes >= BYTES_MAX
     }
 
-    /// Events that are not delivered yet.
+    /// Returns the number of undelivered events.
     pub fn waiting(&self) -> usize {
         self.lanes.values().map(|lane| lane.letters.len()).sum()
     }
 
-    /// Whether an event was refused that still waits.
+    /// Returns whether a rejected event is still waiting.
     pub fn has_refused(&self) -> bool {
         self.lanes.values().any(|lane| lane.tries > 0)
     }
 
-    /// The first event that is not delivered yet.
+    /// Returns the oldest undelivered event.
     pub fn oldest(&self) -> Option<&Letter> {
         let (_, subject) = self.order.first_key_value()?;
         self.lanes.get(subject)?.letters.front().map(|(_, letter)| letter)
@@ -158,7 +163,7 @@ impl Lanes {
         self.refused.len() >= DOWN_AFTER
     }
 
-    /// The next event to send now. None: there is none, or enough are on their way.
+    /// Returns the next event to send, or `None` if none is due or the in-flight limit is reached.
     pub fn next(&mut self, now: Instant) -> Option<Letter> {
         if !self.has_room() || self.pause().is_some_and(|until| now < until) {
             return None;
@@ -168,7 +173,8 @@ impl Lanes {
             let lane = self.lanes.get(subject).filter(|lane| is_due(lane))?;
             Some((lane.tries, subject))
         });
-        // Of a receiver that is down another event each time: it may refuse one for good.
+        // Probe a down receiver with a different event each time, since it may reject one
+        // permanently.
         let first = if self.is_down() { due.min_by_key(|(tries, _)| *tries) } else { due.next() };
         let subject = first?.1.clone();
         let lane = self.lanes.get_mut(&subject)?;
@@ -178,7 +184,8 @@ impl Lanes {
         Some(letter.clone())
     }
 
-    /// The time at which there may be something to send. None: when something has arrived, or is new.
+    /// Returns when an event may next be due, or `None` if that depends on a response or a new
+    /// event.
     pub fn due(&self) -> Option<Instant> {
         let pause = self.pause();
         let waiting = self.lanes.values().filter(|lane| !lane.is_on_its_way && self.has_room());
@@ -189,16 +196,16 @@ impl Lanes {
         self.on_the_way < if self.is_down() { 1 } else { ON_THE_WAY_MAX }
     }
 
-    /// The time before which a receiver that is down is left alone.
+    /// Returns the time before which a down receiver is not probed.
     fn pause(&self) -> Option<Instant> {
         self.refused_at.filter(|_| self.is_down()).map(|at| at + self.pace.first)
     }
 
-    /// The receiver has taken the event of this contact or agent that was on its way.
+    /// Records that the receiver accepted the in-flight event of `subject`.
     pub fn taken(&mut self, subject: &str) {
         self.on_the_way = self.on_the_way.saturating_sub(1);
         if self.is_down() {
-            // The others were refused for the same reason.
+            // The other events were rejected because of the same outage.
             self.lanes.values_mut().for_each(|lane| lane.due = None);
         }
         self.refused.clear();
@@ -206,7 +213,8 @@ impl Lanes {
         self.drop_first(subject);
     }
 
-    /// The receiver has refused it. Some: it is given up, and has this log time.
+    /// Records that the receiver rejected the in-flight event of `subject`. Returns the event's log
+    /// time if it is dropped.
     pub fn refused(&mut self, subject: &str, now: Instant) -> Option<u64> {
         self.on_the_way = self.on_the_way.saturating_sub(1);
         self.refused_at = Some(now);
@@ -220,7 +228,7 @@ impl Lanes {
         let before = lane.refused_at.replace(now).unwrap_or(now);
         if lane.taken < self.taken {
             (lane.vain, lane.taken) = (lane.vain + 1, self.taken);
-            // Longer ones were no pauses: the receiver was down.
+            // Cap the gap: anything longer was downtime, not backoff.
             lane.vain_for += now.duration_since(before).min(self.pace.most);
         }
         if lane.vain < VAIN_MAX || lane.vain_for < self.pace.most * VAIN_FOR {
@@ -231,7 +239,8 @@ impl Lanes {
         Some(stamp_ms)
     }
 
-    /// Gives up events from before a time that are not on their way. The log times of the first and the last one.
+    /// Drops the events older than `before_ms` that are not in flight. Returns the log times of the
+    /// first and last one.
     pub fn give_up(&mut self, before_ms: u64) -> Option<(u64, u64)> {
         let mut given_up: Option<(u64, u64)> = None;
         let subjects: Vec<String> = self.order.values().cloned().collect();
@@ -249,7 +258,7 @@ impl Lanes {
         given_up
     }
 
-    /// Drops the first event of a lane, and the lane with its last one.
+    /// Removes the first event of a lane, and the lane itself once it is empty.
     fn drop_first(&mut self, subject: &str) {
         let Some(lane) = self.lanes.get_mut(subject) else { return };
         if let Some((number, letter)) = lane.letters.pop_front() {
@@ -271,7 +280,7 @@ mod tests {
 
     const PACE: Pace = Pace { first: Duration::from_secs(5), most: Duration::from_secs(600) };
 
-    /// Letters with the name of their contact and their number there: `a1`, `a2`.
+    /// Creates lanes from events named by contact and number, such as `a1` and `a2`.
     fn lanes(letters: &[&str]) -> Lanes {
         let mut lanes = Lanes::new(PACE);
         (1..).zip(letters).for_each(|(index, id)| lanes.push(letter(index, id)));
@@ -294,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_contact_one_event_is_on_its_way_and_of_others_more() {
+    fn one_event_is_in_flight_per_contact() {
         let mut lanes = lanes(&["a1", "b1", "a2", "b2", "c1"]);
         let now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1"]);
@@ -312,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_contact_waits_whose_event_is_refused_and_its_pauses_grow() {
+    fn rejected_event_backs_off_and_blocks_only_its_contact() {
         let mut lanes = lanes(&["a1", "a2", "b1", "b2", "c1"]);
         let mut now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1"]);
@@ -334,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_is_given_up_that_is_refused_again_and_again_while_others_are_taken() {
+    fn persistently_rejected_event_is_dropped_while_others_succeed() {
         let mut lanes = lanes(&["a1", "a2"]);
         let mut now = Instant::now();
         for _ in 0..2 * VAIN_MAX {
@@ -355,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn a_receiver_that_is_down_is_asked_now_and_then_and_gets_all_when_it_is_back() {
+    fn down_receiver_is_probed_and_catches_up_on_recovery() {
         let mut lanes = lanes(&["a1", "b1", "c1", "d1", "e1"]);
         let mut now = Instant::now();
         assert_eq!(sent(&mut lanes, now).len(), 5);
@@ -376,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn a_receiver_that_is_back_after_a_day_and_has_too_much_to_do_misses_nothing() {
+    fn overloaded_receiver_misses_nothing_after_long_outage() {
         let mut lanes = lanes(&["d1", "a1", "b1", "c1"]);
         let mut now = Instant::now();
         assert_eq!(sent(&mut lanes, now).len(), 4);
@@ -389,7 +398,7 @@ mod tests {
         refuse(&mut lanes, now);
         now += Duration::from_secs(86_400);
         for _ in 0..3 * VAIN_MAX {
-            // It takes one event at a time, and refuses the others that come with it.
+            // The receiver accepts one event at a time and rejects concurrent ones.
             lanes.push(letter(9, "d2"));
             assert_eq!(sent(&mut lanes, now), ["d2"]);
             lanes.taken("d");
@@ -400,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_old_is_given_up_unless_it_is_on_its_way() {
+    fn expired_events_are_dropped_unless_in_flight() {
         let mut lanes = lanes(&["a1", "b1", "a2", "b2", "a3"]);
         let now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1"]);

@@ -1,12 +1,13 @@
-//! Webhooks: events of contacts and agents for programs elsewhere, sent to them.
+//! Webhooks: pushes contact and agent events to external integrations.
 //!
 //! ```text
 //!  the cluster ── events ──▶ [reading] ─▶ [delivery] ── POST, signed ──▶ the [receiver]
 //!       ▲                                     │
-//!       └──── how far it has come ◀───────────┘
+//!       └──────── progress ◀──────────────────┘
 //! ```
-//! One gateway at a time sends the events of a webhook: the cluster reserves it for the one that says how far it has come, and
-//! another gateway goes on from there when that one falls silent. Events after the last report are then sent again, with the
+//!
+//! One gateway at a time holds a webhook's lease, which it renews by reporting progress. If it
+//! stops, another gateway resumes from the last report. Later events are then sent again with the
 //! same ids.
 
 mod delivery;
@@ -42,44 +43,44 @@ use super::nodes::Nodes;
 use super::source::Source;
 use crate::outbound::Outbound;
 
-/// The interval at which the cluster is asked for its webhooks.
+/// Polling interval for the cluster's webhooks.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// The same interval for a gateway that may not send any.
+/// Polling interval for a gateway that is not permitted to send webhooks.
 const LOOK_AGAIN: Duration = Duration::from_secs(60);
-/// The shortest interval at which the cluster is told how far a webhook has come. Each report is an entry of its log.
+/// Minimum interval between progress reports, each of which is a log entry.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
-/// The longest one. The cluster reserves a webhook for several times as long.
+/// Maximum interval between progress reports. The lease lasts several times as long.
 const RENEW_EVERY: Duration = Duration::from_secs(5);
-/// Entries on their way from the reader to the delivery.
+/// Capacity, in log entries, of the channel from reader to delivery.
 const READ_MAX: usize = 64;
 
 /// Sends the events of this gateway's webhooks.
 struct Sender {
     nodes: Arc<Nodes>,
-    /// Its name in the cluster, another one after each start.
+    /// The sender's name in the cluster, which changes on each start.
     name: String,
     outbound: Arc<Outbound>,
 }
 
-/// A webhook that this gateway sends, or tries to get.
+/// A webhook whose lease this gateway holds or is acquiring.
 struct Held {
     revision: u64,
     task: AbortHandle,
 }
 
-/// Sends the events of the cluster's webhooks that no other gateway sends, for ever.
+/// Sends the events of every webhook that no other gateway holds. Never returns.
 pub(super) async fn send(nodes: Arc<Nodes>) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
     let outbound = Arc::new(Outbound::new());
     let sender = Arc::new(Sender { nodes, name, outbound });
     let (mut held, mut epoch) = (HashMap::new(), 0);
-    // Dropping the set ends the tasks.
+    // Dropping the set aborts the tasks.
     let mut tasks = JoinSet::new();
     let mut pause = LOOK_EVERY;
     loop {
         sleep(pause).await;
         while tasks.try_join_next().is_some() {}
-        // Older rules have no webhooks.
+        // Lower feature levels have no webhooks.
         if sender.nodes.look_at_keys().is_err() {
             continue;
         }
@@ -87,7 +88,7 @@ pub(super) async fn send(nodes: Arc<Nodes>) {
             Ok(found) => {
                 let token = found.freshness.as_ref().and_then(|freshness| freshness.token);
                 let now = token.map_or(epoch, |token| token.epoch);
-                // After a restore, a webhook is what it was in the backup, with an older revision.
+                // A restore resets webhooks to their backed-up state, with older revisions.
                 if std::mem::replace(&mut epoch, now) != now {
                     held.drain().for_each(|(_, Held { task, .. })| task.abort());
                 }
@@ -107,7 +108,7 @@ pub(super) async fn send(nodes: Arc<Nodes>) {
 }
 
 impl Sender {
-    /// Begins with webhooks that are free, anew with those that were changed, and ends those that were removed.
+    /// Starts tasks for unleased webhooks, restarts changed ones, and stops removed ones.
     fn arrange(
         self: &Arc<Self>,
         found: api::ListWebhooksResponse,
@@ -139,13 +140,14 @@ impl Sender {
         }
     }
 
-    /// Sends the events of a webhook until the cluster gives it to another gateway, or does not answer.
+    /// Acquires a webhook's lease and sends its events, until the lease is lost or the cluster
+    /// stops responding.
     async fn hold(&self, id: &str) {
         let begun = Instant::now();
         if let Err(error) = self.report(id, None).await {
             return tracing::debug!(id, %error, "another gateway sends this webhook");
         }
-        // The last one may have come further since it was looked at.
+        // The previous holder may have made progress since the last poll.
         let found = match self.nodes.client(Share::Reads).webhooks(true).await {
             Ok(found) => found,
             Err(error) => return tracing::debug!(id, %error, "the webhook is not known"),
@@ -170,7 +172,7 @@ impl Sender {
         let Some(config) = &webhook.config else { return };
         let receiver = match Receiver::new(&webhook, self.outbound.clone()) {
             Ok(receiver) => receiver,
-            // Until it is changed.
+            // Report the failure and idle until the webhook is changed.
             Err(why) => {
                 told.send_modify(|progress| {
                     progress.failure = Some(label(&why));
@@ -189,7 +191,8 @@ impl Sender {
         tokio::join!(reading, delivery.run(read));
     }
 
-    /// Tells the cluster how far a webhook has come, which reserves it. Ends with the reason when it is not reserved any more.
+    /// Reports a webhook's progress, which renews its lease. Returns the reason once the lease is
+    /// lost.
     async fn renew(
         &self,
         id: &str,
@@ -199,7 +202,7 @@ impl Sender {
         let reserved_for = Duration::from_millis(WEBHOOK_RESERVED_FOR.0);
         loop {
             sleep(REPORT_EVERY).await;
-            // Without progress, it is renewed all the same.
+            // Renew the lease even without progress.
             let _ = timeout(RENEW_EVERY, progress.changed()).await;
             let now = progress.borrow_and_update().clone();
             let is_gone = now.gone;

@@ -1,4 +1,4 @@
-//! Reads the events of a webhook from the cluster, from where its receiver stopped.
+//! Reads a webhook's events from the cluster, starting at its cursor.
 
 use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
@@ -19,45 +19,46 @@ use crate::http::events::cloud_events;
 use crate::http::limits::Share;
 use crate::http::source::{Begun, Source};
 
-/// The time for the delivery to make room for an entry. Events that nobody reads fill the connection that all programs share.
+/// Timeout for the delivery to make room for an entry. Unread events fill the connection that all
+/// clients share.
 const TAKEN_WITHIN: Duration = Duration::from_secs(1);
-/// The pause before the nodes are asked again.
+/// Delay before the nodes are tried again.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// The events that were read up to an entry.
+/// The events of one log entry.
 pub(super) struct Read {
     pub token: api::Token,
-    /// Log time of the entry.
+    /// The entry's log time.
     pub stamp_ms: u64,
-    /// Its events that the receiver gets.
+    /// The entry's events for this receiver.
     pub letters: Vec<Letter>,
-    /// Whether events before it are not kept any more that the receiver would have got.
+    /// Whether earlier events for this receiver are no longer retained.
     pub is_torn: bool,
 }
 
 pub(super) struct Reader {
     source: Source,
-    /// None: those of all types.
+    /// The event types to send. Empty for all.
     events: Vec<String>,
-    /// None: contacts in all of them.
+    /// The queues whose contacts are sent. Empty for all.
     queues: BTreeSet<String>,
-    /// Of contacts: whether they are in one of the queues, or were.
+    /// Whether each contact is, or was, in one of those queues.
     known: HashMap<String, bool>,
 }
 
 impl Reader {
-    /// The events that a webhook is for.
+    /// Creates a reader for the events that a webhook subscribes to.
     pub fn new(mut source: Source, config: &stored::WebhookConfig) -> Self {
         let (events, queues) = (config.events.clone(), config.queues.iter().cloned().collect());
         let wants = |of: &str| events.is_empty() || events.iter().any(|name| name.starts_with(of));
-        // Those of the cluster come also at night, and move the place on.
+        // Cluster events occur even at night, and keep the cursor moving.
         let kinds = [("contact", Kind::Contact), ("agent", Kind::Agent), ("", Kind::Cluster)];
         let kinds = kinds.into_iter().filter(|kind| wants(kind.0));
         source.kinds = kinds.map(|(_, kind)| kind).collect();
         Self { source, events, queues, known: HashMap::new() }
     }
 
-    /// Reads until nobody takes it any more.
+    /// Reads until the delivery closes the channel.
     pub async fn run(mut self, after: api::Token, reads: mpsc::Sender<Read>) {
         let (mut after, mut is_torn) = (Some(after), false);
         loop {
@@ -76,7 +77,8 @@ impl Reader {
         }
     }
 
-    /// Reads from one node. The last entry that was taken; none: nobody takes more.
+    /// Reads from one node. Returns the cursor of the last entry passed on, or `None` if the
+    /// channel is closed.
     async fn follow(
         &mut self,
         mut watch: Watch,
@@ -108,7 +110,7 @@ impl Reader {
         Some(last)
     }
 
-    /// The events of an entry that the receiver gets.
+    /// Returns an entry's events that match the webhook's filters.
     async fn letters(
         &mut self,
         happened: &Happened,
@@ -120,7 +122,7 @@ impl Reader {
         for (told, event) in cloud_events(happened, token, &name) {
             let is_named =
                 self.events.is_empty() || self.events.iter().any(|n| names(n, event.kind));
-            // A contact's queues are noted also from events that the receiver does not get.
+            // Track a contact's queues even from events that are filtered out.
             if self.is_in_its_queues(told, event.kind).await? && is_named {
                 letters.push(Letter {
                     subject: event.subject.to_owned(),
@@ -159,7 +161,7 @@ impl Reader {
             self.known.remove(contact);
             return Ok(is_in);
         }
-        // Those about which something came later than their end are never removed.
+        // Bound the map: contacts with events after their close are never removed.
         if self.known.len() >= CONTACTS_MAX {
             self.known.clear();
         }
@@ -167,13 +169,14 @@ impl Reader {
         Ok(is_in)
     }
 
-    /// Looks for the queues of a contact that was there before this gateway had the webhook.
+    /// Returns whether a contact that predates this gateway's lease is, or was, in one of the
+    /// queues.
     async fn look_up(&self, contact: &str) -> Result<bool, ClientError> {
         let client = self.source.nodes.client(Share::Reads);
         let ask = api::GetContactRequest { linearizable: false, contact: contact.to_owned() };
         let found = match client.ask(ask).await {
             Ok(found) => found,
-            // Its records were deleted.
+            // The contact's records have been deleted.
             Err(ClientError::NotFound { .. }) => return Ok(false),
             Err(error) => return Err(error),
         };
@@ -183,7 +186,8 @@ impl Reader {
     }
 }
 
-/// The number of the contact whose customer an event names. Only records have attributes.
+/// Returns the sequence number of the contact whose customer data an event contains. Only records
+/// have attributes.
 fn customer_in(event: &stored::Event) -> Option<u64> {
     let Some(stored::event::Event::Contact(about)) = &event.event else { return None };
     match &about.event {
@@ -192,7 +196,7 @@ fn customer_in(event: &stored::Event) -> Option<u64> {
     }
 }
 
-/// The queues that an event of a contact names.
+/// Returns the queues that a contact event names.
 fn queues_of(event: &stored::contact_event::Event) -> Vec<&str> {
     use stored::contact_event::Event as E;
     match event {
@@ -210,7 +214,7 @@ fn queues_of(event: &stored::contact_event::Event) -> Vec<&str> {
     }
 }
 
-/// All queues of a contact.
+/// Returns all queues that a contact has been in.
 fn on_the_way<'a>(last: &'a str, way: &'a [stored::Moment]) -> Vec<&'a str> {
     use stored::moment::What;
     let before = way.iter().filter_map(|moment| match &moment.what {
@@ -237,8 +241,8 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_webhook_of_a_queue_gets_the_contacts_that_are_in_it_or_were() {
-        // It is not asked: all contacts are new.
+    async fn queue_filter_matches_current_and_past_queues() {
+        // The node is never queried, since all contacts are new.
         let node = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
         let folder = tempfile::tempdir().expect("a folder");
         let identity = identity(folder.path(), node.local_addr().expect("bound"));

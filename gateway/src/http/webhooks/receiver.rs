@@ -1,4 +1,4 @@
-//! The receiver of a webhook: one POST an event, signed.
+//! Sends events to a webhook's receiver, one signed POST each.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -13,15 +13,15 @@ use ring::digest::{SHA256, digest};
 
 use crate::outbound::{Outbound, Post, Secret};
 
-/// The time for a receiver to take an event. Standard Webhooks suggests 15 to 30 s.
+/// Timeout for a receiver's response. Standard Webhooks suggests 15 to 30 s.
 const TAKES_WITHIN: Duration = Duration::from_secs(15);
 
-/// The reason why a receiver did not take an event.
+/// The reason why a receiver did not accept an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Refusal {
-    /// It wants nothing any more.
+    /// The receiver responded with 410 and wants no more events.
     Gone,
-    /// In words.
+    /// Any other failure, with a description.
     Failed(String),
 }
 
@@ -29,14 +29,16 @@ pub(super) struct Receiver {
     outbound: Arc<Outbound>,
     url: String,
     secret: Secret,
-    /// Addresses in private networks that may be called.
+    /// The private addresses that may be called.
     private: Vec<IpAddr>,
 }
 
 impl Receiver {
+    /// Creates the receiver of a webhook.
+    ///
     /// # Errors
     ///
-    /// Nobody could be called by this configuration.
+    /// Fails if the webhook has no configuration or an invalid secret.
     pub fn new(webhook: &stored::Webhook, outbound: Arc<Outbound>) -> Result<Self, String> {
         let stored::WebhookConfig { url, addresses, .. } =
             webhook.config.as_ref().ok_or("it has no configuration")?;
@@ -49,7 +51,7 @@ impl Receiver {
         })
     }
 
-    /// Gives the receiver an event. A repeat does no harm: it has the same id.
+    /// Posts an event. Retries carry the same id, so the receiver can deduplicate them.
     pub async fn take(&self, id: &str, body: Bytes) -> Result<(), Refusal> {
         let mut headers = self.secret.sign(id, SystemTime::now(), &body);
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/cloudevents+json"));
@@ -69,7 +71,8 @@ impl Receiver {
     }
 }
 
-/// The header `webhook-id` of an event. It has no full stop, which separates it from the time in what is signed.
+/// Returns an event's `webhook-id` header. It contains no full stop, which separates it from the
+/// timestamp in the signed content.
 pub(super) fn message_id(event: &str) -> String {
     format!("msg_{}", HEXLOWER.encode(&digest(&SHA256, event.as_bytes()).as_ref()[..16]))
 }
@@ -79,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_has_one_id_that_cannot_be_taken_for_more() {
+    fn message_id_is_stable_and_has_no_full_stop() {
         let id = message_id("1-42-contact.queued-c.1-0");
         assert_eq!(id, message_id("1-42-contact.queued-c.1-0"));
         assert!(id.len() == 36 && !id.contains('.'), "{id}");

@@ -1,4 +1,4 @@
-//! Webhooks as administrators register them, and how far their events have come.
+//! Registration and status of webhooks.
 
 use acd::reply::Reply;
 use client::ClientError;
@@ -111,7 +111,7 @@ impl Visit {
 
     pub async fn get_webhook(&self, id: &str) -> Result<Response<Body>, Problem> {
         let mut answer = self.webhooks(false).await?;
-        // A node that lags may not know a new one.
+        // A lagging node may not know a new webhook.
         if find(&answer, id).is_none() {
             answer = self.webhooks(true).await?;
         }
@@ -123,14 +123,14 @@ impl Visit {
         Ok(ok(&views::as_of(shown(webhook, now_ms), freshness)))
     }
 
-    /// Registers a webhook, or changes one, which then keeps its secret unless another one is wanted.
+    /// Registers or updates a webhook. An update keeps the secret unless a new one is requested.
     pub async fn put_webhook(
         &self,
         id: &str,
         once: &Once,
         new: NewWebhook,
     ) -> Result<Response<Body>, Problem> {
-        // Whoever repeats a request is told of it, also if nothing can be read any more.
+        // Answer a retry first, since the read below may no longer succeed.
         if let Some(first) = self.first_answer(once).await? {
             return Ok(registered(id, &first, None));
         }
@@ -140,14 +140,14 @@ impl Visit {
         let secret = (old.is_none() || renews).then(|| new_secret().reveal().to_owned());
         let config =
             Some(stored::WebhookConfig { id: id.to_owned(), url, events, queues, addresses });
-        // So that of two who register one at the same time nobody gets a secret that is not in use.
+        // Guard against concurrent registrations, one of which would get an unused secret.
         let expected = Some(old.map_or(0, |old| old.revision));
         let put = PutWebhook { config, secret: secret.clone(), expected };
         let made = self.make(once, reason, of_config(Command::PutWebhook(put))).await?;
         Ok(registered(id, &made, secret.as_deref()))
     }
 
-    /// Sends no more events to a webhook.
+    /// Deletes a webhook.
     pub async fn delete_webhook(
         &self,
         id: &str,
@@ -172,14 +172,14 @@ fn find<'a>(answer: &'a api::ListWebhooksResponse, id: &str) -> Option<&'a store
     answer.webhooks.iter().find(is_it)
 }
 
-/// The answer to whoever has registered or changed a webhook. Nobody is shown its secret again.
+/// Builds the response to a registration or update. This is the only time that a secret is shown.
 fn registered(id: &str, made: &Made, secret: Option<&str>) -> Response<Body> {
     let revision = match made.reply {
         Reply::Revised { revision } => Some(revision.0),
         _ => None,
     };
     let status = if revision == Some(1) { StatusCode::CREATED } else { StatusCode::OK };
-    // The secret of a repeat is not in use.
+    // The secret generated for a retry is not in use.
     let secret = secret.filter(|_| !made.is_repeat).map(str::to_owned);
     json_of(status, &Registered { webhook: id.to_owned(), revision, secret })
 }
@@ -214,7 +214,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn events_are_named_as_they_are_sent_or_without_the_product() {
+    fn event_names_accept_optional_product_prefix() {
         let parse = |events: &str| {
             let body = format!(r#"{{"url":"https://crm.example/hook","events":{events}}}"#);
             NewWebhook::parse(body.as_bytes()).map(|new| new.events)
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_webhook_says_how_far_it_has_come_and_never_its_secret() {
+    fn webhook_view_shows_progress_but_not_secret() {
         let progress = stored::WebhookProgress {
             epoch: 1,
             index: 4_242,

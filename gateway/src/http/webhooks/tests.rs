@@ -1,4 +1,4 @@
-//! Deliveries to a receiver on this machine, which answers as each test says.
+//! Deliveries to a local receiver whose responses each test controls.
 
 use std::convert::Infallible;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -27,7 +27,7 @@ use crate::outbound::Secret;
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 const PACE: Pace = Pace { first: Duration::from_millis(5), most: Duration::from_millis(20) };
 
-/// An event that the receiver was sent. It waits for the answer.
+/// A received event, awaiting its response.
 struct Post {
     head: Parts,
     body: Bytes,
@@ -35,7 +35,7 @@ struct Post {
 }
 
 impl Post {
-    /// Answers. The event's id is the value.
+    /// Responds with `status` and returns the event's id.
     fn answer(self, status: StatusCode) -> String {
         let event: Value = serde_json::from_slice(&self.body).expect("JSON");
         self.answer.send(status).expect("the gateway waits");
@@ -43,7 +43,7 @@ impl Post {
     }
 }
 
-/// A program that receives events.
+/// A mock receiver.
 struct Crm(mpsc::UnboundedReceiver<Post>);
 
 impl Crm {
@@ -54,7 +54,7 @@ impl Crm {
                 let posts = posts.clone();
                 tokio::spawn(async move {
                     let service = service_fn(|request| take(request, &posts));
-                    // It ends when the gateway closes it.
+                    // Ends when the gateway closes the connection.
                     let _ = Builder::new().serve_connection(TokioIo::new(stream), service).await;
                 });
             }
@@ -62,7 +62,7 @@ impl Crm {
         Self(posted)
     }
 
-    /// The next event, after a look at its signature.
+    /// Returns the next event, after verifying its signature.
     async fn next(&mut self) -> Post {
         let post = self.0.recv().await.expect("the receiver runs");
         let header = |name: &str| post.head.headers[name].to_str().expect("ASCII");
@@ -74,7 +74,7 @@ impl Crm {
         post
     }
 
-    /// Takes the next events. Their ids are the value.
+    /// Accepts the next `count` events and returns their ids.
     async fn take(&mut self, count: usize) -> Vec<String> {
         let mut ids = Vec::new();
         for _ in 0..count {
@@ -93,12 +93,12 @@ async fn take(
     let (answer, status) = oneshot::channel();
     posts.send(Post { head, body, answer }).expect("the test runs");
     let response = Response::builder().header(LOCATION, "/elsewhere");
-    // A test that is over answers nothing.
+    // A finished test sends no response.
     let status = status.await.unwrap_or(StatusCode::SERVICE_UNAVAILABLE);
     Ok(response.status(status).body(Empty::new()).expect("a response"))
 }
 
-/// A webhook whose events a test reads for it.
+/// A webhook delivery whose events are supplied by the test.
 struct Scene {
     reads: mpsc::Sender<Read>,
     progress: watch::Receiver<stored::WebhookProgress>,
@@ -106,7 +106,8 @@ struct Scene {
 }
 
 impl Scene {
-    /// `addresses`: those in private networks that are allowed. `tested`: whether its present revision was.
+    /// Starts a delivery. `addresses` are the allowed private addresses, and `tested` is whether
+    /// the current revision has been tested.
     fn start(address: SocketAddr, addresses: &[&str], tested: bool) -> Self {
         Self::start_by(not_asked(address), Arc::new(Outbound::new()), address, addresses, tested)
     }
@@ -143,7 +144,7 @@ impl Scene {
         Self { reads, progress, _delivery: tasks }
     }
 
-    /// Reads an entry of the log with one event.
+    /// Supplies a log entry with one event.
     async fn read(&self, index: u64, id: &str) {
         self.entry(index, vec![letter(index, id)], false).await;
     }
@@ -154,7 +155,7 @@ impl Scene {
         assert!(self.reads.send(read).await.is_ok(), "the delivery runs");
     }
 
-    /// Waits for the cluster to be told this.
+    /// Waits until the reported progress satisfies `is_it`.
     async fn told(
         &mut self,
         is_it: impl FnMut(&stored::WebhookProgress) -> bool,
@@ -163,7 +164,7 @@ impl Scene {
     }
 }
 
-/// An event, `a1` being the first one of contact `a`.
+/// Creates an event. The id `a1` stands for the first event of contact `a`.
 fn letter(index: u64, id: &str) -> Letter {
     Letter {
         subject: id[..1].to_owned(),
@@ -175,13 +176,13 @@ fn letter(index: u64, id: &str) -> Letter {
     }
 }
 
-/// Nodes that have nothing to say: no event names a customer.
+/// Returns nodes that are never queried, since no event contains customer data.
 fn not_asked(address: SocketAddr) -> Arc<Nodes> {
     let folder = tempfile::tempdir().expect("a folder");
     Arc::new(Nodes::known(identity(folder.path(), address), Duration::from_secs(10), 3))
 }
 
-/// A receiver that runs, and a webhook that may send to it.
+/// Starts a receiver and a webhook that may send to it.
 async fn scene() -> (Scene, Crm) {
     scene_by(Arc::new(Outbound::new())).await
 }
@@ -193,7 +194,7 @@ async fn scene_by(outbound: Arc<Outbound>) -> (Scene, Crm) {
     (Scene::start_by(nodes, outbound, address, &["127.0.0.1"], true), Crm::start(listener))
 }
 
-/// A port at which nobody listens yet, and that nobody else gets.
+/// Reserves a port without listening on it.
 fn silent() -> (TcpSocket, SocketAddr) {
     let socket = TcpSocket::new_v4().expect("a socket");
     socket.bind((Ipv4Addr::LOCALHOST, 0).into()).expect("a port");
@@ -201,7 +202,7 @@ fn silent() -> (TcpSocket, SocketAddr) {
     (socket, address)
 }
 
-/// Whether each contact's events are in order.
+/// Returns whether each contact's events are in order.
 fn are_in_order(ids: &[String]) -> bool {
     let of =
         |contact: char| ids.iter().filter(move |id| id.starts_with(contact)).collect::<Vec<_>>();
@@ -209,7 +210,7 @@ fn are_in_order(ids: &[String]) -> bool {
 }
 
 #[tokio::test]
-async fn a_receiver_that_was_off_misses_nothing_and_gets_it_in_order() {
+async fn receiver_gets_all_events_in_order_after_outage() {
     let (socket, address) = silent();
     let mut scene = Scene::start(address, &["127.0.0.1"], true);
     let ids = ["a1", "b1", "a2", "c1", "b2", "a3", "c2", "a4"];
@@ -227,7 +228,7 @@ async fn a_receiver_that_was_off_misses_nothing_and_gets_it_in_order() {
 }
 
 #[tokio::test]
-async fn a_receiver_is_told_only_that_it_missed_the_end_of_a_contact_that_has_no_record_any_more() {
+async fn closed_event_without_record_becomes_missed_notice() {
     let (node, identity) = Node::start().await;
     node.close("a", 1, false);
     node.close("b", 2, true);
@@ -237,7 +238,7 @@ async fn a_receiver_is_told_only_that_it_missed_the_end_of_a_contact_that_has_no
     let nodes = Arc::new(Nodes::known(identity, Duration::from_secs(10), 3));
     let outbound = Arc::new(Outbound::new());
     let mut scene = Scene::start_by(nodes, outbound, address, &["127.0.0.1"], true);
-    // The receiver was off for a minute. Meanwhile a customer was erased, or the time of the record was over.
+    // The receiver was down for a minute, during which a customer was erased or the record expired.
     for (index, id, names) in [(1, "a1", Some(1)), (2, "a2", None), (3, "b1", Some(2))] {
         let event = Letter { names, stamp_ms: now_ms() - 60_000, ..letter(index, id) };
         scene.entry(index, vec![event], false).await;
@@ -251,11 +252,11 @@ async fn a_receiver_is_told_only_that_it_missed_the_end_of_a_contact_that_has_no
 }
 
 #[tokio::test]
-async fn a_backlog_that_a_gateway_has_no_room_for_waits_at_the_nodes_and_comes_in_order() {
+async fn oversized_backlog_waits_at_nodes_and_arrives_in_order() {
     const EVENTS: usize = 500;
     const CONTACTS: [&str; 3] = ["a", "b", "c"];
 
-    // 8 MB in all.
+    // 8 MB in total.
     let queued = |index: usize| {
         let event = stored::contact_event::Event::Queued("x".repeat(16 << 10));
         let contact = CONTACTS[index % CONTACTS.len()].to_owned();
@@ -291,12 +292,12 @@ async fn a_backlog_that_a_gateway_has_no_room_for_waits_at_the_nodes_and_comes_i
 }
 
 #[tokio::test]
-async fn a_receiver_that_does_not_answer_delays_no_other_one() {
-    // A gateway has one for all.
+async fn unresponsive_receiver_does_not_delay_others() {
+    // All of a gateway's webhooks share one HTTP client.
     let outbound = Arc::new(Outbound::new());
     let (slow, mut slow_crm) = scene_by(outbound.clone()).await;
     let (quick, mut crm) = scene_by(outbound).await;
-    // As many as are sent at once.
+    // Fill the in-flight limit.
     let mut unanswered = Vec::new();
     for (index, contact) in (1..=16).zip('a'..) {
         slow.read(index, &format!("{contact}1")).await;
@@ -307,10 +308,10 @@ async fn a_receiver_that_does_not_answer_delays_no_other_one() {
 }
 
 #[tokio::test]
-async fn only_the_contact_waits_whose_event_is_refused() {
+async fn rejected_event_blocks_only_its_contact() {
     let (mut scene, mut crm) = scene().await;
     scene.read(1, "a1").await;
-    // A redirect is no address to go to.
+    // Redirects are not followed.
     for status in [StatusCode::INTERNAL_SERVER_ERROR, StatusCode::TEMPORARY_REDIRECT] {
         let post = crm.next().await;
         assert_eq!(post.head.uri, "/hook");
@@ -333,7 +334,7 @@ async fn only_the_contact_waits_whose_event_is_refused() {
 }
 
 #[tokio::test]
-async fn an_event_that_a_receiver_never_takes_is_missed_and_the_others_go_on() {
+async fn permanently_rejected_event_is_missed_and_others_continue() {
     let (mut scene, mut crm) = scene().await;
     scene.read(1, "a1").await;
     scene.read(2, "a2").await;
@@ -354,7 +355,7 @@ async fn an_event_that_a_receiver_never_takes_is_missed_and_the_others_go_on() {
 }
 
 #[tokio::test]
-async fn an_address_in_a_private_network_is_called_only_if_it_is_allowed() {
+async fn private_address_is_called_only_if_allowed() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
     let mut crm = Crm::start(listener);
@@ -367,14 +368,14 @@ async fn an_address_in_a_private_network_is_called_only_if_it_is_allowed() {
         assert_eq!(told.failure.as_deref(), Some(why));
     }
     assert!(crm.0.try_recv().is_err(), "it was asked nothing");
-    // As the operating system may write the same address.
+    // The same address in IPv4-mapped form.
     let scene = Scene::start(address, &["::ffff:127.0.0.1"], true);
     scene.read(1, "a1").await;
     assert_eq!(crm.take(1).await, ["a1"]);
 }
 
 #[tokio::test]
-async fn a_receiver_that_answers_410_gets_nothing_more() {
+async fn receiver_gets_nothing_after_410() {
     let (mut scene, mut crm) = scene().await;
     scene.read(1, "a1").await;
     scene.read(2, "a2").await;
@@ -386,7 +387,7 @@ async fn a_receiver_that_answers_410_gets_nothing_more() {
 }
 
 #[tokio::test]
-async fn a_receiver_is_told_what_it_has_missed() {
+async fn receiver_is_notified_of_missed_events() {
     let (mut scene, mut crm) = scene().await;
     scene.entry(9, Vec::new(), true).await;
     let post = crm.next().await;
@@ -401,7 +402,7 @@ async fn a_receiver_is_told_what_it_has_missed() {
 }
 
 #[tokio::test]
-async fn each_revision_is_tried_with_an_event_of_its_own() {
+async fn each_revision_gets_its_own_test_event() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
     let mut crm = Crm::start(listener);

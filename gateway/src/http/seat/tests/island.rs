@@ -1,4 +1,4 @@
-//! A gateway whose city is cut off from the others for a while.
+//! A gateway whose site is temporarily in island mode.
 
 use client::islands::Side;
 use serde_json::{Value, json};
@@ -9,7 +9,7 @@ use super::{Gateway, PATIENCE};
 use crate::http::nodes::Nodes;
 
 #[tokio::test]
-async fn people_go_over_to_an_island_and_back_in_one_session_and_programs_wait_for_the_cluster() {
+async fn users_follow_island_while_api_clients_stay_on_cluster() {
     let (node, identity) = Node::start().await;
     let address = identity.endpoints[0].clone();
     let (side, follows) = watch::channel(Side::Cluster);

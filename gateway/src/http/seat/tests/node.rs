@@ -1,5 +1,5 @@
-//! A node that is played: it knows a few people by their roles, and answers each call with nothing, unless a test needs
-//! more.
+//! A mock node. It has one user per role, and returns an empty response to every call unless a test
+//! needs more.
 
 mod people;
 mod wire;
@@ -47,18 +47,19 @@ use crate::http::answer::Body;
 use crate::http::views::now_ms;
 
 const CLUSTER: &str = "00000000000000000000000000000007";
-/// The password of everybody.
+/// The password of every user.
 pub const PASSWORD: &str = "correct horse battery";
 
-/// Who may use a method, as a test of nodes demands it: one of these roles is enough.
+/// The roles that may call each method, as enforced by the node's own tests. Any one role is
+/// enough.
 const RIGHTS: &str = include_str!("../../../../../test-support/permissions");
 
-/// The secret of the session of somebody, who is called like their role.
+/// Returns the session secret of the user named after `role`.
 pub fn secret(role: &str) -> String {
     format!("qs_{role:a<32}")
 }
 
-/// The key of a program with this role.
+/// Returns an API key with this role.
 pub fn key(role: &str) -> String {
     format!("qc_{role:a<32}")
 }
@@ -68,51 +69,52 @@ pub struct Node(Arc<Mutex<Seen>>);
 
 #[derive(Default)]
 struct Seen {
-    /// The methods that were called of each island, and of the node itself.
+    /// The methods called, each with its target island, or `None` for the node itself.
     asked: BTreeSet<(Option<u64>, String)>,
-    /// Calls that only people make, and that came without a session.
+    /// User-only calls that arrived without a session.
     unsigned: BTreeSet<String>,
-    /// The last desktop that was opened.
+    /// The most recently opened desktop stream.
     desktop: Option<UnboundedSender<api::DesktopEvent>>,
-    /// Whether it has lost the others.
+    /// Whether the node is partitioned from its peers.
     is_cut_off: bool,
-    /// The number of desktops that were opened.
+    /// The number of desktop streams opened.
     opened: usize,
-    /// The number of the session that agents have elsewhere.
+    /// The epoch of the session that agents have elsewhere.
     elsewhere: Option<u64>,
-    /// What an agent has said of the phone last.
+    /// The phone that an agent last selected.
     phone: UsePhone,
-    /// The numbers that agents have called, or promised to call.
+    /// The numbers that agents have dialled or scheduled callbacks to.
     called: Vec<String>,
-    /// What supervisors did with contacts, and why.
+    /// Supervisors' contact commands, with their reasons.
     steered: Vec<(Steered, Option<String>)>,
-    /// What a CRM adds to customers.
+    /// The queues' screen pop and lookup rules.
     cards: Vec<Card>,
-    /// The priorities of contacts that programs have put in, also of those that were refused.
+    /// The priorities of contacts enqueued by API clients, including rejected ones.
     entered: Vec<u32>,
-    /// What the gateway calls the browsers of people who have typed a password.
+    /// The browser names that the gateway sent with password sign-ins.
     browsers: Vec<Option<String>>,
-    /// Changes of the configuration, by their requests.
+    /// Configuration changes, by request id.
     changes: BTreeMap<Bytes, Change>,
-    /// The roles of whoever owns the keys of screens.
+    /// The roles of the principal that owns the wallboard keys.
     screens: Vec<i32>,
-    /// The time of its log. None: nobody is told.
+    /// The log time to report, if any.
     now_ms: Option<u64>,
-    /// Whether it finds no leader for changes of the configuration.
+    /// Whether configuration changes fail for lack of a leader.
     has_no_leader: bool,
-    /// Events that gateways read for themselves: each in an entry of its own, from the first one on.
+    /// Events for the gateway's own watches, one per entry from the first.
     happened: Vec<stored::Event>,
-    /// The number of these watches that they have left.
+    /// The number of those watches that have been closed.
     left: usize,
-    /// What is known of contacts that are over.
+    /// Responses for closed contacts.
     over: BTreeMap<String, api::GetContactResponse>,
-    /// A contact that is in, as it was put in.
+    /// A live contact, as originally enqueued.
     put_in: Option<stored::Enqueue>,
-    /// The time in ms since all contacts of programs were put in first, and ended. None: they are new.
+    /// Milliseconds since the original enqueue if all API contacts count as closed, or `None` if
+    /// they are new.
     over_after_ms: Option<u64>,
 }
 
-/// A watch of a gateway for itself.
+/// Counts the closing of one of the gateway's own watches when dropped.
 struct OwnWatch(Node);
 
 impl Drop for OwnWatch {
@@ -122,7 +124,7 @@ impl Drop for OwnWatch {
 }
 
 impl Node {
-    /// Plays a node, and returns the identity of a gateway that knows it.
+    /// Starts a mock node, and returns it with the identity of a gateway that trusts it.
     pub async fn start() -> (Self, Identity) {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
         let names = vec![format!("nodes.{CLUSTER}.quorumcall.internal")];
@@ -156,7 +158,7 @@ impl Node {
             let node = self.clone();
             async move { Ok::<_, Infallible>(node.answer(request).await) }
         });
-        // An error only means that the gateway has left.
+        // An error only means that the gateway disconnected.
         let _ = Builder::new(TokioExecutor::new())
             .serve_connection(TokioIo::new(stream), service)
             .await;
@@ -166,52 +168,52 @@ impl Node {
         look(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Calls that somebody's session should have come with.
+    /// Returns the calls that should have carried a session but did not.
     pub fn unsigned(&self) -> BTreeSet<String> {
         self.seen(|seen| seen.unsigned.clone())
     }
 
-    /// Whether a method was called of this island, or of the node itself.
+    /// Returns whether `method` was called on `island`, or on the node itself if `None`.
     pub fn was_asked(&self, island: Option<u64>, method: &str) -> bool {
         self.seen(|seen| seen.asked.contains(&(island, method.to_owned())))
     }
 
-    /// The number of desktops that were opened.
+    /// Returns the number of desktop streams opened.
     pub fn opened(&self) -> usize {
         self.seen(|seen| seen.opened)
     }
 
-    /// The phone that an agent uses instead of the usual one, and its city.
+    /// Returns the name and site of the phone that an agent selected.
     pub fn phone(&self) -> Option<(String, String)> {
         self.seen(|seen| seen.phone.phone.clone()).map(|phone| (phone.name, phone.site))
     }
 
-    /// The numbers that agents have called, or promised to call.
+    /// Returns the numbers that agents have dialled or scheduled callbacks to.
     pub fn called(&self) -> Vec<String> {
         self.seen(|seen| seen.called.clone())
     }
 
-    /// What supervisors did with contacts, and why.
+    /// Returns supervisors' contact commands, with their reasons.
     pub fn steered(&self) -> Vec<(Steered, Option<String>)> {
         self.seen(|seen| seen.steered.clone())
     }
 
-    /// Has the node lose the others.
+    /// Partitions the node from its peers.
     pub fn cut_off(&self) {
         self.seen(|seen| seen.is_cut_off = true);
     }
 
-    /// Tells everybody who asks what became of a request that this is the time of the log.
+    /// Sets the log time reported with request outcomes.
     pub fn set_time(&self, now_ms: u64) {
         self.seen(|seen| seen.now_ms = Some(now_ms));
     }
 
-    /// Has the node find no leader for changes of the configuration.
+    /// Makes configuration changes fail for lack of a leader.
     pub fn lose_leader(&self) {
         self.seen(|seen| seen.has_no_leader = true);
     }
 
-    /// Has agents log in elsewhere, with this session.
+    /// Makes agents appear logged in elsewhere with this session epoch.
     pub fn log_in_elsewhere(&self, epoch: u64) {
         self.seen(|seen| seen.elsewhere = Some(epoch));
     }
@@ -220,32 +222,33 @@ impl Node {
         self.seen(|seen| seen.cards = cards);
     }
 
-    /// The priorities of contacts that programs have put in, also of those that were refused.
+    /// Returns the priorities of contacts enqueued by API clients, including rejected ones.
     pub fn entered(&self) -> Vec<u32> {
         self.seen(|seen| seen.entered.clone())
     }
 
-    /// What the gateway calls the browsers of people who have typed a password.
+    /// Returns the browser names that the gateway sent with password sign-ins.
     pub fn browsers(&self) -> Vec<Option<String>> {
         self.seen(|seen| seen.browsers.clone())
     }
 
-    /// Changes of the configuration, in no order.
+    /// Returns the configuration changes, in no particular order.
     pub fn changes(&self) -> Vec<Change> {
         self.seen(|seen| seen.changes.values().cloned().collect())
     }
 
-    /// Has somebody own the keys of screens who has this role.
+    /// Gives this role to the principal that owns the wallboard keys.
     pub fn own_screens(&self, role: stored::Role) {
         self.seen(|seen| seen.screens = vec![role.into()]);
     }
 
-    /// Has all this happen, one after the other.
+    /// Sets the events that the gateway's own watches receive.
     pub fn happen(&self, events: Vec<stored::Event>) {
         self.seen(|seen| seen.happened = events);
     }
 
-    /// Has a contact be over, with this number. It is recorded, unless its customer was erased.
+    /// Marks a contact as closed, with sequence number `seq`. If not `is_recorded`, it has no
+    /// record, as after an erasure.
     pub fn close(&self, contact: &str, seq: u64, is_recorded: bool) {
         let closed = Some(stored::ClosedContact { seq, ..Default::default() });
         let record = stored::ContactRecord { seq, ..Default::default() };
@@ -254,22 +257,22 @@ impl Node {
         self.seen(|seen| seen.over.insert(contact.to_owned(), known));
     }
 
-    /// Has a contact be in, as it was put in.
+    /// Marks a contact as already enqueued.
     pub fn keep(&self, new: stored::Enqueue) {
         self.seen(|seen| seen.put_in = Some(new));
     }
 
-    /// Has all contacts of programs be over that were put in first so long ago.
+    /// Makes all API contacts count as closed, and first enqueued `after_ms` ago.
     pub fn end_all(&self, after_ms: u64) {
         self.seen(|seen| seen.over_after_ms = Some(after_ms));
     }
 
-    /// How often the gateway has left a watch of its own.
+    /// Returns how many of its own watches the gateway has closed.
     pub fn left(&self) -> usize {
         self.seen(|seen| seen.left)
     }
 
-    /// Tells the agent's desktop something.
+    /// Sends an event to the agent's desktop.
     pub fn tell(&self, event: Event) {
         let desktop = self.seen(|seen| seen.desktop.clone()).expect("a desktop");
         desktop.send(api::DesktopEvent { index: 7, event: Some(event) }).expect("it listens");
@@ -311,7 +314,8 @@ impl Node {
                 "Watches/Watch" if self.seen(|seen| !seen.happened.is_empty()) => {
                     self.tell_all(messages).await
                 }
-                // The gateway looks for itself who is where, what time it is, and what it has to send.
+                // The gateway makes these reads with its own identity: agent locations, the time,
+                // and what to deliver.
                 "Reads/GetAgent" => {
                     let home_site = "lviv".to_owned();
                     let queues = vec![stored::Assignment { queue: "support".to_owned(), grade: 1 }];
@@ -395,14 +399,14 @@ impl Node {
                 let news = Some(News::Started(Started {}));
                 let first = framed(&api::WatchResponse { news, ..api::WatchResponse::default() });
                 let first = stream::iter([Ok::<_, Infallible>(Frame::data(first))]);
-                // Nothing happens.
+                // No events follow.
                 grpc(StreamBody::new(first.chain(stream::pending())).boxed_unsync())
             }
             _ => reply(&api::GetClusterResponse::default()),
         }
     }
 
-    /// Tells a gateway what has happened after its token. Then nothing happens.
+    /// Streams the events after the request's token, then stays idle.
     async fn tell_all(&self, mut messages: Messages) -> Response<Body> {
         let asked: api::WatchRequest = messages.next().await.expect("a request");
         let after = asked.after.expect("a place in the log");
@@ -420,15 +424,15 @@ impl Node {
         let frames: Vec<_> = iter::once(started).chain(entries).collect();
         let watch = OwnWatch(self.clone());
         let frames = stream::iter(frames).chain(stream::pending()).map(move |frame| {
-            // It ends with the stream.
+            // Drop the guard with the stream.
             let _watch = &watch;
             Ok::<_, Infallible>(frame)
         });
         grpc(StreamBody::new(frames).boxed_unsync())
     }
 
-    /// Changes the configuration. Only admins change webhooks and principals, and only supervisors the rest. Operators may close
-    /// queues, too.
+    /// Handles a configuration change. Webhooks and principals require an admin, everything else a
+    /// supervisor. Operators may also close queues.
     async fn change(&self, role: &str, mut messages: Messages) -> Response<Body> {
         let asked: api::ConfigureRequest = messages.next().await.expect("a request");
         let change = asked.command.and_then(|command| command.command).expect("a change");
@@ -447,7 +451,7 @@ impl Node {
         reply(&revised())
     }
 
-    /// Takes contacts of programs. Anna is the only agent.
+    /// Handles contact commands from API clients. Anna is the only agent.
     async fn enter(&self, method: &str, mut messages: Messages) -> Response<Body> {
         if method != "Contacts/Enqueue" {
             return reply(&refused("invalid-id"));
@@ -480,7 +484,7 @@ impl Node {
         })
     }
 
-    /// Plays a session of an agent, who has nothing at first, and whose requests are carried out.
+    /// Simulates an agent session that starts empty and executes its requests.
     fn open(&self, mut messages: Messages) -> Response<Body> {
         let (tell, told) = unbounded_channel();
         self.seen(|seen| {
@@ -525,7 +529,7 @@ impl Node {
     }
 }
 
-/// The identity of a gateway that trusts a node with this certificate.
+/// Creates the identity of a gateway that trusts a node with this certificate.
 fn identity(node: &str, authority: &str) -> Identity {
     let folder = tempfile::tempdir().expect("a folder");
     let name = format!("spiffe://{CLUSTER}.quorumcall.internal/principal/gateway");

@@ -1,4 +1,4 @@
-//! Who may use which page and which route.
+//! Role-based access to pages and routes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,8 +10,8 @@ use crate::http::pages::FILES;
 use crate::http::routes::SEAT;
 use crate::http::{ROUTES, openapi};
 
-/// Who may use what, as it was meant: one of these roles is enough. `everybody` need not sign in; routes without a role are
-/// for programs, or take more than a session.
+/// The intended access rules. Any one of the roles is enough. `everybody` needs no sign-in; routes
+/// without a role are for API clients, or need more than a session.
 const MEANT: &str = "
     GET    /                              everybody
     GET    /wall                          everybody
@@ -81,12 +81,12 @@ const MEANT: &str = "
     PUT    /v1/webhooks/{webhook}         admin
     DELETE /v1/webhooks/{webhook}         admin
 ";
-/// Roles of people. `nobody` has a session that is over.
+/// The users' roles. `nobody` has an expired session.
 const PEOPLE: [&str; 7] =
     ["viewer", "supervisor", "operator", "admin", "agent", "listener", "nobody"];
 
 #[tokio::test]
-async fn every_page_and_route_is_for_the_roles_it_was_meant_for_and_no_others() {
+async fn every_route_allows_exactly_its_intended_roles() {
     let gateway = Gateway::start().await;
     let meant: BTreeMap<(&str, &str), Vec<&str>> = MEANT
         .lines()
@@ -103,7 +103,7 @@ async fn every_page_and_route_is_for_the_roles_it_was_meant_for_and_no_others() 
     });
     let files = files.map(|(path, rule)| ("GET", path, rule));
     let all: Vec<_> = routes.map(|(method, path)| (method, path, path)).chain(files).collect();
-    // Of the routes, `/seat/events` opens the session in which the agent acts later.
+    // `/seat/events` opens the session that the agent's later actions need.
     for &(method, path, rule) in &all {
         let needed = meant.get(&(method, rule));
         let needed = needed.unwrap_or_else(|| panic!("{method} {path} is for nobody"));
@@ -143,7 +143,7 @@ async fn every_page_and_route_is_for_the_roles_it_was_meant_for_and_no_others() 
 }
 
 #[tokio::test]
-async fn each_list_has_the_fields_that_the_document_says() {
+async fn lists_match_openapi_fields() {
     let gateway = Gateway::start().await;
     let document: Value = serde_json::from_str(openapi()).expect("JSON");
     let mut lists = 0;

@@ -1,4 +1,4 @@
-//! How people and screens come in.
+//! Sign-in for users and wallboards.
 
 use proto::stored::v1::config_command::PutPrincipal;
 
@@ -8,7 +8,7 @@ use crate::http::ROUTES;
 use crate::http::routes::SEAT;
 
 #[tokio::test]
-async fn somebody_signs_in_with_a_password_and_is_known_from_then_on() {
+async fn password_sign_in_creates_session() {
     let gateway = Gateway::start().await;
     let from = format!("Origin: {HERE}\r\n");
     let typed =
@@ -50,7 +50,7 @@ async fn somebody_signs_in_with_a_password_and_is_known_from_then_on() {
 }
 
 #[tokio::test]
-async fn nodes_are_told_that_somebody_has_signed_in_with_this_browser_before() {
+async fn known_browser_is_reported_to_nodes() {
     let gateway = Gateway::start().await;
     let from = format!("Origin: {HERE}\r\n");
     let typed = json!({ "name": "agent", "password": PASSWORD }).to_string();
@@ -63,7 +63,7 @@ async fn nodes_are_told_that_somebody_has_signed_in_with_this_browser_before() {
     assert!(matches!(&browsers[..], [None, Some(_)]), "{browsers:?}");
 }
 
-/// A provider that answers once, in no TLS: nobody but a node would notice.
+/// Starts a provider that responds once, without TLS, which only a real node would notice.
 async fn provider(role: &'static str) -> u16 {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let port = listener.local_addr().expect("bound").port();
@@ -78,7 +78,7 @@ async fn provider(role: &'static str) -> u16 {
 }
 
 #[tokio::test]
-async fn a_node_asks_the_provider_through_the_gateway_who_has_come_back() {
+async fn oidc_sign_in_is_tunnelled_through_gateway() {
     let gateway = Gateway::start().await;
     let ways = gateway.send("GET /seat/ways", "", "").await;
     assert_eq!(ways.json().await, json!({ "provider": "Example ID" }));
@@ -110,7 +110,7 @@ async fn a_node_asks_the_provider_through_the_gateway_who_has_come_back() {
 }
 
 #[tokio::test]
-async fn somebody_stays_signed_in_while_the_provider_says_yes_and_leaves_it_too() {
+async fn oidc_session_renews_and_signs_out_at_provider() {
     let gateway = Gateway::start().await;
     let with = |token: &str| {
         let session = secret("agent");
@@ -137,7 +137,7 @@ async fn somebody_stays_signed_in_while_the_provider_says_yes_and_leaves_it_too(
 }
 
 #[tokio::test]
-async fn a_screen_is_signed_in_by_a_key_which_opens_the_wallboard_and_nothing_else() {
+async fn wallboard_key_opens_only_wallboard() {
     let gateway = Gateway::start().await;
     let from = format!("Origin: {HERE}\r\n");
     for (given, status) in [(secret("viewer"), 401), (key("nobody"), 401), (key("agent"), 403)] {
@@ -152,7 +152,7 @@ async fn a_screen_is_signed_in_by_a_key_which_opens_the_wallboard_and_nothing_el
     assert_eq!((&screen["agent"], &screen["until"]), (&json!(false), &Value::Null));
     assert_eq!(screen["gateways"], json!([HERE, THERE]));
 
-    // As if the browser sent it everywhere.
+    // Send the cookie regardless of its path.
     let (cookie, _) = cookie.split_once(';').expect("it has attributes");
     let headers = format!("Cookie: {cookie}\r\n{from}");
     let seen = gateway.send("GET /wall/seat/me", &headers, "").await;
@@ -168,7 +168,7 @@ async fn a_screen_is_signed_in_by_a_key_which_opens_the_wallboard_and_nothing_el
         assert_eq!(answer.status, expected, "{} {path}", route.method);
     }
 
-    // Somebody signs in at a screen whose key was revoked.
+    // A user signs in at a wallboard whose key was revoked.
     let revoked = format!("Cookie: qc_screen={}\r\n", key("nobody"));
     let refused = gateway.send("GET /wall/seat/me", &revoked, "").await;
     assert_eq!(refused.status, 401);
@@ -177,7 +177,7 @@ async fn a_screen_is_signed_in_by_a_key_which_opens_the_wallboard_and_nothing_el
 }
 
 #[tokio::test]
-async fn an_admin_makes_a_wallboard_of_a_screen_with_a_key_that_reads_figures_alone() {
+async fn admin_creates_wallboard_key_limited_to_statistics() {
     let gateway = Gateway::start().await;
     let refused = gateway.ask("supervisor", "POST /seat/screen", "{}").await;
     assert_eq!(refused.json().await["code"], "not-permitted");
@@ -188,7 +188,7 @@ async fn an_admin_makes_a_wallboard_of_a_screen_with_a_key_that_reads_figures_al
     assert!(cookie.contains("; Max-Age=34560000; Path=/wall; HttpOnly; "), "{cookie}");
     gateway.node.own_screens(stored::Role::Wallboard);
     assert_eq!(gateway.ask("admin", "POST /seat/screen", "{}").await.status, 200);
-    // It reads all records, so the keys of screens would, too.
+    // A viewer can read all records, which the wallboard keys would inherit.
     gateway.node.own_screens(stored::Role::Viewer);
     let refused = gateway.ask("admin", "POST /seat/screen", "{}").await;
     assert_eq!(refused.json().await["code"], "invalid-config");

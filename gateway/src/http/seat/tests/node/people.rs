@@ -1,4 +1,4 @@
-//! Who the node lets in.
+//! The mock node's sign-in handling.
 
 use std::convert::Infallible;
 
@@ -31,14 +31,14 @@ pub(super) fn person(role: &str) -> api::Person {
     }
 }
 
-/// Plays the relying party. Whoever comes back is called as the provider says, which is asked at the port that is the code.
-/// Somebody with the refresh token `disabled` may not stay.
+/// Acts as the relying party. The authorisation code is the port of the provider, which supplies
+/// the user's name. The refresh token `disabled` is rejected.
 pub(super) fn ask_provider(mut messages: Messages) -> Response<Body> {
     let (tell, told) = unbounded_channel();
     tokio::spawn(async move {
         let tells = |said| {
             let message = api::WithProviderResponse { message: Some(said) };
-            // An error only means that the gateway has left.
+            // An error only means that the gateway disconnected.
             let _ = tell.send(Frame::data(framed(&message)));
         };
         let admitted = |role: &str, refresh_token: &str| {
@@ -81,7 +81,7 @@ pub(super) fn ask_provider(mut messages: Messages) -> Response<Body> {
     grpc(StreamBody::new(frames).boxed_unsync())
 }
 
-/// Somebody who types too often types it as the name, too.
+/// Handles a password sign-in. A wrong password for the user `hasty` is throttled.
 pub(super) fn signed_in(typed: &api::WithPasswordRequest) -> Response<Body> {
     let name = &typed.principal;
     match typed.password.as_str() {

@@ -1,4 +1,4 @@
-//! gRPC, as far as the node speaks it.
+//! The subset of gRPC that the mock node needs.
 
 use std::convert::Infallible;
 
@@ -15,7 +15,7 @@ use tonic::Code;
 
 use crate::http::answer::{Body, whole};
 
-/// The messages of a request.
+/// The message stream of a request.
 pub(super) struct Messages {
     body: Incoming,
     read: Vec<u8>,
@@ -32,7 +32,7 @@ impl Messages {
 
     pub async fn next<M: Message + Default>(&mut self) -> Option<M> {
         loop {
-            // A flag, and the length in four bytes.
+            // A flag byte, then a four-byte length.
             if let Some(([_, length @ ..], rest)) = self.read.split_first_chunk::<5>() {
                 let length = u32::from_be_bytes(*length) as usize;
                 if let Some(message) = rest.get(..length) {
@@ -80,7 +80,7 @@ pub(super) fn done() -> api::Answer {
     committed(stored::reply::Reply::Done(stored::reply::Done {}))
 }
 
-/// Something has its first revision.
+/// Returns a committed reply with revision 1.
 pub(super) fn revised() -> api::Answer {
     committed(stored::reply::Reply::Revised(1))
 }
