@@ -15,7 +15,7 @@ fn seeds(usual: u64) -> u64 {
 }
 
 #[test]
-fn invariants_hold_without_bugs_and_runs_are_deterministic() {
+fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
     let mut coverage = Coverage::default();
     let mut hashes = Vec::new();
     for seed in 1..=seeds(3) {
