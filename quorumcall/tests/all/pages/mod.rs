@@ -5,7 +5,7 @@
 //! the manual:
 //!
 //! ```text
-//! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all the_demonstration_opens
+//! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all interactive_demo
 //! ```
 
 mod acts;
